@@ -71,6 +71,32 @@ public sealed class HostileRequestTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TheProxyOfANodeLearnsOnlyHowPodsAreReached()
+    {
+        const string Secretive = """
+            {"metadata":{"name":"p","labels":{"app":"web"},"annotations":{"note":"hunter2"}},"spec":{"nodeName":"n","containers":[
+              {"name":"a","image":"hunter2","args":["hunter2"],"env":[{"name":"A","value":"hunter2"}],"ports":[{"name":"http","containerPort":80}]}]}}
+            """;
+        Assert.Equal(201, (await _server.SendAsync(HttpMethod.Post, Pods, JsonNode.Parse(Secretive))).Code);
+        _server.Impersonate("system:kube-proxy");
+
+        JsonObject list = (await _server.GetAsync($"{Pods}?projection=network")).Body;
+        JsonObject watched = (await _server.WatchAsync($"{Pods}/p?projection=network&watch=true").FirstAsync()).Object;
+        JsonObject table = (await _server.SendAsync(HttpMethod.Get, $"{Pods}?projection=network&includeObject=Object",
+            accept: "application/json;as=Table;v=v1;g=meta.k8s.io")).Body;
+
+        Assert.All([list.ToJsonString(), watched.ToJsonString(), table.ToJsonString()], text =>
+        {
+            Assert.Contains("\"app\":\"web\"", text, StringComparison.Ordinal);
+            Assert.Contains("\"containerPort\":80", text, StringComparison.Ordinal);
+            Assert.DoesNotContain("hunter2", text, StringComparison.Ordinal);
+        });
+        foreach ((int code, string path) in (IEnumerable<(int, string)>)[(403, ""), (403, "?watch=true"), (403, "/p"), (400, "?projection=all"),
+            (400, "/p?projection=network"), (400, "/p/log?projection=network&watch=true")])
+            Assert.Equal((path, code), (path, (await _server.GetAsync(Pods + path)).Code));
+    }
+
+    [Fact]
     public async Task AGracePeriodMayBeLongerThanTheCalendar()
     {
         Answer created = await _server.SendAsync(HttpMethod.Post, Pods, Encoding.UTF8.GetBytes(PodWithFields(1)), "application/json");

@@ -94,6 +94,9 @@ public sealed class RunningApiServer : IAsyncDisposable
         return new Answer((int)response.StatusCode, text.Length > 0 && text[0] is '{' ? JsonNode.Parse(text)!.AsObject() : [], warning);
     }
 
+    /// <summary>All further requests are sent as this user.</summary>
+    public void Impersonate(string user) => _http.DefaultRequestHeaders.Add("Impersonate-User", user);
+
     public Task<Answer> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
 
     public Task<string> ReadTextAsync(string path) => _http.GetStringAsync(path);

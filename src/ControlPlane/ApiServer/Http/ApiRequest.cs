@@ -13,6 +13,9 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     /// <summary>The seats of the request; null if it has none.</summary>
     public AdmittedRequest? Admitted { get; init; }
 
+    /// <summary>The only fields that this list or watch may return; null for all.</summary>
+    public Projection? Projection { get; init; }
+
     public ResourceDescriptor Resource => Context.Resource;
 
     public GroupResource ResourceName => Resource.Type.GroupResource;

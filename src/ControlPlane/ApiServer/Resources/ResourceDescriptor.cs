@@ -40,6 +40,8 @@ public sealed record ResourceDescriptor
     /// <summary>What serves those subresources that are more than a view of the object, by name.</summary>
     public IReadOnlyDictionary<string, ISubresourceHandler> Handlers { get; init; } = new Dictionary<string, ISubresourceHandler>();
 
+    public IReadOnlyList<Projection> Projections { get; init; } = [];
+
     /// <summary>Where the <c>scale</c> subresource finds its values.</summary>
     public ScalePaths Scale { get; init; } = new();
 

@@ -21,7 +21,13 @@ public interface IReflectorSink<T>
 }
 
 /// <summary>Selects what a reflector reads. Null selects everything.</summary>
-public sealed record ReflectorScope(string? Namespace = null, string? FieldSelector = null, string? LabelSelector = null);
+public sealed record ReflectorScope(string? Namespace = null, string? FieldSelector = null, string? LabelSelector = null)
+{
+    /// <inheritdoc cref="ListOptions.Projection"/>
+    public string? Projection { get; init; }
+
+    internal ListOptions Options => new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection };
+}
 
 /// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. Only if the server no longer has
 /// that version, the resource is listed again.</summary>
@@ -99,10 +105,8 @@ public sealed class Reflector<T>
         string? next = null;
         do
         {
-            var options = new ListOptions
+            var options = _scope.Options with
             {
-                FieldSelector = _scope.FieldSelector,
-                LabelSelector = _scope.LabelSelector,
                 ResourceVersion = next is null ? _version : null,
                 Limit = _version == "0" ? null : PageSize,
                 Continue = next,
@@ -125,10 +129,8 @@ public sealed class Reflector<T>
     private async Task WatchAsync(CancellationToken cancellationToken)
     {
         var began = _time.GetTimestamp();
-        var options = new ListOptions
+        var options = _scope.Options with
         {
-            FieldSelector = _scope.FieldSelector,
-            LabelSelector = _scope.LabelSelector,
             ResourceVersion = _version,
             AllowWatchBookmarks = true,
             TimeoutSeconds = Random.Shared.Next(300, 600),

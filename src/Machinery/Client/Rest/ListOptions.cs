@@ -7,6 +7,9 @@ public sealed record ListOptions
 
     public string? FieldSelector { get; init; }
 
+    /// <summary>Asks for a part of the fields, such as <c>network</c> for pods. Kubernetes' own API server sends all.</summary>
+    public string? Projection { get; init; }
+
     public string? ResourceVersion { get; init; }
 
     /// <summary><c>Exact</c> or <c>NotOlderThan</c>; only for lists.</summary>

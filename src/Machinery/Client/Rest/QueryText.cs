@@ -10,6 +10,7 @@ internal static class QueryText
         ("watch", watch ? "true" : null),
         ("labelSelector", options?.LabelSelector),
         ("fieldSelector", options?.FieldSelector),
+        ("projection", options?.Projection),
         ("resourceVersion", options?.ResourceVersion),
         ("resourceVersionMatch", options?.ResourceVersionMatch),
         ("limit", Number(options?.Limit)),

@@ -122,7 +122,7 @@ public sealed class PolicyLoop : IDisposable
     {
         if (_pods is null || _namespaces is null)
         {
-            (_pods, _namespaces) = (_informers.For<Pod, PolicyPod>(PolicyPod.Of), _informers.For<Namespace>());
+            (_pods, _namespaces) = (_informers.For<Pod, PolicyPod>(PolicyPod.Of, projection: "network"), _informers.For<Namespace>());
             _pods.AddHandler(pod => { if (pod.Ip is not null) PodChanged(pod); }, (old, now) => { if (now.Differs(old)) PodChanged(now); },
                 pod => { if (pod.Ip is not null) PodChanged(pod); });
             _namespaces.AddHandler(Changed, (old, now) => { if (!PolicyPod.SameLabels(old, now)) Changed(now); }, Changed);

@@ -131,6 +131,7 @@ public class RbacTests
         Assert.True(await Can("system:kube-scheduler", "", "create", "coordination.k8s.io", "leases", "kube-system"));
         Assert.True(await Can("system:kube-controller-manager", "", "update", "apps", "deployments/status", "default"));
         Assert.True(await Can("system:kube-proxy", "", "watch", "discovery.k8s.io", "endpointslices", ""));
+        Assert.False(await Can("system:kube-proxy", "", "list", "", "pods", ""));
         Assert.False(await Can("system:kube-proxy", "", "get", "", "secrets", "default"));
         Assert.True(await Can("anyone", "system:authenticated", "create", "authorization.k8s.io", "selfsubjectaccessreviews", ""));
 

@@ -58,7 +58,9 @@ internal static class ComponentRoles
             Rules.Events,
             "list watch | discovery.k8s.io | endpointslices",
             "list watch | networking.k8s.io | servicecidrs")),
-        new("system:network-policies", Rules.Of("list watch | core | namespaces pods", "list watch | networking.k8s.io | networkpolicies")),
+        new("system:network-policies", Rules.Of(
+            "list watch | core | namespaces pods/network",
+            "list watch | networking.k8s.io | networkpolicies")),
         new("system:node-bootstrapper", Rules.Of($"create {Rules.Read} | {Csr} | certificatesigningrequests")),
         new("system:node-problem-detector", Rules.Of("get | core | nodes", "patch | core | nodes/status", Rules.Events)),
         new("system:kubelet-api-admin", Rules.Of(

@@ -29,7 +29,8 @@ public sealed class ResourceRequests(
         // Each name that is counted is a series of metrics for as long as the server runs, so names that a client has made up are not.
         if (known is not null && (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null))
             trace.Describe(verb, info);
-        await AuthorizeAsync(http, info, user, verb);
+        Projection? projection = known is { Projections.Count: > 0 } ? FindProjection(http.Request, info, verb, known) : null;
+        await AuthorizeAsync(http, projection is null ? info : info with { Subresource = projection.Name }, user, verb);
         ResourceDescriptor resource = Check(known ?? await FindAddedAsync(info, http.RequestAborted), info);
         bool write = RequestVerbs.IsWrite(verb) && resource.Subresource(info.Subresource)?.Type.Connects != true;
         WriteQuery? query = write ? WriteQuery.Read(http.Request.Query, OptionsKind(verb), IsApply(http.Request)) : null;
@@ -41,7 +42,18 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context);
-        await dispatcher.DispatchAsync(new ApiRequest(http, info, context, body) { Admitted = admitted }, query);
+        await dispatcher.DispatchAsync(new ApiRequest(http, info, context, body) { Admitted = admitted, Projection = projection }, query);
+    }
+
+    /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
+    private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)
+    {
+        if (ListQuery.Text(request.Query, "projection") is not { Length: > 0 } name)
+            return null;
+        if (verb is not ("list" or "watch") || info.Subresource.Length > 0)
+            throw ApiErrors.BadRequest("projection is only supported for list and watch");
+        return resource.Projections.FirstOrDefault(p => p.Name == name) ?? throw ApiErrors.BadRequest(
+            $"unsupported projection of {resource.Resource}; supported values: {string.Join(", ", resource.Projections.Select(p => p.Name))}");
     }
 
     /// <summary>A watch needs seats until its first events are sent. Other requests that last long need none.</summary>

@@ -16,6 +16,8 @@ public sealed class ListVerb(CacheSet caches)
     {
         ResponseFormat format = request.Format(forms: true);
         ListPage page = await PageAsync(request, query);
+        if (request.Projection is { } projection)
+            page = page with { Items = [.. page.Items.Select(projection.Of)] };
         await ListResponse.WriteAsync(request, format, page);
     }
 

@@ -38,6 +38,7 @@ internal sealed class WatchStream(ApiRequest request, ObjectForm form)
             return;
         }
         StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
+        served = request.Projection?.Of(served) ?? served;
         _output.Write(Prefix(item.Type));
         if (form == ObjectForm.Full)
             await BodySender.WriteAsync(request.Http, served.Json);

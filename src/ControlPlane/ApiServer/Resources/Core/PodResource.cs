@@ -13,6 +13,7 @@ public static class PodResource
         Type = BuiltInResources.Of<Pod>(),
         Strategy = new PodStrategy(),
         Printer = new PodTable(),
+        Projections = [PodNetworkProjection.Projection],
         Handlers = new Dictionary<string, ISubresourceHandler>
         {
             ["attach"] = PodSessionHandler.Attach,
