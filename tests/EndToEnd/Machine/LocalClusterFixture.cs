@@ -38,7 +38,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
     public Task<ToolResult> KubectlAsync(string arguments, string? input = null) =>
         Shell.RunAsync("kubectl " + arguments, _environment, input: input);
 
-    public Task<ToolResult> EtcdctlAsync(string arguments) => ShellAsync($". {Paths.EtcdctlEnvironment}; etcdctl {arguments}");
+    public Task<ToolResult> EtcdctlAsync(string arguments) => ShellAsync($". {Paths.EtcdctlEnvironment}; etcdctl --command-timeout=1m --dial-timeout=1m {arguments}");
 
     public Task<ToolResult> ShellAsync(string script) => Shell.RunAsync(script, _environment);
 

@@ -73,6 +73,5 @@ public sealed class AuthBackupTests : IDisposable
 
     private static Task<ToolResult> RunAsync(params string[] arguments) => RunAsync(arguments, "");
 
-    private static Task<ToolResult> RunAsync(string[] arguments, string input) =>
-        Tool.RunAsync("etcdctl", arguments, input, [("ETCDCTL_API", "3")]);
+    private static Task<ToolResult> RunAsync(string[] arguments, string input) => Etcdctl.RunAsync(arguments, input);
 }

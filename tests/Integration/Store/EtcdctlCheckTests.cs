@@ -24,6 +24,5 @@ public sealed class EtcdctlCheckTests(OurCluster cluster, OurProcess member) : I
         Assert.Equal(before.Output, (await RunAsync([.. flags, "get", "", "--from-key", "--keys-only"])).Output);
     }
 
-    private static Task<ToolResult> RunAsync(string[] arguments) =>
-        Tool.RunAsync("etcdctl", arguments, environment: [("ETCDCTL_API", "3")]);
+    private static Task<ToolResult> RunAsync(string[] arguments) => Etcdctl.RunAsync(arguments);
 }

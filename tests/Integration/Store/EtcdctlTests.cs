@@ -20,8 +20,7 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
     public async Task It_runs_transactions()
     {
         await RunAsync("put", "txn/a", "1");
-        var result = await Tool.RunAsync("etcdctl", Arguments("txn"), "value(\"txn/a\") = \"1\"\n\nput txn/b yes\n\nput txn/b no\n\n",
-            Environment);
+        var result = await Etcdctl.RunAsync(Arguments("txn"), "value(\"txn/a\") = \"1\"\n\nput txn/b yes\n\nput txn/b no\n\n");
         Assert.StartsWith("SUCCESS", result.Require(), StringComparison.Ordinal);
         Assert.Equal("txn/b\nyes\n", await RunAsync("get", "txn/b"));
     }
@@ -31,7 +30,7 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
     {
         using var put = JsonDocument.Parse(await RunAsync("put", "watch/a", "1", "-w", "json"));
         var revision = put.RootElement.GetProperty("header").GetProperty("revision").GetInt64();
-        await using var watch = ChildProcess.Start("etcdctl", Arguments("watch", "watch/", "--prefix", $"--rev={revision}"), Environment);
+        await using var watch = Etcdctl.Start(Arguments("watch", "watch/", "--prefix", $"--rev={revision}"));
         await watch.WaitUntilAsync(() => Task.FromResult(watch.Output.Contains("watch/a", StringComparison.Ordinal)));
         await RunAsync("put", "watch/b", "2");
         await watch.WaitUntilAsync(() => Task.FromResult(watch.Output.Contains("PUT\nwatch/b\n2", StringComparison.Ordinal)));
@@ -55,7 +54,7 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
         using var status = JsonDocument.Parse(await RunAsync("endpoint", "status", "-w", "json"));
         Assert.Equal("3.5.21", status.RootElement[0].GetProperty("Status").GetProperty("version").GetString());
         Assert.Contains("is healthy",
-            (await Tool.RunAsync("etcdctl", Arguments("endpoint", "health"), environment: Environment)).Error
+            (await Etcdctl.RunAsync(Arguments("endpoint", "health"))).Error
                 + await RunAsync("endpoint", "health"), StringComparison.Ordinal);
         Assert.Contains("local", await RunAsync("member", "list"), StringComparison.Ordinal);
         Assert.Equal("", await RunAsync("alarm", "list"));
@@ -70,7 +69,7 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
         using var before = JsonDocument.Parse(await RunAsync("put", "compact/a", "2", "-w", "json"));
         var revision = before.RootElement.GetProperty("header").GetProperty("revision").GetInt64();
         Assert.Equal($"compacted revision {revision}\n", await RunAsync("compaction", $"{revision}"));
-        var result = await Tool.RunAsync("etcdctl", Arguments("get", "compact/a", $"--rev={revision - 1}"), environment: Environment);
+        var result = await Etcdctl.RunAsync(Arguments("get", "compact/a", $"--rev={revision - 1}"));
         Assert.NotEqual(0, result.ExitCode);
         Assert.Contains("etcdserver: mvcc: required revision has been compacted", result.Error, StringComparison.Ordinal);
     }
@@ -86,10 +85,8 @@ public sealed class EtcdctlTests(OurStore store) : IClassFixture<OurStore>
         Assert.Equal(System.Security.Cryptography.SHA256.HashData(bytes.AsSpan(0, bytes.Length - 32)), bytes[^32..]);
     }
 
-    private static (string, string)[] Environment => [("ETCDCTL_API", "3")];
-
     private string[] Arguments(params string[] arguments) => [$"--endpoints={store.Address}", .. arguments];
 
     private async Task<string> RunAsync(params string[] arguments) =>
-        (await Tool.RunAsync("etcdctl", Arguments(arguments), environment: Environment)).Require();
+        (await Etcdctl.RunAsync(Arguments(arguments))).Require();
 }

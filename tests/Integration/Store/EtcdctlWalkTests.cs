@@ -52,23 +52,20 @@ public sealed class EtcdctlWalkTests(OurProcess ours, RealEtcd real) : IClassFix
         foreach (var store in new IStoreUnderTest[] { ours, real })
         {
             Assert.Equal("held\n", (await RunAsync(store, ["lock", "l", "echo", "held"], "")).Output);
-            await using var holder = ChildProcess.Start("etcdctl", [$"--endpoints={store.Address}", "lock", "l"], Environment);
+            await using var holder = Etcdctl.Start([$"--endpoints={store.Address}", "lock", "l"]);
             await holder.WaitUntilAsync(() => Task.FromResult(holder.Output.StartsWith("l/", StringComparison.Ordinal)));
-            await using var waiter = ChildProcess.Start("etcdctl", [$"--endpoints={store.Address}", "lock", "l"], Environment);
+            await using var waiter = Etcdctl.Start([$"--endpoints={store.Address}", "lock", "l"]);
             await waiter.WaitUntilAsync(
                 async () => (await RunAsync(store, ["get", "--prefix", "l/", "--keys-only"], "")).Output.Split("l/").Length == 3);
             Assert.Equal("", waiter.Output);
             await RunAsync(store, ["del", holder.Output.Trim()], "");
             await waiter.WaitUntilAsync(() => Task.FromResult(waiter.Output.StartsWith("l/", StringComparison.Ordinal)));
-            await using var leader = ChildProcess.Start("etcdctl", [$"--endpoints={store.Address}", "elect", "e", "me"], Environment);
+            await using var leader = Etcdctl.Start([$"--endpoints={store.Address}", "elect", "e", "me"]);
             await leader.WaitUntilAsync(() => Task.FromResult(leader.Output.Contains("\nme", StringComparison.Ordinal)));
-            await using var listener = ChildProcess.Start("etcdctl", [$"--endpoints={store.Address}", "elect", "--listen", "e"],
-                Environment);
+            await using var listener = Etcdctl.Start([$"--endpoints={store.Address}", "elect", "--listen", "e"]);
             await listener.WaitUntilAsync(() => Task.FromResult(listener.Output.Contains("\nme", StringComparison.Ordinal)));
         }
     }
-
-    private static readonly (string, string)[] Environment = [("ETCDCTL_API", "3")];
 
     private async Task CompareAsync(string[] lines)
     {
@@ -95,5 +92,5 @@ public sealed class EtcdctlWalkTests(OurProcess ours, RealEtcd real) : IClassFix
     }
 
     private static Task<ToolResult> RunAsync(IStoreUnderTest store, string[] words, string input) =>
-        Tool.RunAsync("timeout", ["60", "etcdctl", $"--endpoints={store.Address}", .. words], input, Environment);
+        Etcdctl.RunAsync([$"--endpoints={store.Address}", .. words], input);
 }

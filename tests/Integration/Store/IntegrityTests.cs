@@ -61,8 +61,7 @@ public sealed class IntegrityTests : IAsyncLifetime
         var id = (await _members[2].Maintenance.StatusAsync(new StatusRequest())).Header.MemberId;
         await _members[0].Process.WaitUntilAsync(
             async () => await _members[0].EtcdctlAsync("alarm", "list") == $"memberID:{id} alarm:CORRUPT \n");
-        var put = await Tool.RunAsync("etcdctl", [$"--endpoints={_members[0].Address}", "put", "more", "1"],
-            environment: [("ETCDCTL_API", "3")]);
+        var put = await Etcdctl.RunAsync([$"--endpoints={_members[0].Address}", "put", "more", "1"]);
         Assert.Contains("etcdserver: corrupt cluster", put.Error, StringComparison.Ordinal);
     }
 

@@ -34,9 +34,9 @@ public sealed class KubeadmFlagsTests : IDisposable
             await process.WaitUntilAsync(async () => await IsReadyAsync(http));
             Assert.True((await http.GetAsync("/livez")).IsSuccessStatusCode);
             Assert.Contains("true", await http.GetStringAsync("/health?serializable=true"), StringComparison.Ordinal);
-            (await Tool.RunAsync("etcdctl",
+            (await Etcdctl.RunAsync(
                 [$"--endpoints={client}", $"--cacert={_folder["ca.crt"]}", $"--cert={_folder["client.crt"]}",
-                    $"--key={_folder["client.key"]}", "put", "a", "1"], environment: [("ETCDCTL_API", "3")])).Require();
+                    $"--key={_folder["client.key"]}", "put", "a", "1"])).Require();
         }
     }
 

@@ -43,9 +43,8 @@ public sealed class OurClusterTests : IAsyncLifetime
     [Fact]
     public async Task A_client_without_a_certificate_is_refused()
     {
-        var result = await Tool.RunAsync(
-            "etcdctl", [$"--endpoints={_cluster.Address}", $"--cacert={_cluster.CertificateFolder}/ca.crt", "--command-timeout=2s",
-                "--dial-timeout=2s", "get", "x"], environment: [("ETCDCTL_API", "3")]);
+        var result = await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", $"--cacert={_cluster.CertificateFolder}/ca.crt",
+            "--command-timeout=2s", "--dial-timeout=2s", "get", "x"]);
         Assert.NotEqual(0, result.ExitCode);
     }
 
@@ -104,8 +103,7 @@ public sealed class OurClusterTests : IAsyncLifetime
     {
         await PutAsync(0, "kept", "1");
         using var folder = new TemporaryFolder();
-        await Tool.RunAsync("etcdctl", [$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, "snapshot", "save", folder["s.db"]],
-            environment: [("ETCDCTL_API", "3")]);
+        await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, "snapshot", "save", folder["s.db"]]);
         var peer = $"http://127.0.0.1:{Ports.Take()}";
         var client = $"http://127.0.0.1:{Ports.Take()}";
         string[] identity = ["--name=r", $"--data-dir={folder["r"]}", $"--initial-cluster=r={peer}",
@@ -159,6 +157,5 @@ public sealed class OurClusterTests : IAsyncLifetime
         (await Kv(member).RangeAsync(new RangeRequest { Key = ByteString.CopyFromUtf8(key) })).Kvs.FirstOrDefault()?.Value.ToStringUtf8();
 
     private async Task<string> EtcdctlAsync(params string[] arguments) =>
-        (await Tool.RunAsync("etcdctl", [$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, .. arguments],
-            environment: [("ETCDCTL_API", "3")])).Require();
+        (await Etcdctl.RunAsync([$"--endpoints={_cluster.Address}", .. _cluster.EtcdctlFlags, .. arguments])).Require();
 }

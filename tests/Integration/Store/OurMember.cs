@@ -87,7 +87,7 @@ public sealed class OurMember : IAsyncDisposable
 
     /// <summary>The output of etcdctl, which must succeed.</summary>
     public async Task<string> EtcdctlAsync(params string[] arguments) =>
-        (await Tool.RunAsync("etcdctl", [$"--endpoints={Address}", .. arguments], environment: [("ETCDCTL_API", "3")])).Require();
+        (await Etcdctl.RunAsync([$"--endpoints={Address}", .. arguments])).Require();
 
     public async ValueTask DisposeAsync()
     {

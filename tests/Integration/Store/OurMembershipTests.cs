@@ -148,5 +148,5 @@ public sealed class OurMembershipTests : IAsyncLifetime
     private async Task<string> EtcdctlAsync(int member, params string[] arguments) => (await RunAsync(member, arguments)).Require();
 
     private Task<ToolResult> RunAsync(int member, params string[] arguments) =>
-        Tool.RunAsync("etcdctl", [$"--endpoints={_clients[member]}", .. arguments], environment: [("ETCDCTL_API", "3")]);
+        Etcdctl.RunAsync([$"--endpoints={_clients[member]}", .. arguments]);
 }

@@ -129,8 +129,7 @@ public sealed class SnapshotFileTests : IDisposable
         }
     }
 
-    private static Task<ToolResult> EtcdctlAsync(params string[] arguments) =>
-        Tool.RunAsync("etcdctl", arguments, environment: [("ETCDCTL_API", "3")]);
+    private static Task<ToolResult> EtcdctlAsync(params string[] arguments) => Etcdctl.RunAsync(arguments);
 
     private async Task<OurMember> StartOursAsync()
     {
