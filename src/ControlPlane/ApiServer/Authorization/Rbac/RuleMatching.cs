@@ -7,6 +7,9 @@ internal static class RuleMatching
 {
     private const long MaxComparisons = 100_000_000;
 
+    /// <summary>What one permission costs before it is compared with anything, in comparisons.</summary>
+    private const int PermissionCost = 100;
+
     public static bool Allows(PolicyRule rule, AuthorizationAttributes a)
     {
         if (!Has(rule.Verbs, a.Verb)) return false;
@@ -28,7 +31,7 @@ internal static class RuleMatching
     /// limited: rules beyond the limit count as missing.</summary>
     public static IReadOnlyList<PolicyRule> Missing(IReadOnlyList<PolicyRule> held, IReadOnlyList<PolicyRule> wanted)
     {
-        var size = held.Sum(
+        var size = PermissionCost + held.Sum(
             h => 1L + h.Verbs.Count + (h.ApiGroups?.Count ?? 0) + (h.Resources?.Count ?? 0) + (h.ResourceNames?.Count ?? 0)
                 + (h.NonResourceURLs?.Count ?? 0));
         var left = MaxComparisons;
