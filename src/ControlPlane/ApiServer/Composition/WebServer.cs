@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -32,6 +33,7 @@ public static class WebServer
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
+        builder.Services.AddSingleton(_ => new ConnectionTurns());
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.WebHost.UseKestrelCore()
             .UseKestrelHttpsConfiguration()
@@ -66,6 +68,7 @@ public static class WebServer
                 return ServeAsync(next, connection, log);
             });
             listen.UseHttps(https => ServerTls.Configure(https, certificate, null, ClientCertificates.Requested));
+            listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
         });
     }
 

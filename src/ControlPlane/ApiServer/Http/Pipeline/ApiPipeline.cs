@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -71,6 +72,8 @@ public sealed class ApiPipeline
             return;
         UserInfo user = await IdentifyAsync(http);
         trace.User = user.Name;
+        if (http.Features.Get<PacedInput>() is { IsOfComponent: false } connection)
+            connection.IsOfComponent = RequestShares.IsComponent(user);
         if (!RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info))
         {
             await Paths.HandleAsync(http, user);

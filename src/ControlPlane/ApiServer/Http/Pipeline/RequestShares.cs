@@ -54,7 +54,7 @@ public sealed class RequestShares
             : user.Name;
     }
 
-    private static bool IsComponent(UserInfo user) =>
+    public static bool IsComponent(UserInfo user) =>
         user.Name.StartsWith("system:kube-", StringComparison.Ordinal) || user.InGroup(NodeIdentity.Group)
             || user.InGroup("system:serviceaccounts:kube-system");
 
