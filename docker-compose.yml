@@ -56,6 +56,7 @@ services:
       --proxy-client-cert-file=/state/pki/front-proxy-client.crt --proxy-client-key-file=/state/pki/front-proxy-client.key
       --service-account-key-file=/state/pki/sa.pub --service-account-signing-key-file=/state/pki/sa.key
       --service-account-issuer=https://kubernetes.default.svc.cluster.local
+      --encryption-provider-config=/state/pki/encryption.yaml
       --service-cluster-ip-range=10.96.0.0/16 --authorization-mode=Node,RBAC"]
   apiserver-2: {<<: *apiserver, hostname: apiserver-2}
 

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer;
@@ -63,6 +64,9 @@ public sealed record ApiServerOptions
 
     [FlagGroup]
     public StoreOptions Store { get; init; } = new();
+
+    [FlagGroup]
+    public EncryptionOptions Encryption { get; init; } = new();
 
     [FlagGroup]
     public AuthenticationOptions Authentication { get; init; } = new();

@@ -37,6 +37,9 @@ public sealed record ClusterPaths(string Root)
     /// <summary>What the cloud controller manager's provider <c>local</c> consists of.</summary>
     public string CloudConfig => Path.Combine(Conf, "cloud.yaml");
 
+    /// <summary>The key with which the API servers encrypt Secrets.</summary>
+    public string EncryptionConfig => PkiFile("encryption.yaml");
+
     public string Binary(string name) => Path.Combine(Binaries, name);
 
     public string Log(string process) => Path.Combine(Logs, process + ".log");

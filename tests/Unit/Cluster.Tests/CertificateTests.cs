@@ -25,6 +25,20 @@ public sealed class CertificateTests : IDisposable
         Assert.All(before.Zip(after), c => Assert.Equal(c.First.Authority is null, c.First == c.Second));
     }
 
+    [Fact]
+    public void The_encryption_key_is_private_and_never_replaced()
+    {
+        var (paths, plan) = (new ClusterPaths(_folder), PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+        paths.CreateFolders();
+        new ClusterPki(paths, TimeProvider.System).Ensure(plan);
+        var first = File.ReadAllText(paths.EncryptionConfig);
+
+        new ClusterPki(paths, TimeProvider.System).Renew(plan);
+
+        Assert.Equal(first, File.ReadAllText(paths.EncryptionConfig));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(paths.EncryptionConfig));
+    }
+
     private sealed class ShiftedTime(TimeSpan shift) : TimeProvider
     {
         public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + shift;

@@ -110,10 +110,11 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public void Secrets_need_an_encrypted_disk()
+    public void Secrets_need_a_key_or_an_encrypted_disk()
     {
-        var facts = Healthy with { Api = new ApiFacts { Secrets = 2 } };
-        Finds("Secrets are stored on a disk that is not encrypted", facts);
+        var facts = Healthy with { Api = new ApiFacts { UnencryptedSecrets = 2 } };
+        Finds("Secrets are stored without encryption: 2", facts);
+        Finds("Stored objects cannot be decrypted: 1", Healthy with { Api = new ApiFacts { UndecryptableObjects = 1 } });
         Assert.Empty(Find(facts with { Machine = facts.Machine with { IsDiskEncrypted = true } }));
     }
 

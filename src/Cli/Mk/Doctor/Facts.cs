@@ -55,5 +55,9 @@ public sealed record ApiFacts
 
     public IReadOnlyList<ClusterRoleBinding> ClusterRoleBindings { get; init; } = [];
 
-    public int Secrets { get; init; }
+    /// <summary>The number of Secrets that are stored without encryption.</summary>
+    public int UnencryptedSecrets { get; init; }
+
+    /// <summary>The number of objects whose key the API server does not have.</summary>
+    public int UndecryptableObjects { get; init; }
 }

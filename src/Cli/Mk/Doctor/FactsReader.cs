@@ -1,9 +1,11 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -37,12 +39,16 @@ internal static class FactsReader
         await using var client = KubeClient.FromKubeConfig(cluster.Paths.AdminKubeconfig, new KubeClientOptions { Timeout = ApiLimit });
         try
         {
+            var response = await client.Raw.SendAsync(HttpMethod.Get, "/metrics", default, null, "text/plain", cancellationToken);
+            var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
             return (new ApiFacts
             {
                 Pods = (await client.Resource<Pod>().ListAsync(null, null, cancellationToken)).Items,
                 ConfigMaps = (await client.Resource<ConfigMap>().ListAsync(null, null, cancellationToken)).Items,
                 ClusterRoleBindings = (await client.Resource<ClusterRoleBinding>().ListAsync(null, null, cancellationToken)).Items,
-                Secrets = (await client.Resource<Secret>().ListAsync(null, null, cancellationToken)).Items.Count,
+                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets")
+                    ?? (await client.Resource<Secret>().ListAsync(null, null, cancellationToken)).Items.Count), // an older server
+                UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
             }, "");
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or IOException)

@@ -30,7 +30,7 @@ public static class ApiServerHost
         using var storage = new StorageParts(options, time, logs);
         ILogger log = logs.CreateLogger("apiserver");
         var health = new HealthChecks();
-        var metrics = new MetricRegistry();
+        MetricRegistry metrics = storage.Metrics;
         using var lifetime = new ServerLifetime();
         await using ServiceProvider services = ServerServices.Build(options, storage, lifetime, time, logs);
         ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, logs);

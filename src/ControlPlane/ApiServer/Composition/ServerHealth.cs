@@ -21,6 +21,8 @@ public static class ServerHealth
         health.Add("informer-sync", HealthEndpoints.Readyz,
             () => caches.All.Count(c => !c.IsLoaded && !c.Resource.Schema.IsStructural) is > 0 and var n ? $"{n} caches are not filled yet" : null);
         health.Add("watch-cache", HealthEndpoints.Healthz | HealthEndpoints.Readyz, caches.Freshness.FeedTroubleAsync);
+        if (caches.Encryption.IsConfigured)
+            health.Add("kms-providers", HealthEndpoints.Healthz | HealthEndpoints.Readyz, caches.Encryption.CheckAsync);
         health.Add("shutdown", HealthEndpoints.Readyz, () => lifetime.IsEnding ? "process is shutting down" : null);
     }
 
@@ -33,5 +35,24 @@ public static class ServerHealth
         metrics.Observe("apiserver_registered_watchers", "Watches that are open.", () => caches.All.Sum(c => c.WatcherCount));
         metrics.Observe("apiserver_storage_reachable", "1 while the store answers with a quorum.",
             () => caches.Health.Down is null ? 1 : 0);
+        AddEncryptionMetrics(metrics, caches);
+    }
+
+    private static void AddEncryptionMetrics(MetricRegistry metrics, CacheSet caches)
+    {
+        // Several versions of a resource have caches of the same objects.
+        IEnumerable<KindCache> Stored() => caches.All.DistinctBy(c => c.Folder, StringComparer.Ordinal);
+        int WithOldKey(KindCache cache)
+        {
+            string current = caches.Encryption.CurrentKey(cache.Resource);
+            return caches.Encryption.Covers(cache.Resource) ? cache.CountByKey(key => key != current) : 0;
+        }
+
+        metrics.Observe("mk_apiserver_unencrypted_secrets", "Secrets that are stored without encryption.",
+            () => caches.For(caches.Find("", "secrets")!).CountByKey(key => key.Length == 0));
+        metrics.Observe("mk_apiserver_old_key_objects", "Objects of encrypted resources that are not stored with the current key.",
+            () => Stored().Sum(WithOldKey));
+        metrics.Observe("mk_apiserver_undecryptable_objects", "Objects that are stored but cannot be decrypted.",
+            () => Stored().Sum(c => c.UnreadableCount));
     }
 }

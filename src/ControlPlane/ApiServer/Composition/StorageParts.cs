@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -11,10 +14,11 @@ public sealed class StorageParts : IDisposable
     public StorageParts(ApiServerOptions options, TimeProvider time, ILoggerFactory logs)
     {
         ILogger log = logs.CreateLogger("storage");
+        Encryption = new StoreEncryption(options.Encryption, new Instruments(time, Metrics, log));
         Keys = new StorageKeys(options.Store.Prefix);
         Connection = new StoreConnection(options.Store, time, start: Environment.ProcessId);
         Client = new StoreClient(Connection, options.Store);
-        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, time, log);
+        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
         Leases = new LeasePool(Client, time);
         Fields = new FieldTracking(time);
@@ -22,6 +26,11 @@ public sealed class StorageParts : IDisposable
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, time, log);
     }
+
+    /// <summary>Those of the whole server.</summary>
+    public MetricRegistry Metrics { get; } = new();
+
+    public StoreEncryption Encryption { get; }
 
     public StorageKeys Keys { get; }
 
@@ -45,6 +54,7 @@ public sealed class StorageParts : IDisposable
 
     public void Dispose()
     {
+        Encryption.Dispose();
         Leases.Dispose();
         Connection.Dispose();
     }

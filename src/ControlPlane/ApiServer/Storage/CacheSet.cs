@@ -3,6 +3,7 @@ using System.Threading.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
 using Mvccpb;
@@ -23,14 +24,15 @@ public sealed partial class CacheSet
     private readonly TimeProvider _time;
 
     public CacheSet(IReadOnlyCollection<ResourceDescriptor> resources, StoreConnection connection, StoreClient client, StorageKeys keys,
-        TimeProvider time, ILogger log)
+        StoreEncryption encryption, TimeProvider time, ILogger log)
     {
         _time = time;
         _root = Encoding.UTF8.GetBytes(keys.Root);
-        _create = resource => new KindCache(resource, client, Feed!, keys, log);
+        _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log);
+        Encryption = encryption;
         Health = connection.Health;
         _revisions = new RevisionReader(client);
-        Feed = new StoreFeed(connection, time, log) { OnChange = Route, OnGap = InvalidateAll };
+        Feed = new StoreFeed(connection, time, log) { BeforeChanges = FetchKeysAsync, OnChange = Route, OnGap = InvalidateAll };
         Freshness = new CacheFreshness(Feed, connection.Health, _revisions, time);
         Add(resources);
     }
@@ -47,6 +49,7 @@ public sealed partial class CacheSet
         new LoopGroup(_time).Add("watch on the store", Feed.RunAsync)
             .Add("bookmarks", BookmarkAsync)
             .Add("filling", KeepFilledAsync)
+            .AddTask("encryption keys", FollowKeysAsync)
             .RunAsync(cancellationToken);
 
     /// <summary>Makes sure the cache is filled and has everything that was written before this call.</summary>

@@ -32,6 +32,8 @@ public sealed class CacheWatcher : IDisposable
         _bookmarks = bookmarks;
     }
 
+    internal ObjectFilter Filter => _filter;
+
     /// <summary>Whether the cache ended the watch because the client was too slow.</summary>
     public bool TooSlow => _tooSlow;
 

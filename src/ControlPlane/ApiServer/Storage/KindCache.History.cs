@@ -42,7 +42,7 @@ public sealed partial class KindCache
         CachedEvent[] changes;
         lock (_gate)
         {
-            if (_contents is not { } now || revision < _window.Start)
+            if (_contents is not { } now || revision < _window.Start || now.Unreadable.Count > 0)
                 return null;
             items = now.Items;
             changes = [.. _window.After(revision)];
@@ -73,17 +73,24 @@ public sealed partial class KindCache
     private async Task<Listing> ReadAsync(string end, bool serializable)
     {
         var items = new List<StoredObject>();
+        UnreadableObjects unreadable = UnreadableObjects.None;
         long revision = 0;
         for (string from = _folder; ;)
         {
             RangeResponse page = await _client.RangeAsync(from, end, revision, PageSize, serializable, CancellationToken.None);
             if (revision == 0)
                 revision = page.Header.Revision;
+            await _encryption.FetchKeysAsync(Resource, page.Kvs);
             foreach (KeyValue kv in page.Kvs)
-                if (Decode(kv) is { } obj)
+            {
+                Decoded decoded = Decode(kv);
+                if (decoded.Object is { } obj)
                     items.Add(obj);
+                else if (decoded.IsUnreadable)
+                    unreadable = unreadable.With(Tail(kv), kv);
+            }
             if (!page.More || page.Kvs.Count == 0)
-                return new Listing(items, revision);
+                return new Listing(items, unreadable, revision);
             from = page.Kvs[^1].Key.ToStringUtf8() + "\0";
         }
     }
@@ -110,11 +117,19 @@ public sealed partial class KindCache
         string tail = Tail(kv);
         return _contents?.Items.Find(tail) is { } now && now.ResourceVersion == kv.ModRevision
             ? Task.FromResult<StoredObject?>(now)
-            : _past.GetAsync(tail, kv.ModRevision, async stop =>
-                (await _client.GetAsync(_folder + tail, revision, stop)).Value is { } whole ? Decode(whole) : null, cancellationToken);
+            : _past.GetAsync(tail, kv.ModRevision, stop => ReadVersionAsync(tail, revision, stop), cancellationToken);
     }
 
-    private sealed record Listing(List<StoredObject> Items, long Revision);
+    private async Task<StoredObject?> ReadVersionAsync(string tail, long revision, CancellationToken cancellationToken)
+    {
+        if ((await _client.GetAsync(_folder + tail, revision, cancellationToken)).Value is not { } kv)
+            return null;
+        await _encryption.FetchKeysAsync(Resource, [kv]);
+        Decoded decoded = Decode(kv);
+        return decoded.IsUnreadable ? throw UnreadableObjects.Error(kv) : decoded.Object;
+    }
+
+    private sealed record Listing(List<StoredObject> Items, UnreadableObjects Unreadable, long Revision);
 }
 
 /// <summary>Objects at an earlier revision.</summary>

@@ -26,6 +26,7 @@ public sealed partial class KindCache
         {
             if (_contents is null)
                 throw Refilling();
+            _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
             if (since < _window.Start)
                 throw ApiErrors.TooOldResourceVersion(since, _window.Start);
             missed = [.. Missed(since, filter)];
@@ -42,6 +43,7 @@ public sealed partial class KindCache
         {
             if (_contents is null)
                 throw Refilling();
+            _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
             snapshot = Snapshot();
             _watchers.Add(watcher);
         }

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.Machinery.Api.Errors;
 using Mvccpb;
 
@@ -16,6 +17,7 @@ public sealed partial class KindCache
     private readonly List<CacheWatcher> _watchers = [];
     private readonly StoreClient _client;
     private readonly StoreFeed _feed;
+    private readonly StoreEncryption _encryption;
     private readonly ILogger _log;
     private readonly string _folder;
 
@@ -26,11 +28,13 @@ public sealed partial class KindCache
     private long _missing;
     private long _decodeErrors;
 
-    public KindCache(ResourceDescriptor resource, StoreClient client, StoreFeed feed, StorageKeys keys, ILogger log)
+    public KindCache(ResourceDescriptor resource, StoreClient client, StoreFeed feed, StorageKeys keys, StoreEncryption encryption,
+        ILogger log)
     {
         Resource = resource;
         _client = client;
         _feed = feed;
+        _encryption = encryption;
         _log = log;
         _folder = keys.Folder(resource);
     }
@@ -57,7 +61,7 @@ public sealed partial class KindCache
 
     internal string Folder => _folder;
 
-    private sealed record Contents(SortedObjects Items, long LastChange);
+    private sealed record Contents(SortedObjects Items, long LastChange, UnreadableObjects Unreadable);
 
     /// <summary>Loads the cache if it is not loaded yet.</summary>
     /// <exception cref="RpcException">The store cannot be read.</exception>
@@ -84,7 +88,7 @@ public sealed partial class KindCache
     {
         long seen = _feed.Revision; // must be read first: all changes up to it are in the contents
         Contents now = _contents ?? throw Refilling();
-        return new ObjectSnapshot(Math.Max(seen, now.LastChange), now.LastChange, now.Items);
+        return new ObjectSnapshot(Math.Max(seen, now.LastChange), now.LastChange, now.Items) { Unreadable = now.Unreadable };
     }
 
     /// <summary>Discards the contents because changes were lost. Ends all watches; the next reader loads the cache again.</summary>
@@ -129,7 +133,7 @@ public sealed partial class KindCache
         int gapsBefore = _gaps;
         long atLeast = Math.Max(_feed.Revision, _missing);
         await Task.Yield();
-        var (items, revision) = await ReadNowAsync(atLeast);
+        var (items, unreadable, revision) = await ReadNowAsync(atLeast);
         SortedObjects sorted = SortedObjects.From(items);
         lock (_gate)
         {
@@ -137,7 +141,7 @@ public sealed partial class KindCache
                 throw new RpcException(new Status(StatusCode.Aborted, "changes were missed while the cache was being filled"));
             _window.Reset(revision);
             // Readers take no lock: they must not see the contents without the changes that arrived in the meantime.
-            _contents = Apply(new Contents(sorted, revision), pending, []);
+            _contents = Apply(new Contents(sorted, revision, unreadable), pending, []);
             _pending = null;
         }
         StorageLog.CacheFilled(_log, Resource.QualifiedResource, items.Count, revision);
@@ -148,46 +152,30 @@ public sealed partial class KindCache
     private Contents Apply(Contents contents, IEnumerable<Event> changes, List<CachedEvent> applied)
     {
         foreach (Event change in changes)
-        {
-            if (ToCachedEvent(contents, change) is not { } cached)
-                continue;
-            SortedObjects items = contents.Items;
-            items = cached.Type == ChangeType.Deleted ? items.Without(cached.Object.Key) : items.With(cached.Object);
-            contents = new Contents(items, cached.Revision);
-            _window.Add(cached);
-            applied.Add(cached);
-        }
+            contents = Apply(contents, change, applied);
         return contents;
     }
 
-    /// <returns>Null if the contents already have the change, or if its value cannot be decoded.</returns>
-    private CachedEvent? ToCachedEvent(Contents contents, Event change)
+    private Contents Apply(Contents contents, Event change, List<CachedEvent> applied)
     {
         long revision = change.Kv.ModRevision;
         string tail = Tail(change.Kv);
         StoredObject? previous = contents.Items.Find(tail);
-        if (revision < contents.LastChange || previous?.ResourceVersion >= revision)
-            return null; // a change of the same revision as the last one can be new: see StoreFeed.OnChange
-        if (change.Type == Event.Types.EventType.Delete)
-            return previous is null ? null : new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(previous, revision), previous);
-        return Decode(change.Kv) is { } obj
-            ? new CachedEvent(previous is null ? ChangeType.Added : ChangeType.Modified, obj, previous)
-            : null;
-    }
-
-    private StoredObject? Decode(KeyValue kv)
-    {
-        try
-        {
-            return ObjectCodec.Decode(Resource, Tail(kv), kv.Value.Span, kv.ModRevision);
-        }
-        catch (Exception e)
-        {
-            // Any exception: one bad value must not prevent the others from being served.
-            Interlocked.Increment(ref _decodeErrors);
-            StorageLog.Undecodable(_log, kv.Key.ToStringUtf8(), e.Message);
-            return null;
-        }
+        KeyValue? unreadable = contents.Unreadable.Find(tail);
+        if (revision < contents.LastChange || (previous?.ResourceVersion ?? unreadable?.ModRevision) >= revision)
+            return contents; // a change of the same revision as the last one can be new: see StoreFeed.OnChange
+        bool isDelete = change.Type == Event.Types.EventType.Delete;
+        Decoded decoded = isDelete ? default : Decode(change.Kv);
+        if (unreadable is not null || decoded.IsUnreadable)
+            return Interrupt(contents, tail, revision, decoded, change.Kv);
+        if ((isDelete ? previous : decoded.Object) is not { } obj)
+            return contents;
+        CachedEvent cached = isDelete
+            ? new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(obj, revision), previous)
+            : new CachedEvent(previous is null ? ChangeType.Added : ChangeType.Modified, obj, previous);
+        _window.Add(cached);
+        applied.Add(cached);
+        return new Contents(isDelete ? contents.Items.Without(tail) : contents.Items.With(obj), revision, contents.Unreadable);
     }
 
     private string Tail(KeyValue kv) => System.Text.Encoding.UTF8.GetString(kv.Key.Span[_folder.Length..]);

@@ -17,7 +17,8 @@ public static class ObjectCodec
 
     /// <param name="tail">The key after the resource's folder: <c>namespace/name</c> or <c>name</c>.</param>
     /// <exception cref="JsonException">The value is not a JSON object with metadata.</exception>
-    public static StoredObject Decode(ResourceDescriptor resource, string tail, ReadOnlySpan<byte> value, long revision)
+    public static StoredObject Decode(ResourceDescriptor resource, string tail, ReadOnlySpan<byte> value, long revision,
+        string encryptionKey = "")
     {
         if (resource.StoredAs is { } form)
             value = ToBytes(form.FromStored(Parse(value)));
@@ -33,6 +34,7 @@ public static class ObjectCodec
             Labels = found.Labels ?? NoLabels,
             Fields = Fields(resource, json),
             Json = json,
+            EncryptionKey = encryptionKey,
         };
     }
 

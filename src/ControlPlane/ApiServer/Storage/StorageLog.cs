@@ -29,4 +29,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(8, LogLevel.Warning, "compaction failed and will be retried: {Reason}")]
     public static partial void CompactionFailed(ILogger log, string reason);
+
+    [LoggerMessage(9, LogLevel.Error, "stored object {Key} cannot be decrypted, so reads that could include it fail: {Reason}")]
+    public static partial void Undecryptable(ILogger log, string key, string reason);
 }

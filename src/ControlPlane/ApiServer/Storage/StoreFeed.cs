@@ -47,6 +47,9 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
     /// deleted at once.</summary>
     public required Action<IReadOnlyList<Event>> OnChange { get; init; }
 
+    /// <summary>Awaited before changes are passed on, so it must take a short time.</summary>
+    public Func<IReadOnlyList<Event>, ValueTask> BeforeChanges { get; init; } = _ => default;
+
     /// <summary>Called when changes were lost, with the revision up to which they are missing: what was derived from them must be read
     /// again.</summary>
     public required Action<long> OnGap { get; init; }
@@ -187,6 +190,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
                     Connected(call.RequestStream, member);
                 if (response.Canceled)
                     return Cancelled(response);
+                await BeforeChanges(response.Events);
                 Take(response);
             }
             return "the stream ended";

@@ -29,6 +29,9 @@ public sealed class StoredObject : ITypedObject
 
     public required byte[] Json { get; init; }
 
+    /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
+    public string EncryptionKey { get; init; } = "";
+
     public string Uid => JsonMember.Text(JsonMember.Metadata(Json), "uid"u8);
 
     /// <summary>The object for use in a request.</summary>

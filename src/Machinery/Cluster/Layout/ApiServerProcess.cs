@@ -43,6 +43,8 @@ public static class ApiServerProcess
                 $"--service-cluster-ip-range={ClusterNetwork.ServiceCidr}",
                 $"--control-plane-endpoint={ClusterNetwork.Machine}:{ClusterNetwork.LoadBalancerPort}",
                 "--authorization-mode=Node,RBAC",
+                $"--encryption-provider-config={paths.EncryptionConfig}",
+                "--encryption-provider-config-automatic-reload=true",
             ],
         };
     }

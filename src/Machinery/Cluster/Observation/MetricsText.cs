@@ -3,7 +3,7 @@ using System.Globalization;
 namespace MiniKube.Machinery.Cluster.Observation;
 
 /// <summary>The metrics of a process in the Prometheus text format.</summary>
-internal sealed class MetricsText(string text)
+public sealed class MetricsText(string text)
 {
     /// <summary>The sum over all series of a metric; null if it has none.</summary>
     /// <param name="includes">Selects series by the text of their labels, such as <c>verb="GET",code="200"</c>.</param>

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Pki;
@@ -21,6 +22,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         EnsureApiServer(cluster, frontProxy, store, plan);
         EnsureComponents(cluster, plan);
         if (!File.Exists(paths.PkiFile("sa.key"))) PemFiles.WriteRsaKeyPair(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
+        if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
         return _issued;
     }
 
@@ -33,6 +35,22 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         _isRenewal = true;
         return Ensure(plan);
     }
+
+    /// <summary>The key has a random name, so that it can be added to the file of another cluster that a backup is restored to.</summary>
+    private static string EncryptionConfiguration() => $$"""
+        # Secrets in the store and in its backups cannot be read without this key. Keep a copy of this file.
+        apiVersion: apiserver.config.k8s.io/v1
+        kind: EncryptionConfiguration
+        resources:
+        - resources: [secrets]
+          providers:
+          - aesgcm:
+              keys:
+              - name: key-{{RandomNumberGenerator.GetHexString(8, lowercase: true)}}
+                secret: "{{Convert.ToBase64String(RandomNumberGenerator.GetBytes(32))}}"
+          - identity: {} # reads Secrets that were stored without encryption
+
+        """;
 
     private CertificateAuthority Authority(string name, string commonName)
     {

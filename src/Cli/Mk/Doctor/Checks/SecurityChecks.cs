@@ -31,10 +31,17 @@ internal static partial class SecurityChecks
 
     public static IEnumerable<Finding> SecretsAreEncrypted(Facts facts)
     {
-        if (facts.Machine.IsDiskEncrypted || facts.Api!.Secrets == 0) yield break;
-        yield return new Finding(Severity.Warning, "Secrets are stored on a disk that is not encrypted",
-            "Whoever gets the disk or a backup can read them.",
-            "move the state folder to an encrypted disk (cryptsetup), and start with `mk up --state DIR`");
+        if (facts.Api!.UndecryptableObjects is > 0 and var lost)
+        {
+            yield return new Finding(Severity.Error, $"Stored objects cannot be decrypted: {lost}",
+                "Their key is missing or they are damaged. Every list that could include one of them fails.",
+                "add the key that they were written with to pki/encryption.yaml in the state folder; `mk logs apiserver-1` names them");
+        }
+
+        if (facts.Machine.IsDiskEncrypted || facts.Api.UnencryptedSecrets == 0) yield break;
+        yield return new Finding(Severity.Warning, $"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
+            "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
+            "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");
     }
 
     /// <summary>The name of a value that is a secret itself.</summary>

@@ -40,7 +40,7 @@ public sealed class ListVerb(CacheSet caches)
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } warning)
             request.Context.AddWarning(warning);
         ObjectSnapshot snapshot = cache.Snapshot();
-        return ListPage.Cut(filter, snapshot.Items, null, snapshot.Revision, query.PageSize);
+        return ListPage.Cut(filter, snapshot.For(filter), null, snapshot.Revision, query.PageSize);
     }
 
     private async ValueTask<ListPage> ContinueAsync(KindCache cache, ObjectFilter filter, ListQuery query,
@@ -53,7 +53,7 @@ public sealed class ListVerb(CacheSet caches)
         {
             await caches.CatchUpAsync(cache, cancellationToken);
             ObjectSnapshot snapshot = cache.Snapshot();
-            return ListPage.Cut(filter, snapshot.Items, token.Start, snapshot.Revision, query.PageSize);
+            return ListPage.Cut(filter, snapshot.For(filter), token.Start, snapshot.Revision, query.PageSize);
         }
         try
         {

@@ -124,7 +124,7 @@ public sealed partial class ObjectRegistry
         CancellationToken cancellationToken)
     {
         var result = new UpdateResult(obj, false);
-        if (c.DryRun || obj.HasSameContent(old))
+        if (c.DryRun || (obj.HasSameContent(old) && !await HasOldKeyAsync(c.Resource, old.Metadata, cancellationToken)))
             return Attempt<UpdateResult>.Unwritten(result);
         ObjectMetadata metadata = obj.Metadata;
         bool finished = metadata.IsBeingDeleted && metadata.DeletionGracePeriodSeconds is null or 0

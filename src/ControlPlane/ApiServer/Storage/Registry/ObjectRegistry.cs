@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Runtime.ExceptionServices;
+using System.Security.Cryptography;
 using Grpc.Core;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.Machinery.Api.Errors;
 using Mvccpb;
 
@@ -21,20 +23,39 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     public IFieldManagement Fields { get; init; } = NoFieldManagement.Instance;
 
     /// <summary>The object as the store has it now, or null.</summary>
-    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken)
+    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
+        await ReadAsync(resource, ns, name, cancellationToken) is var (plain, revision)
+            ? await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken)
+            : null;
+
+    private async ValueTask<(Plaintext Plain, long Revision)?> ReadAsync(ResourceDescriptor resource, string ns, string name,
+        CancellationToken cancellationToken)
     {
+        KeyValue? value = null;
         try
         {
-            var (value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
-            return value is null
-                ? null
-                : await resource.ToServedAsync(ObjectCodec.Read(resource, value.Value.Span, value.ModRevision), cancellationToken);
+            (value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
+            if (value is null)
+                return null;
+            await caches.Encryption.FetchKeysAsync(resource, [value]);
+            return (caches.Encryption.Decrypt(resource, value), value.ModRevision);
         }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: false);
         }
+        catch (CryptographicException)
+        {
+            throw UnreadableObjects.Error(value!);
+        }
     }
+
+    /// <summary>Whether the object is stored with another key than the current one. Then an update that changes nothing is written too, which
+    /// is how keys are rotated.</summary>
+    private async ValueTask<bool> HasOldKeyAsync(ResourceDescriptor resource, ObjectMetadata metadata, CancellationToken cancellationToken) =>
+        caches.Encryption.Covers(resource)
+        && await ReadAsync(resource, metadata.Namespace, metadata.Name, cancellationToken) is var (plain, _)
+        && plain.Key != caches.Encryption.CurrentKey(resource);
 
     /// <summary>
     /// Writes the object if the store has it at the expected revision (0: not at all). A written object has its new resourceVersion. Once
@@ -45,10 +66,11 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         cancellationToken.ThrowIfCancellationRequested();
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, cancellationToken));
+        byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, cancellationToken) : 0;
-            WriteResult result = await client.PutAsync(key, expected, bytes, lease, CancellationToken.None);
+            WriteResult result = await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.Read(resource, bytes, result.Revision).Json);
             else if (result.Written)
