@@ -38,7 +38,8 @@ public static class ConfigurationFile
         {
             return build(Parse(File.ReadAllBytes(path), type));
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or DecodeException or CryptographicException)
+        catch (Exception e)
+            when (e is IOException or UnauthorizedAccessException or DecodeException or CryptographicException or ArgumentException)
         {
             throw new ConfigurationException($"--{flag} {path}: {e.Message}");
         }

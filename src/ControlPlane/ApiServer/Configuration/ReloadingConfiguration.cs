@@ -44,7 +44,8 @@ public sealed class ReloadingConfiguration<T>(string subject, string path, Func<
         string name = $"apiserver_{subject}_config_controller_automatic_reload";
         instruments.Metrics.Counter($"{name}s_total", $"Total number of automatic reloads of the {subject} configuration.", "status")
             .With(status).Increment();
-        instruments.Metrics.Gauge($"{name}_last_timestamp_seconds", $"Timestamp of the last reload of the {subject} configuration.", "status")
+        instruments.Metrics.Gauge($"{name}_last_timestamp_seconds", $"Timestamp of the last reload of the {subject} configuration.",
+            "status")
             .With(status).Set(instruments.Time.GetUtcNow().ToUnixTimeSeconds());
     }
 }

@@ -4,8 +4,8 @@ using Mvccpb;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>The objects of a kind that exist but cannot be decrypted. A read that could include one of them fails: a client that did not get
-/// the object would conclude that it was deleted. Immutable.</summary>
+/// <summary>The objects of a kind that exist but cannot be decrypted. A read that could include one of them fails: a client that did not
+/// get the object would conclude that it was deleted. Immutable.</summary>
 public sealed class UnreadableObjects
 {
     private readonly ImmutableDictionary<string, KeyValue> _values;

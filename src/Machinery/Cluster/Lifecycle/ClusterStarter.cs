@@ -35,6 +35,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         _spec.Save(_paths);
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
             _ => "pause, busybox, the example's web server and the add-ons are available");
+        await StopServersWithoutKeyAsync(cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec.Nodes, cancellationToken),
@@ -97,6 +98,15 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),
                 cancellationToken).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A cluster without an encryption key gets one. An API server that went on running without it could not read the Secrets
+    /// that the others write, and the console would restart API servers without it.</summary>
+    private async Task StopServersWithoutKeyAsync(CancellationToken cancellationToken)
+    {
+        if (File.Exists(_paths.EncryptionConfig)) return;
+        foreach (var process in cluster.Processes.Where(p => p.Spec.Kind is ProcessKind.ApiServer or ProcessKind.Console && p.IsRunning))
+            await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>HAProxy reads its configuration only when it starts, so it is stopped if that has changed.</summary>

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -63,7 +64,8 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
 
         string rewritten = await TouchAsync(server, "a");
 
-        Assert.StartsWith("k8s:enc:aesgcm:v1:two:", (await StoredAsync(server, "default", "a")).Value.ToStringUtf8(), StringComparison.Ordinal);
+        Assert.StartsWith("k8s:enc:aesgcm:v1:two:", (await StoredAsync(server, "default", "a")).Value.ToStringUtf8(),
+            StringComparison.Ordinal);
         Assert.Equal(rewritten, await TouchAsync(server, "a"));
     }
 
@@ -82,7 +84,8 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
 
         Func<object?>[] reads =
         [
-            () => snapshot.Find("default", "a"), () => snapshot.Items, () => snapshot.InNamespace("default"), () => snapshot.For(Filter("")),
+            () => snapshot.Find("default", "a"), () => snapshot.Items, () => snapshot.InNamespace("default"), () =>
+                snapshot.For(Filter("")),
             () => snapshot.For(Filter("", "a")), () => cache.WatchFromNow(Filter("default"), false, out _),
             () => cache.Watch(snapshot.Revision, Filter("default"), false, out _),
         ];
@@ -181,15 +184,39 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
         Assert.Equal(503, await CodeAsync(CreateAsync(server, "default", "c")));
     }
 
+    [Theory]
+    [InlineData("aesgcm")]
+    [InlineData("aescbc")]
+    [InlineData("secretbox")]
+    [InlineData("kms")]
+    public async Task What_Kubernetes_has_encrypted_is_read(string provider)
+    {
+        string[] recorded = File.ReadLines(Path.Combine(AppContext.BaseDirectory, "Storage/testdata/encrypted-by-kubernetes.txt"))
+            .Select(line => line.Split(' ')).Single(columns => columns[1] == provider);
+        var stored = new KeyValue
+        {
+            Key = ByteString.CopyFromUtf8($"/registry/{recorded[0]}/default/by-29001"),
+            Value = ByteString.FromBase64(recorded[2]),
+        };
+        StoreEncryption encryption = Server(provider == "kms" ? Plugin : $"{{{provider}: {{keys: [{EncryptionTests.Key1}]}}}}").Encryption;
+
+        await encryption.FetchKeysAsync(ConfigMaps, [stored]);
+
+        Assert.Equal("by-29001", ObjectCodec.Read(ConfigMaps, encryption.Decrypt(ConfigMaps, stored).Value.Span, 1).Metadata.Name);
+    }
+
     private static async Task<int> CodeAsync(Task request) => (await Assert.ThrowsAsync<StatusException>(() => request)).Code;
 
     private static ObjectFilter Filter(string ns, string? name = null) =>
         new(ConfigMaps, ns, Selector.Everything, name is null ? FieldSelector.Everything : FieldSelector.Equal("metadata.name", name));
 
-    private static RequestContext Context(string ns, string name) => Requests.Context(new InMemoryObjects(), "", "configmaps", ns: ns, name: name);
+    private static RequestContext Context(string ns, string name) =>
+        Requests.Context(new InMemoryObjects(), "", "configmaps", ns: ns, name: name);
 
-    private static Task<ApiObject> CreateAsync(StorageParts server, string ns, string name) => server.Registry.CreateAsync(Context(ns, name),
-        new ApiObject(Requests.Json($$$"""{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"{{{name}}}"}}""")), NoAdmission.Instance,
+    private static Task<ApiObject> CreateAsync(StorageParts server, string ns, string name) =>
+        server.Registry.CreateAsync(Context(ns, name),
+        new ApiObject(Requests.Json($$$"""{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"{{{name}}}"}}""")),
+            NoAdmission.Instance,
         default);
 
     /// <returns>The resourceVersion after an update that changes nothing.</returns>

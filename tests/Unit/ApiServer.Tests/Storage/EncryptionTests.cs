@@ -70,9 +70,9 @@ public sealed class EncryptionTests : IDisposable
     public void Unencrypted_values_need_the_provider_identity()
     {
         using var with = Load($"{{resources: [secrets], providers: [{Gcm}, {{identity: {{}}}}]}}");
-        using var without = Load($"{{resources: [secrets], providers: [{Gcm}]}}");
-
         Assert.Equal("", with.Decrypt(Secrets, Stored(Plain)).Key);
+
+        using var without = Load($"{{resources: [secrets], providers: [{Gcm}]}}");
         Assert.Throws<CryptographicException>(() => without.Decrypt(Secrets, Stored(Plain)));
     }
 
@@ -136,5 +136,6 @@ public sealed class EncryptionTests : IDisposable
         new() { Key = ByteString.CopyFromUtf8(path), Value = ByteString.CopyFrom(value) };
 
     private StoreEncryption Load(string rules) =>
-        new(new EncryptionOptions { ConfigFile = _files.Write("encryption.yaml", File(rules)), AutomaticReload = true }, _files.Instruments);
+        new(new EncryptionOptions { ConfigFile = _files.Write("encryption.yaml", File(rules)), AutomaticReload = true },
+            _files.Instruments);
 }

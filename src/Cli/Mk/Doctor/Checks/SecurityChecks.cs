@@ -38,7 +38,7 @@ internal static partial class SecurityChecks
                 "add the key that they were written with to pki/encryption.yaml in the state folder; `mk logs apiserver-1` names them");
         }
 
-        if (facts.Machine.IsDiskEncrypted || facts.Api.UnencryptedSecrets == 0) yield break;
+        if (facts.Machine.IsDiskEncrypted || facts.Api!.UnencryptedSecrets == 0) yield break;
         yield return new Finding(Severity.Warning, $"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
             "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
             "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");

@@ -2,7 +2,8 @@ using System.Security.Cryptography;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 
-/// <summary>AES-GCM: a random nonce, the ciphertext, the tag. The tag covers the path, so a value cannot be copied to another one.</summary>
+/// <summary>AES-GCM: a random nonce, the ciphertext, the tag. The tag covers the path, so a value cannot be copied to another
+/// one.</summary>
 internal sealed class AesGcmProvider(string name, byte[] key) : LocalProvider("aesgcm", name)
 {
     private const int NonceSize = 12;

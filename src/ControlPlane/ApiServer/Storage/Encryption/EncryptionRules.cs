@@ -57,9 +57,11 @@ internal sealed class EncryptionRules
         string[] parts = text.Split('.', 2);
         var (resource, group) = (parts[0], parts.Length > 1 ? parts[1] : "");
         string invalid = $"Invalid value: \"{text}\"";
-        Require(text != Any, field, $"{invalid}: use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources");
+        Require(text != Any, field,
+            $"{invalid}: use '*.' to encrypt all the resources from core API group or *.* to encrypt all resources");
         Require(!text.Any(char.IsUpper), field, $"{invalid}: resource name should not contain capital letters");
-        Require(group != EventsGroup, field, $"{invalid}: these objects are stored using the 'events' API group in etcd. Use 'events' instead");
+        Require(group != EventsGroup, field,
+            $"{invalid}: these objects are stored using the 'events' API group in etcd. Use 'events' instead");
         if (text == "*.*") return (Any, Any);
         Require(!group.Contains('*'), field, $"{invalid}: encrypting the same resource across groups is not supported");
         ResourceDescriptor[] builtIn = [.. ResourceTable.All.Where(r => r.Group == group && r.Virtual is null)];

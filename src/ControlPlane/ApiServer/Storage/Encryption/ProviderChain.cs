@@ -65,6 +65,7 @@ internal sealed class ProviderChain(IReadOnlyList<IEncryptionProvider?> provider
                 failure ??= e; // names may contain colons, so that one prefix can begin with another
             }
         }
-        throw failure ?? new CryptographicException("no matching prefix found: the key of the value is not in --encryption-provider-config");
+        throw failure
+            ?? new CryptographicException("no matching prefix found: the key of the value is not in --encryption-provider-config");
     }
 }

@@ -24,7 +24,8 @@ public sealed class StoreEncryption : IDisposable
         _operations = instruments.Metrics.Counter("apiserver_storage_transformation_operations_total",
             "Total number of encryptions (to_storage) and decryptions (from_storage).", "resource", "status", "transformation_type",
             "transformer_prefix");
-        ConfigurationFile.Require(options.ConfigFile.Length > 0 || !options.AutomaticReload, "--encryption-provider-config-automatic-reload",
+        ConfigurationFile.Require(options.ConfigFile.Length > 0 || !options.AutomaticReload,
+            "--encryption-provider-config-automatic-reload",
             "must be set with --encryption-provider-config");
         if (options.AutomaticReload)
         {
@@ -99,7 +100,8 @@ public sealed class StoreEncryption : IDisposable
     /// <summary>Reloads the file if it has changed, and follows changes of the plugins' keys.</summary>
     /// <returns>Null, or why a KMS plugin cannot be used.</returns>
     public async ValueTask<string?> CheckAsync(CancellationToken cancellationToken) =>
-        (await Task.WhenAll((_rules?.Invoke().Plugins ?? []).Select(p => p.CheckAsync(cancellationToken)))).FirstOrDefault(e => e is not null);
+        (await Task.WhenAll((_rules?.Invoke().Plugins ?? []).Select(p => p.CheckAsync(cancellationToken))))
+            .FirstOrDefault(e => e is not null);
 
     public void Dispose()
     {
@@ -110,7 +112,8 @@ public sealed class StoreEncryption : IDisposable
 
     /// <summary>Plugins keep their connections and their keys when the file is reloaded.</summary>
     private EncryptionRules Load(EncryptionOptions options) => ConfigurationFile.Load(EncryptionOptions.FileFlag, options.ConfigFile,
-        EncryptionJson.Default.EncryptionConfiguration, file => new EncryptionRules(file, settings => _plugins.GetOrAdd(settings, Connect)));
+        EncryptionJson.Default.EncryptionConfiguration, file =>
+        new EncryptionRules(file, settings => _plugins.GetOrAdd(settings, Connect)));
 
     private KmsProvider Connect(KmsConfiguration settings) =>
         new(settings.Name, new KmsPlugin(settings.Endpoint, ConfigurationFile.Duration(settings.Timeout, "timeout")), _instruments.Time);

@@ -50,9 +50,10 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         }
     }
 
-    /// <summary>Whether the object is stored with another key than the current one. Then an update that changes nothing is written too, which
-    /// is how keys are rotated.</summary>
-    private async ValueTask<bool> HasOldKeyAsync(ResourceDescriptor resource, ObjectMetadata metadata, CancellationToken cancellationToken) =>
+    /// <summary>Whether the object is stored with another key than the current one. Then an update that changes nothing is written too,
+    /// which is how keys are rotated.</summary>
+    private async ValueTask<bool> HasOldKeyAsync(ResourceDescriptor resource, ObjectMetadata metadata,
+        CancellationToken cancellationToken) =>
         caches.Encryption.Covers(resource)
         && await ReadAsync(resource, metadata.Namespace, metadata.Name, cancellationToken) is var (plain, _)
         && plain.Key != caches.Encryption.CurrentKey(resource);
