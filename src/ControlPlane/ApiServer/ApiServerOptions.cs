@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -73,6 +74,9 @@ public sealed record ApiServerOptions
 
     [FlagGroup]
     public AuthorizationOptions Authorization { get; init; } = new();
+
+    [FlagGroup]
+    public AuditOptions Audit { get; init; } = new();
 
     [FlagGroup]
     public AggregationOptions Aggregation { get; init; } = new();

@@ -50,11 +50,12 @@ public sealed class MutatingWebhooks(
         reinvocation.Enter(a.Object);
         var space = await RequestNamespace.FindAsync(a, cancellationToken);
         var matcher = new WebhookMatcher(a, space, served(), authorizer, cancellationToken);
-        foreach (var webhook in webhooks)
+        foreach (var (index, webhook) in webhooks.Index())
         {
             if (!reinvocation.Includes(webhook) || await matcher.MatchAsync(webhook) is not { } call) continue;
             var response = await _caller.ConcludeAsync(call, WebhookCaller.Prepare(call, mutates: true)(cancellationToken));
             var changed = response?.Patch is { Length: > 0 } patch && await ApplyAsync(call, patch, a, cancellationToken);
+            a.Context.Audit?.Mutated(webhook, reinvocation.Round, index, response, changed);
             reinvocation.OnCalled(webhook, webhook.IsRepeatable, changed);
         }
 

@@ -28,6 +28,7 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
         var request = AdmissionRequest.Of(a);
         var decisions = new PolicyAuthorizer(authorizer, a.User, cancellationToken);
         var refusals = new List<PolicyViolation>();
+        var audit = a.Context.Audit is { } audited ? new PolicyAudit(audited) : null;
         foreach (var policy in policies)
         {
             var binding = (ValidatingAdmissionPolicyBindingSpec)policy.Binding;
@@ -36,13 +37,18 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var scope = new PolicyScope(policy.Compiled, a, decisions, request, policy.Namespace, parameters, budget);
-                foreach (var violation in await PolicyEvaluation.EvaluateAsync(policy.Compiled, scope, policy.IgnoresErrors))
+                var annotate = audit?.AnnotationsOf(policy.Name);
+                foreach (var violation in await PolicyEvaluation.EvaluateAsync(policy.Compiled, scope, policy.IgnoresErrors, annotate))
+                {
                     Act(a, policy.Name, policy.BindingName, binding.ValidationActions, violation, refusals);
+                    audit?.Add(policy.Name, policy.BindingName, binding.ValidationActions, violation);
+                }
             }
 
             if (policy.Error is { } error && !policy.IgnoresErrors) refusals.Add(Refusal(policy.Name, policy.BindingName, error, "Invalid"));
         }
 
+        audit?.Publish();
         if (refusals.Count > 0) throw new StatusException(refusals[0].ResponseTo(a));
     }
 

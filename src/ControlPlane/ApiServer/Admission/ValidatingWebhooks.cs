@@ -37,6 +37,10 @@ public sealed class ValidatingWebhooks(
 
         Task<AdmissionResponse>[] answers = [.. calls.Select(c => c.SendAsync(cancellationToken))];
         await ((Task)Task.WhenAll(answers)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        foreach (var ((call, _), answer) in calls.Zip(answers)) await _caller.ConcludeAsync(call, answer);
+        foreach (var (index, (call, _)) in calls.Index())
+        {
+            if (await _caller.ConcludeAsync(call, answers[index]) is null)
+                attributes.Context.Audit?.FailedOpen("validating", call.Webhook, round: 0, index);
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.Machinery.Api.Errors;
 using Yarp.ReverseProxy.Forwarder;
@@ -11,7 +12,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
 {
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
-    private static readonly string[] OwnHeaders = ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", "Audit-Id"];
+    private static readonly string[] OwnHeaders =
+        ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", Auditor.IdHeader];
 
     public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
         string destinationPrefix, CancellationToken cancellationToken)
@@ -19,6 +21,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         proxyRequest.RequestUri = new Uri(destinationPrefix + target, AsWritten);
         proxyRequest.Headers.Host = null;
+        proxyRequest.Headers.Remove(Auditor.IdHeader);
+        proxyRequest.Headers.TryAddWithoutValidation(Auditor.IdHeader, httpContext.Response.Headers[Auditor.IdHeader].ToString());
         FrontProxyIdentity.Set(proxyRequest.Headers, user);
     }
 

@@ -60,6 +60,7 @@ public static class ApiServerHost
             .Add("caches", storage.Caches.RunAsync)
             .Add("custom resources", custom.RunAsync)
             .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
+            .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, stop);
     }

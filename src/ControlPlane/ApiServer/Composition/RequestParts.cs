@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -39,6 +40,7 @@ public static class RequestParts
         {
             Authenticator = services.GetRequiredService<IAuthenticator>(),
             IdentityHeaders = options.Authentication.RequestHeader,
+            Auditor = services.GetService<Auditor>(),
             Impersonate = services.GetRequiredService<Impersonation>().ResolveAsync,
             Resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
                 new RequestShares(), flows, new RequestCosts(storage.Caches), reach),

@@ -3,6 +3,8 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
@@ -33,6 +35,10 @@ public static class ServerServices
         services.AddAggregation(options.Aggregation, storage.Caches);
         services.AddSingleton(logs);
         services.AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)); // the forwarder would log whole URLs
+        var instruments = new Instruments(time, storage.Metrics, logs.CreateLogger("security"));
+        services.AddSingleton(instruments);
+        if (options.Audit != new AuditOptions())
+            services.AddSingleton(_ => new Auditor(options.Audit, instruments));
         services.AddSecurity(options.Authentication, options.Authorization);
         services.AddAdmission(options.Admission);
         return services.BuildServiceProvider();

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
@@ -23,7 +24,7 @@ public sealed class RequestContext
             from.Name);
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
-        (Services, Cancellation) = (from.Services, from.Cancellation);
+        (Services, Cancellation, Audit) = (from.Services, from.Cancellation, from.Audit);
         _warnings = from._warnings ??= [];
     }
 
@@ -65,6 +66,9 @@ public sealed class RequestContext
     public required IServiceProvider Services { get; init; }
 
     public CancellationToken Cancellation { get; init; }
+
+    /// <summary>Null unless the request is audited.</summary>
+    public AuditedRequest? Audit { get; init; }
 
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }

@@ -84,7 +84,7 @@ public sealed class WebhookClient
         return new HttpMessageInvoker(handler);
     }
 
-    private static async Task<byte[]> ReadAsync(HttpContent content, CancellationToken cancellationToken)
+    internal static async Task<byte[]> ReadAsync(HttpContent content, CancellationToken cancellationToken)
     {
         await using Stream stream = await content.ReadAsStreamAsync(cancellationToken);
         using var body = new MemoryStream();

@@ -137,6 +137,18 @@ public sealed class PodSecurityTests
         }
     }
 
+    [Fact]
+    public async Task Violations_are_audited()
+    {
+        var write = Pod("open", """{"name":"c","securityContext":{"privileged":true}}""");
+        await CheckAsync(write, null, new PodSecurityConfiguration { Defaults = new PodSecurityDefaults { Audit = "baseline" } });
+        var annotations = write.Context.Audit!.Annotations;
+        Assert.Equal("privileged:latest", annotations["pod-security.kubernetes.io/enforce-policy"]);
+        Assert.StartsWith("would violate PodSecurity \"baseline:latest\": privileged",
+            annotations["pod-security.kubernetes.io/audit-violations"],
+            StringComparison.Ordinal);
+    }
+
     private AdmissionAttributes Pod(string ns, string container, ControlPlane.ApiServer.Authentication.UserInfo? user = null) =>
         Write(_objects, "pods", $$$"""{"metadata":{"name":"p"},"spec":{"containers":[{{{container}}}]}}""", ns: ns, name: "p", user: user);
 

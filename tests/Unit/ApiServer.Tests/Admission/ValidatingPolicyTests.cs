@@ -118,6 +118,24 @@ public sealed class ValidatingPolicyTests
         Assert.Equal(["Validation failed for ValidatingAdmissionPolicy 'p' with binding 'b': please do not"], write.Context.Warnings);
     }
 
+    [Fact]
+    public async Task Failures_and_annotations_are_audited()
+    {
+        Policy("""
+            "validations":[{"expression":"true"},{"expression":"object.spec.replicas < 5","message":"too many"}],
+            "auditAnnotations":[{"key":"count","valueExpression":"string(object.spec.replicas)"},{"key":"none","valueExpression":"null"}]
+            """);
+        Bind("""{"policyName":"p","validationActions":["Audit"]}""");
+        var write = Write(6);
+        await Plugin().ValidateAsync(write, default);
+        Assert.Equal(
+            [
+                "p/count=6",
+                """validation.policy.admission.k8s.io/validation_failure=[{"message":"too many","policy":"p","binding":"b","expressionIndex":1,"validationActions":["Audit"]}]""",
+            ],
+            write.Context.Audit!.Annotations.Select(a => $"{a.Key}={a.Value}"));
+    }
+
     private void Policy(string spec) => _objects.With(Group, "validatingadmissionpolicies",
         $$$"""{"metadata":{"name":"p"},"spec":{"matchConstraints":{{{Rules}}},{{{spec}}}}}""");
 

@@ -163,6 +163,23 @@ public sealed class WebhookTests : IAsyncLifetime
         Assert.Empty(_hook.Requests);
     }
 
+    [Fact]
+    public async Task Patches_and_annotations_are_audited()
+    {
+        const string Change = """[{"op":"add","path":"/data/x","value":"y"}]""";
+        var answer = Patch(Change);
+        answer["auditAnnotations"] = new JsonObject { ["why"] = "because" };
+        _answer = (_, _) => answer;
+        Register("mutating", "a");
+        var write = Write();
+        await Mutating().AdmitAsync(write, default);
+        var annotations = write.Context.Audit!.Annotations;
+        Assert.Equal("because", annotations[$"{Name}/why"]);
+        Assert.Equal($$"""{"configuration":"a","webhook":"{{Name}}","mutated":true}""",
+            annotations["mutation.webhook.admission.k8s.io/round_0_index_0"]);
+        Assert.Contains(Change, annotations["patch.webhook.admission.k8s.io/round_0_index_0"], StringComparison.Ordinal);
+    }
+
     private static JsonObject Patch(string patch) => new()
     {
         ["allowed"] = true,

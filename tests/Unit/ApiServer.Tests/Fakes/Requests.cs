@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -31,6 +33,8 @@ internal static class Requests
             Objects = objects,
             Writer = objects,
             Services = collection.BuildServiceProvider(),
+            Audit = new AuditedRequest(new AuthorizationAttributes { User = user ?? User("alice"), Verb = verb },
+                new AuditDecision(AuditLevel.Request, [], false)),
         };
     }
 

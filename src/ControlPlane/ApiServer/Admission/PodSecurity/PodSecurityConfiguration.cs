@@ -20,8 +20,10 @@ public sealed record PodSecurityConfiguration
     [JsonIgnore]
     public SecurityPolicy Policy => field ??= Defaults.ToPolicy();
 
-    public bool Exempts(string ns, string user, string? runtimeClass) =>
-        Exemptions.Namespaces.Contains(ns) || Exemptions.Usernames.Contains(user) || ExemptsRuntimeClass(runtimeClass);
+    /// <returns>Why a pod is not checked, or null.</returns>
+    public string? Exemption(string ns, string user, string? runtimeClass) => Exemptions.Namespaces.Contains(ns) ? "namespace"
+        : Exemptions.Usernames.Contains(user) ? "user"
+        : ExemptsRuntimeClass(runtimeClass) ? "runtimeClass" : null;
 
     public bool ExemptsRuntimeClass(string? runtimeClass) =>
         !string.IsNullOrEmpty(runtimeClass) && Exemptions.RuntimeClasses.Contains(runtimeClass);

@@ -15,6 +15,8 @@ public sealed class PodSecurityPlugin(PodSecurityConfiguration configuration, Ti
 {
     public const string PluginName = "PodSecurity";
 
+    private const string Annotations = "pod-security.kubernetes.io/";
+
     // Names and values in a violation come from the client.
     private const int MaxLogged = 2000;
 
@@ -68,12 +70,20 @@ public sealed class PodSecurityPlugin(PodSecurityConfiguration configuration, Ti
     private async ValueTask CheckAsync(AdmissionAttributes a, ObjectMeta? metadata, PodSpec? spec, bool isPod,
         CancellationToken cancellationToken)
     {
-        if (configuration.Exempts(a.Namespace, a.User.Name, spec?.RuntimeClassName)) return;
+        if (configuration.Exemption(a.Namespace, a.User.Name, spec?.RuntimeClassName) is { } exemption)
+        {
+            a.Context.Audit?.Annotate(Annotations + "exempt", exemption);
+            return;
+        }
+
         var policy = SecurityPolicy.Of(await LabelsAsync(a, cancellationToken), configuration.Policy, new List<FieldError>());
+        if (isPod) a.Context.Audit?.Annotate(Annotations + "enforce-policy", policy.Enforce.ToString());
         if (policy.IsPrivileged) return;
         var pod = SecuredPod.Of(metadata, spec);
+        var noted = Describe(policy.Audit, pod);
+        if (noted is not null) a.Context.Audit?.Annotate(Annotations + "audit-violations", "would violate PodSecurity " + noted);
         if (isPod && Describe(policy.Enforce, pod) is { } refusal) throw a.Forbidden("violates PodSecurity " + refusal);
-        if (Describe(policy.Audit, pod) is { } noted)
+        if (noted is not null && a.Context.Audit is null)
             AdmissionLog.PodSecurityViolated(log, a.Resource.QualifiedResource, a.Namespace, a.ObjectName, a.User.Name,
                 noted[..Math.Min(noted.Length, MaxLogged)]);
         if (Describe(policy.Warn, pod) is { } warning) a.Context.AddWarning("would violate PodSecurity " + warning);

@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// <param name="Reason">Of the answer: Unauthorized, Forbidden, Invalid or RequestEntityTooLarge.</param>
 internal sealed record PolicyViolation(string Message, string Reason = "Invalid")
 {
+    /// <summary>Of the validation that has failed.</summary>
+    public int Index { get; init; }
+
     public Status ResponseTo(AdmissionAttributes a)
     {
         var status = a.Forbidden(Message).Status;
@@ -23,29 +26,34 @@ internal sealed record PolicyViolation(string Message, string Reason = "Invalid"
 /// <summary>Applies the rules of a policy.</summary>
 internal static class PolicyEvaluation
 {
+    private const int MaxAnnotationLength = 10 * 1024;
+
     private static readonly PolicyViolation[] None = [];
 
     /// <param name="ignoresErrors">An expression that fails refuses nothing.</param>
+    /// <param name="annotate">Gets the keys and values of audit annotations.</param>
     public static async ValueTask<IReadOnlyList<PolicyViolation>> EvaluateAsync(
-        CompiledPolicy policy, PolicyScope scope, bool ignoresErrors)
+        CompiledPolicy policy, PolicyScope scope, bool ignoresErrors, Action<string, string>? annotate)
     {
         var (matches, error) = await MatchAsync(policy, scope);
         if (error is not null && !ignoresErrors) return [new PolicyViolation(error)];
         if (!matches) return None;
         var violations = new List<PolicyViolation>();
-        foreach (var validation in policy.Validations)
+        foreach (var (index, validation) in policy.Validations.Index())
         {
             var value = await scope.EvaluateAsync(validation.Expression);
-            if (value.IsError && !ignoresErrors) violations.Add(new PolicyViolation(value.Error!));
+            if (value.IsError && !ignoresErrors) violations.Add(new PolicyViolation(value.Error!) { Index = index });
             if (value.IsError || value.IsTrue) continue;
-            violations.Add(new PolicyViolation(await MessageAsync(validation, scope), validation.Rule.Reason ?? "Invalid"));
+            violations.Add(
+                new PolicyViolation(await MessageAsync(validation, scope), validation.Rule.Reason ?? "Invalid") { Index = index });
         }
 
-        // The server keeps no audit log, so annotations are not published. An expression that fails still counts.
-        foreach (var (_, expression) in policy.AuditAnnotations)
+        foreach (var (key, expression) in policy.AuditAnnotations)
         {
-            if (await scope.EvaluateAsync(expression) is { IsError: true } failure && !ignoresErrors)
-                violations.Add(new PolicyViolation(failure.Error!));
+            var value = await scope.EvaluateAsync(expression);
+            if (value.IsError && !ignoresErrors) violations.Add(new PolicyViolation(value.Error!));
+            if (value.Kind == CelKind.String && value.AsString.Trim() is { Length: > 0 } text)
+                annotate?.Invoke(key, text[..Math.Min(text.Length, MaxAnnotationLength)]);
         }
 
         return violations;

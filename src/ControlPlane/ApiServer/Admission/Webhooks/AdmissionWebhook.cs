@@ -6,9 +6,11 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
 /// <summary>A webhook of a configuration, ready to be matched and called.</summary>
-internal sealed class AdmissionWebhook(IAdmissionWebhook settings, WebhookClients clients)
+internal sealed class AdmissionWebhook(string configuration, IAdmissionWebhook settings, WebhookClients clients)
 {
     private const int DefaultTimeoutSeconds = 10;
+
+    public string Configuration => configuration;
 
     public string Name => settings.Name;
 

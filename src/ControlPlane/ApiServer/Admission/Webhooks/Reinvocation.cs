@@ -12,6 +12,9 @@ internal sealed class Reinvocation
     private bool _isNeeded;
     private byte[]? _lastOutput;
 
+    /// <summary>0 or 1.</summary>
+    public int Round => _isSecond ? 1 : 0;
+
     /// <summary>Begins the second pass, if there has to be one.</summary>
     public bool TryBegin()
     {

@@ -66,6 +66,12 @@ internal sealed class WebhookCaller(ILogger log)
     private void Annotate(WebhookCall call, string key, string value)
     {
         var a = call.Request;
+        if (a.Context.Audit is { } audit)
+        {
+            audit.Annotate($"{call.Webhook.Name}/{key}", value);
+            return;
+        }
+
         AdmissionLog.WebhookAnnotated(log, call.Webhook.Name, a.Resource.QualifiedResource, a.Namespace, a.ObjectName, a.User.Name,
             OneLine(key), OneLine(value));
     }

@@ -34,5 +34,5 @@ internal sealed class WebhookConfigurations(
     }
 
     private AdmissionWebhook[] Prepare(StoredObject configuration) =>
-        [.. (read(configuration) ?? []).Select(w => new AdmissionWebhook(w, clients))];
+        [.. (read(configuration) ?? []).Select(w => new AdmissionWebhook(configuration.Name, w, clients))];
 }

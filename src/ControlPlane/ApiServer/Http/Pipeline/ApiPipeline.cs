@@ -2,6 +2,7 @@ using Grpc.Core;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -9,13 +10,22 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
-/// <summary>The pipeline of every request: open paths, authentication, impersonation, authorization, and the requested resource or path.
-/// Every error is converted to a Status here.</summary>
+/// <summary>The pipeline of every request: open paths, authentication, audit, impersonation, authorization, and the requested resource or
+/// path. Every error is converted to a Status here.</summary>
 public sealed class ApiPipeline
 {
+    /// <summary>Only for audit events. A write may have been applied nevertheless.</summary>
+    private static readonly StatusException Disconnected = ApiErrors.Timeout("the client disconnected before the response");
+
     public required IAuthenticator Authenticator { get; init; }
 
     public RequestHeaderOptions IdentityHeaders { get; init; } = new();
+
+    /// <summary>Null if nothing is audited.</summary>
+    public Auditor? Auditor { get; init; }
+
+    /// <summary>Whether a request for health or version is answered without looking at its credentials.</summary>
+    public Func<PathString, bool> IsOpen { get; init; } = _ => true;
 
     public required Func<HttpContext, UserInfo, CancellationToken, ValueTask<UserInfo>> Impersonate { get; init; }
 
@@ -30,63 +40,77 @@ public sealed class ApiPipeline
     public async Task InvokeAsync(HttpContext http)
     {
         RequestTrace trace = Observer.Begin();
-        http.Response.Headers["Audit-Id"] = Guid.NewGuid().ToString("D");
+        http.Response.Headers[Auditor.IdHeader] = Auditor.IdOf(http.Request);
         http.Response.Headers.CacheControl = "no-cache, private";
+        StatusException? error = null;
         try
         {
             await RouteAsync(http, trace);
         }
-        catch (StatusException e)
-        {
-            await AnswerAsync(http, e);
-        }
-        catch (Exception e)
-            when (http.RequestAborted.IsCancellationRequested || e is ConnectionResetException or ConnectionAbortedException)
+        catch (Exception e) when (e is not StatusException
+            && (http.RequestAborted.IsCancellationRequested || e is ConnectionResetException or ConnectionAbortedException))
         {
             // The client has disconnected. Otherwise Kestrel would try to read the rest of the request, and log an error.
+            error = http.Response.HasStarted ? null : Disconnected;
             http.Abort();
-        }
-        catch (RpcException e)
-        {
-            await AnswerAsync(http, StoreErrors.ToStatus(e, RequestVerbs.IsWrite(trace.Verb)));
-        }
-        catch (BadHttpRequestException e)
-        {
-            await AnswerAsync(http, ApiErrors.BadRequest(e.Message, e));
         }
         catch (Exception e)
         {
-            ApiLog.Failed(Log, e, http.Request.Method, http.Request.Path);
-            await AnswerAsync(http, ApiErrors.InternalError("an unexpected error occurred; see the log of the API server"));
+            await AnswerAsync(http, error = ToStatus(http, trace, e));
         }
         finally
         {
             Observer.End(http, trace);
+            if (Auditor is not null)
+                await Auditor.EndAsync(http, trace, error);
+        }
+    }
+
+    private StatusException ToStatus(HttpContext http, RequestTrace trace, Exception failure)
+    {
+        switch (failure)
+        {
+            case StatusException e:
+                return e;
+            case RpcException e:
+                return StoreErrors.ToStatus(e, RequestVerbs.IsWrite(trace.Verb));
+            case BadHttpRequestException e:
+                return ApiErrors.BadRequest(e.Message, e);
+            default:
+                ApiLog.Failed(Log, failure, http.Request.Method, http.Request.Path);
+                AuditedRequest.Of(http)?.HasPanicked = true;
+                return ApiErrors.InternalError("an unexpected error occurred; see the log of the API server");
         }
     }
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {
-        if (await Paths.TryOpenAsync(http))
-            return;
-        UserInfo user = await IdentifyAsync(http);
-        trace.User = user.Name;
-        if (!RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info))
+        if (IsOpen(http.Request.Path) && await Paths.TryOpenAsync(http))
         {
-            await Paths.HandleAsync(http, user);
+            if (Auditor is not null)
+                await Auditor.BeginAsync(http, trace, UserInfo.Anonymous);
             return;
         }
-        await Resources.HandleAsync(http, info, user, trace);
+        UserInfo user = await IdentifyAsync(http, trace);
+        trace.User = user.Name;
+        if (RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info))
+            await Resources.HandleAsync(http, info, user, trace);
+        else if (!await Paths.TryOpenAsync(http))
+            await Paths.HandleAsync(http, user);
     }
 
-    private async ValueTask<UserInfo> IdentifyAsync(HttpContext http)
+    private async ValueTask<UserInfo> IdentifyAsync(HttpContext http, RequestTrace trace)
     {
         AuthenticationResult result = await Authenticator.AuthenticateAsync(http, http.RequestAborted);
         if (result.Error is not null && result.User is null)
             ApiLog.Unauthenticated(Log, result.Error);
-        if (result.User is not { } user)
+        if (result.User is not { } caller)
             throw ApiErrors.Unauthorized();
-        user = await Impersonate(http, user, http.RequestAborted);
+        if (Auditor is not null)
+            await Auditor.BeginAsync(http, trace, caller);
+        UserInfo user = await Impersonate(http, caller, http.RequestAborted);
+        if (!ReferenceEquals(user, caller))
+            AuditedRequest.Of(http)?.ImpersonatedUser = user;
         CallerCredentials.Remove(http.Request.Headers, IdentityHeaders);
         return user;
     }

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -26,13 +27,9 @@ public sealed class PathRequests(
     /// <exception cref="StatusException">403, 404 or 429.</exception>
     public async Task HandleAsync(HttpContext http, UserInfo user)
     {
-        var attributes = new AuthorizationAttributes
-        {
-            User = user,
-            Verb = http.Request.Method.ToLowerInvariant(),
-            Path = http.Request.Path.Value ?? "",
-        };
+        AuthorizationAttributes attributes = Attributes(http.Request, user);
         AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
+        AuditedRequest.Of(http)?.Authorized(decision);
         if (!decision.IsAllowed)
             throw Refusals.Forbidden(attributes, decision.Reason);
         var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
@@ -42,4 +39,7 @@ public sealed class PathRequests(
                 return;
         throw ApiErrors.PathNotFound();
     }
+
+    internal static AuthorizationAttributes Attributes(HttpRequest request, UserInfo user) =>
+        new() { User = user, Verb = request.Method.ToLowerInvariant(), Path = request.Path.Value ?? "" };
 }

@@ -19,6 +19,9 @@ public sealed class RequestTrace(long start, Gauge streams)
 
     public string User { get; set; } = "";
 
+    /// <summary>Whether the audit policy has been applied.</summary>
+    public bool IsAudited { get; set; }
+
     public void Describe(string verb, RequestInfo info)
     {
         Verb = verb;

@@ -7,7 +7,10 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 public static class RequestVerbs
 {
     /// <exception cref="StatusException">405: no resource supports the method.</exception>
-    public static string Of(HttpRequest request, RequestInfo info)
+    public static string Of(HttpRequest request, RequestInfo info) => Find(request, info) ?? throw ApiErrors.MethodNotAllowed();
+
+    /// <returns>Null if no resource supports the method.</returns>
+    public static string? Find(HttpRequest request, RequestInfo info)
     {
         bool named = info.Name.Length > 0;
         bool watches = info.WatchPrefix || (info.Subresource.Length == 0 && ListQuery.Flag(request.Query, "watch"));
@@ -18,7 +21,7 @@ public static class RequestVerbs
             "PUT" when named => "update",
             "PATCH" when named => "patch",
             "DELETE" => named ? "delete" : "deletecollection",
-            _ => throw ApiErrors.MethodNotAllowed(),
+            _ => null,
         };
     }
 

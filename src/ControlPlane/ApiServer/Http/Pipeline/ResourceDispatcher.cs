@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -78,6 +79,8 @@ public sealed class ResourceDispatcher
     private async Task DeleteAsync(ApiRequest request, bool collection)
     {
         DeleteOptions options = DeleteOptionsBody.Read(request);
+        if (request.Body.Length > 0)
+            request.Context.Audit?.SetRequest(ApiJson.ToDocument(options));
         if (options.DryRun is { Count: > 0 } && !request.Context.DryRun)
             request = request with { Context = request.Context.AsDryRun() };
         if (collection)

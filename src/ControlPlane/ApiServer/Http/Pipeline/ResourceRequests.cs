@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -42,6 +43,7 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context);
+        context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         await dispatcher.DispatchAsync(new ApiRequest(http, info, context, body) { Admitted = admitted, Projection = projection }, query);
     }
 
@@ -92,8 +94,17 @@ public sealed class ResourceRequests(
 
     private async ValueTask AuthorizeAsync(HttpContext http, RequestInfo info, UserInfo user, string verb)
     {
+        AuthorizationAttributes attributes = Attributes(http.Request, info, user, verb);
+        AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
+        AuditedRequest.Of(http)?.Authorized(decision);
+        if (!decision.IsAllowed)
+            throw Refusals.Forbidden(attributes, decision.Reason);
+    }
+
+    internal static AuthorizationAttributes Attributes(HttpRequest request, RequestInfo info, UserInfo user, string verb)
+    {
         bool collection = verb is "list" or "watch" or "deletecollection";
-        var attributes = new AuthorizationAttributes
+        return new AuthorizationAttributes
         {
             User = user,
             Verb = verb,
@@ -103,14 +114,11 @@ public sealed class ResourceRequests(
             Resource = info.ResourceName,
             Subresource = info.Subresource,
             Namespace = info is { Group: "", ResourceName: "namespaces" } ? info.Name : info.Namespace,
-            Name = info.Name.Length > 0 ? info.Name : collection ? SelectedName(http.Request) : "",
-            Path = http.Request.Path.Value ?? "",
-            FieldSelector = collection ? ListQuery.Text(http.Request.Query, "fieldSelector") : null,
-            LabelSelector = collection ? ListQuery.Text(http.Request.Query, "labelSelector") : null,
+            Name = info.Name.Length > 0 ? info.Name : collection ? SelectedName(request) : "",
+            Path = request.Path.Value ?? "",
+            FieldSelector = collection ? ListQuery.Text(request.Query, "fieldSelector") : null,
+            LabelSelector = collection ? ListQuery.Text(request.Query, "labelSelector") : null,
         };
-        AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
-        if (!decision.IsAllowed)
-            throw Refusals.Forbidden(attributes, decision.Reason);
     }
 
     /// <exception cref="StatusException">404: there is no such resource, or it is not found at this path.</exception>
@@ -142,6 +150,7 @@ public sealed class ResourceRequests(
             Writer = reach.Writer,
             Services = reach.Services,
             Cancellation = http.RequestAborted,
+            Audit = AuditedRequest.Of(http),
         };
     }
 

@@ -23,12 +23,19 @@ public static class ListResponse
         long size = page.Items.Sum(i => (long)i.Json.Length + 1);
         if (size > (format.Yaml || format.Pretty ? WholeBytes : BodySender.PieceBytes))
         {
+            if (request.Context.Audit is { } audit && audit.TakesResponse(size))
+                audit.SetResponse(Whole(writer, page, size));
             await SendAsync(request.Http, writer, format, page, size);
             return;
         }
+        await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, Whole(writer, page, size));
+    }
+
+    private static ReadOnlyMemory<byte> Whole(ObjectWriter writer, ListPage page, long size)
+    {
         var buffer = new ArrayBufferWriter<byte>((int)size + 512);
         writer.WriteList(buffer, page.Items, page.Revision, page.Continue, page.Remaining);
-        await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, buffer.WrittenMemory);
+        return buffer.WrittenMemory;
     }
 
     private static async Task SendAsync(HttpContext http, ObjectWriter writer, ResponseFormat format, ListPage page, long size)

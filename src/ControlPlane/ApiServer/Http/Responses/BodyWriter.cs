@@ -3,6 +3,7 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 
@@ -15,6 +16,7 @@ public static class BodyWriter
 
     public static ValueTask WriteAsync(HttpContext http, int status, ResponseFormat format, ReadOnlyMemory<byte> json)
     {
+        AuditedRequest.Of(http)?.SetResponse(json);
         if (format.Yaml)
             json = YamlText.From(json);
         else if (format.Pretty)

@@ -17,9 +17,11 @@ public static class ObjectBody
         if (type is not ("" or "application/json" or "application/yaml" or ProtobufBody.MediaType)
             || (type == ProtobufBody.MediaType && schema.IsStructural))
             throw ApiErrors.UnsupportedMediaType(Accepted);
-        return new ApiObject(type == ProtobufBody.MediaType
+        var obj = new ApiObject(type == ProtobufBody.MediaType
             ? BodyDecoder.Decode(ProtobufBody.Decode(request.Body, schema), schema, validation, request.Context.AddWarning)
             : BodyDecoder.Decode(request.Body, type == "application/yaml", schema, validation, request.Context.AddWarning));
+        request.Context.Audit?.SetRequest(obj.Document);
+        return obj;
     }
 
     /// <summary>The content type without parameters, in lower case; empty if there is none.</summary>

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -23,7 +25,8 @@ public sealed class ValidatingAdmissionPolicyBindingStrategy : TypedStrategy<Val
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        obj.As<ValidatingAdmissionPolicyBinding>().Spec?.ValidationActions.Contains("Audit") == true
+        c.Services.GetService<Auditor>() is null
+        && obj.As<ValidatingAdmissionPolicyBinding>().Spec?.ValidationActions.Contains("Audit") == true
             ? ["spec.validationActions: Audit has no effect, since this server keeps no audit log"]
             : [];
 

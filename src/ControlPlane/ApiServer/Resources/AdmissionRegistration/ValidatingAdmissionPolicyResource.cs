@@ -1,4 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -35,7 +37,8 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
     }
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        obj.As<ValidatingAdmissionPolicy>().Spec?.AuditAnnotations is { Count: > 0 }
+        c.Services.GetService<Auditor>() is null
+        && obj.As<ValidatingAdmissionPolicy>().Spec?.AuditAnnotations is { Count: > 0 }
             ? ["spec.auditAnnotations: not published, since this server keeps no audit log"]
             : [];
 

@@ -1,0 +1,115 @@
+using System.Globalization;
+
+namespace MiniKube.ControlPlane.ApiServer.Audit;
+
+/// <summary>Appends events to a private file, or to standard output. A full file is renamed to <c>audit-2026-01-02T03-04-05.678.log</c>.
+/// Events are passed to the operating system at once, without waiting for the disk.</summary>
+public sealed class AuditFile : IAuditSink, IDisposable
+{
+    private const string Stamp = "yyyy-MM-dd'T'HH-mm-ss.fff";
+
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly AuditOptions _options;
+    private readonly TimeProvider _time;
+    private Stream? _file;
+
+    /// <exception cref="IOException">The file cannot be opened.</exception>
+    public AuditFile(AuditOptions options, TimeProvider time)
+    {
+        (_options, _time) = (options, time);
+        _file = Open();
+    }
+
+    private string Folder => Path.GetDirectoryName(Path.GetFullPath(_options.LogPath))!;
+
+    private string BackupPrefix => Path.GetFileNameWithoutExtension(_options.LogPath) + "-";
+
+    private string Extension => Path.GetExtension(_options.LogPath);
+
+    public async Task WriteAsync(IReadOnlyList<byte[]> events, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken);
+        try
+        {
+            foreach (byte[] line in events) Append([.. line, (byte)'\n']);
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    public void Dispose()
+    {
+        _file?.Dispose();
+        _turn.Dispose();
+    }
+
+    private Stream Open()
+    {
+        if (_options.LogPath == "-") return Console.OpenStandardOutput();
+        Directory.CreateDirectory(Folder);
+        return new FileStream(_options.LogPath, new FileStreamOptions
+        {
+            Mode = FileMode.OpenOrCreate,
+            Access = FileAccess.Write,
+            BufferSize = 0,
+            UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
+        });
+    }
+
+    private void Append(byte[] line)
+    {
+        _file ??= Open();
+        long size = _file.CanSeek ? _file.Seek(0, SeekOrigin.End) : 0; // another program may have truncated the file
+        if (_options.LogMaxSize > 0 && size > 0 && size + line.Length > _options.LogMaxSize * (1L << 20))
+        {
+            Rotate();
+            (_file, size) = (Open(), 0);
+        }
+        try
+        {
+            _file.Write(line);
+        }
+        catch (IOException) when (_file.CanSeek && _file.Length > size)
+        {
+            _file.SetLength(size); // part of a line would spoil the next one
+            throw;
+        }
+    }
+
+    private void Rotate()
+    {
+        _file?.Dispose();
+        _file = null;
+        DateTime now = _time.GetUtcNow().UtcDateTime;
+        while (File.Exists(Backup(now))) now = now.AddMilliseconds(1);
+        if (File.Exists(_options.LogPath)) File.Move(_options.LogPath, Backup(now));
+        var backups = Directory.EnumerateFiles(Folder).Select(TimeOf).OfType<DateTime>().OrderDescending().ToList();
+        foreach (var (i, made) in backups.Index())
+        {
+            if ((_options.LogMaxBackups > 0 && i >= _options.LogMaxBackups)
+                || (_options.LogMaxAge > 0 && (now - made).TotalDays > _options.LogMaxAge))
+                File.Delete(Backup(made));
+        }
+    }
+
+    private string Backup(DateTime time) =>
+        Path.Combine(Folder, BackupPrefix + time.ToString(Stamp, CultureInfo.InvariantCulture) + Extension);
+
+    /// <returns>Null if the file is not a backup of this log.</returns>
+    private DateTime? TimeOf(string path)
+    {
+        string name = Path.GetFileName(path);
+        return name.Length > BackupPrefix.Length + Extension.Length
+            && DateTime.TryParseExact(name[BackupPrefix.Length..^Extension.Length], Stamp, CultureInfo.InvariantCulture, default,
+                out var time)
+            && Backup(time) == path
+            ? time
+            : null;
+    }
+}

@@ -1,0 +1,153 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Audit;
+
+public sealed class AuditTests : IDisposable
+{
+    private const string Pod = "/api/v1/namespaces/shop/pods/web";
+
+    private static readonly UserInfo Ann = new() { Name = "ann", Groups = ["dev"] };
+
+    private readonly TestFiles _files = new();
+
+    public void Dispose() => _files.Dispose();
+
+    [Theory]
+    [InlineData("users: [ann], userGroups: [ops, dev], verbs: [get]", Pod, true)]
+    [InlineData("users: [bob]", Pod, false)]
+    [InlineData("userGroups: [ops]", Pod, false)]
+    [InlineData("verbs: [get]", "/api/v1/pods", false)]
+    [InlineData("resources: [{resources: [pods], resourceNames: [web]}]", Pod, true)]
+    [InlineData("resources: [{resources: [pods], resourceNames: [db]}]", Pod, false)]
+    [InlineData("resources: [{resources: [pods]}]", Pod + "/log", false)]
+    [InlineData("resources: [{resources: [pods/log]}]", Pod + "/log", true)]
+    [InlineData("resources: [{resources: ['*/log']}]", Pod, false)]
+    [InlineData("resources: [{resources: ['pods/*']}]", Pod + "/exec", true)]
+    [InlineData("resources: [{group: apps}]", Pod, false)]
+    [InlineData("namespaces: ['']", "/api/v1/nodes", true)]
+    [InlineData("namespaces: ['']", "/metrics", false)]
+    [InlineData("nonResourceURLs: ['/api*']", "/apis/apps", true)]
+    [InlineData("nonResourceURLs: ['/api*']", Pod, false)]
+    public async Task A_rule_selects_requests(string rule, string path, bool matches)
+    {
+        using Auditor auditor = Create($"{{level: None, {rule}}}, {{level: Metadata}}");
+
+        Assert.Equal(matches, AuditedRequest.Of((await BeginAsync(auditor, path)).Http) is null);
+    }
+
+    [Theory]
+    [InlineData("", "the policy has no rules")]
+    [InlineData("{level: metadata}", "rules[0].level: Unsupported value: \"metadata\"")]
+    [InlineData("{level: None, user: [ann]}", "unknown or unsupported field \"rules[0].user\"")]
+    [InlineData("{level: None, users: [ann], users: []}", "duplicate field \"users\"")]
+    [InlineData("{level: None, omitStages: [Done]}", "omitStages: Unsupported value")]
+    [InlineData("{level: None, resources: [{group: apps/v1}]}", "without a version")]
+    [InlineData("{level: None, namespaces: [a], nonResourceURLs: [/a]}", "cannot apply to both")]
+    public void Mistakes_are_named(string rules, string expected) =>
+        Assert.Contains(expected, Assert.Throws<ConfigurationException>(() => Create(rules)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public async Task A_client_can_neither_hide_nor_forge_an_event()
+    {
+        using Auditor auditor = Create("{level: RequestResponse, omitStages: [RequestReceived], omitManagedFields: true}");
+        var (http, trace) = await BeginAsync(auditor, Pod);
+        http.Request.Headers.UserAgent = new string('x', 1023) + "😀";
+        http.Request.Headers["X-Forwarded-For"] = "10.0.0.1, nonsense, 10.0.0.2";
+        http.Connection.RemoteIpAddress = System.Net.IPAddress.Parse("10.0.0.1");
+        AuditedRequest request = AuditedRequest.Of(http)!;
+        request.Handle(Requests.Context(new InMemoryObjects(), "", "pods"), "{\"a\":1,\n\"a\":\"\\n\"}"u8.ToArray(), isYaml: false);
+        request.SetResponse("""{"items":[{"metadata":{"managedFields":[]}}]}"""u8.ToArray());
+        request.Annotate("a/b", "first");
+        request.Annotate("a/b", "second");
+        request.Annotate("a/c", new string('x', 1 << 20));
+        request.HasPanicked = true;
+
+        await auditor.EndAsync(http, trace, ApiErrors.InternalError("failed"));
+
+        JsonNode line = JsonNode.Parse(Assert.Single(File.ReadAllLines(_files["audit.log"])))!;
+        Assert.Equal(
+            ["\"Panic\"", """["10.0.0.2","10.0.0.1"]""", """{"a":"\n"}""", """{"items":[{"metadata":{}}]}""",
+                """{"a/b":"first","audit.k8s.io/truncated":"true"}"""],
+            new[] { "stage", "sourceIPs", "requestObject", "responseObject", "annotations" }.Select(m => line[m]!.ToJsonString()));
+    }
+
+    [Fact]
+    public async Task Only_the_strict_mode_refuses_a_request_that_cannot_be_recorded()
+    {
+        using Auditor lenient = Create("{level: Metadata}", new AuditOptions { LogPath = "/dev/full" });
+        using Auditor strict = Create("{level: Metadata}", new AuditOptions { LogPath = "/dev/full", LogMode = "blocking-strict" });
+
+        await BeginAsync(lenient, Pod);
+
+        Assert.Equal(500, (await Assert.ThrowsAsync<StatusException>(() => BeginAsync(strict, Pod))).Code);
+        Assert.Contains("apiserver_audit_error_total{plugin=\"log\"} 2", _files.Instruments.Metrics.Render(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Full_files_are_renamed_and_old_ones_deleted()
+    {
+        string[] others = [_files.Write("audit-other.log", ""), _files.Write("audit-2001-01-01T00-00-00.000.txt", "")];
+        string ancient = _files.Write("audit-2001-01-01T00-00-00.000.log", "");
+        using var file = new AuditFile(new AuditOptions { LogPath = _files["audit.log"], LogMaxSize = 1, LogMaxBackups = 2 }, _files.Time);
+        Task Write(char c) => file.WriteAsync([Encoding.ASCII.GetBytes(new string(c, 600_000))], default);
+
+        foreach (char c in "ab") await Write(c);
+        Assert.False(File.Exists(ancient));
+        foreach (char c in "cd") await Write(c);
+
+        var kept = Directory.GetFiles(_files[""]).Except(others).Order(StringComparer.Ordinal).ToList();
+        Assert.Equal("bcd", string.Concat(kept.Select(f => File.ReadAllText(f)[0])));
+        Assert.All(kept, f => Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(f)));
+        Assert.All(others, f => Assert.True(File.Exists(f)));
+    }
+
+    [Fact]
+    public async Task Batches_are_limited_retried_and_sent_before_the_server_stops()
+    {
+        await using ExternalServer hook = await ExternalServer.StartAsync();
+        hook.Answer = _ => hook.Requests.Count == 1 ? null : "";
+        using Auditor auditor = Create("{level: Metadata}", new AuditOptions
+        {
+            WebhookConfigFile = hook.Kubeconfig(_files),
+            WebhookBufferSize = 5,
+            WebhookBatchSize = 2,
+            WebhookInitialBackoff = TimeSpan.Zero,
+        });
+        for (int i = 0; i < 7; i++) await BeginAsync(auditor, $"/{i}");
+
+        using var stop = new CancellationTokenSource();
+        Task running = auditor.RunAsync(stop.Token);
+        while (hook.Requests.Count < 3) await Task.Delay(5);
+        await stop.CancelAsync();
+        await running;
+
+        // A batch whose response is pending when the server stops is sent again.
+        string[] batches =
+            [.. hook.Requests.Select(r => string.Concat(r.Body!["items"]!.AsArray().Select(e => (string)e!["requestURI"]!)))];
+        Assert.Equal(["/0/1", "/0/1", "/2/3", "/4"], [batches[0], .. batches.Skip(1).Distinct()]);
+        Assert.Contains("apiserver_audit_error_total{plugin=\"webhook\"} 2", _files.Instruments.Metrics.Render(), StringComparison.Ordinal);
+    }
+
+    private async Task<(HttpContext Http, RequestTrace Trace)> BeginAsync(Auditor auditor, string path)
+    {
+        var http = new DefaultHttpContext { Request = { Method = "GET", Path = path } };
+        var trace = new RequestTrace(_files.Time.GetTimestamp(), _files.Instruments.Metrics.Gauge("streams", ""));
+        await auditor.BeginAsync(http, trace, Ann);
+        return (http, trace);
+    }
+
+    private Auditor Create(string rules, AuditOptions? options = null)
+    {
+        string policy = _files.Write("policy.yaml", $"apiVersion: audit.k8s.io/v1\nkind: Policy\nrules: [{rules}]");
+        return new Auditor((options ?? new AuditOptions { LogPath = _files["audit.log"] }) with { PolicyFile = policy },
+            _files.Instruments);
+    }
+}
