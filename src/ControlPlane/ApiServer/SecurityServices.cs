@@ -5,14 +5,16 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer;
 
 /// <summary>Registers authentication, authorization and admission from the flags. Requires <see cref="IObjectReader"/>,
-/// <see cref="IObjectWriter"/> and
+/// <see cref="IObjectWriter"/>, <see cref="Instruments"/> and
 /// <see cref="TimeProvider"/> in the container; provides <see cref="IAuthenticator"/>, <see cref="ITokenAuthenticator"/>,
 /// <see cref="TokenIssuer"/> (with a signing key), <see cref="Impersonation"/>, <see cref="IAuthorizer"/>, <see cref="RbacAuthorizer"/> and
 /// the <see cref="IStartupTask"/>s, which run in this order.</summary>
@@ -24,6 +26,7 @@ public static class SecurityServices
     {
         services.AddSingleton(authentication);
         services.AddSingleton(authorization);
+        services.AddSingleton<AuthenticationFile>();
         services.AddSingleton<ITokenAuthenticator>(s => TokenAuthenticators(s, authentication));
         services.AddSingleton(s => Authenticators(s, authentication));
         if (authentication.ServiceAccountSigningKeyFile.Length > 0 && authentication.ServiceAccountIssuers.Length > 0)
@@ -64,8 +67,7 @@ public static class SecurityServices
         }
 
         chain.Add(new BearerTokenAuthenticator(services.GetRequiredService<ITokenAuthenticator>(), options.Audiences));
-        var authenticator = new AuthenticatorChain(chain);
-        return options.AnonymousAuth ? new AnonymousFallback(authenticator) : authenticator;
+        return new AnonymousFallback(new AuthenticatorChain(chain), services.GetRequiredService<AuthenticationFile>().AllowsAnonymous);
     }
 
     private static TokenAuthenticatorChain TokenAuthenticators(IServiceProvider services, AuthenticationOptions options)
@@ -79,24 +81,28 @@ public static class SecurityServices
         if (keyFiles.Length > 0)
             chain.Add(new ServiceAccountTokens([.. keyFiles.SelectMany(TokenKey.FromFile)], options.ServiceAccountIssuers, objects, time));
         if (options.EnableBootstrapTokens) chain.Add(new BootstrapTokens(objects, time));
+        if (services.GetRequiredService<AuthenticationFile>().Tokens is { } issuers) chain.Add(issuers);
+        if (options.WebhookConfigFile.Length > 0)
+        {
+            ConfigurationFile.RequireOneOf(options.WebhookVersion, "--authentication-token-webhook-version", "v1", "v1beta1");
+            var server = WebhookKubeconfig.Load("authentication-token-webhook-config-file", options.WebhookConfigFile, time);
+            chain.Add(new WebhookTokens(server, options, time));
+        }
+
         return new TokenAuthenticatorChain(chain);
     }
 
     private static AuthorizerChain Authorizers(IServiceProvider services, AuthorizationOptions options)
     {
-        var chain = new List<IAuthorizer> { new MastersAuthorizer(), new OpenPathsAuthorizer(options.AlwaysAllowPaths) };
-        foreach (var mode in options.Modes)
+        IAuthorizer BuiltIn(string mode) => mode switch
         {
-            chain.Add(mode switch
-            {
-                AuthorizationOptions.Node => services.GetRequiredService<NodeAuthorizer>(),
-                AuthorizationOptions.Rbac => services.GetRequiredService<RbacAuthorizer>(),
-                AuthorizationOptions.AlwaysAllow => new FixedAuthorizer(AuthorizationDecision.Allow()),
-                AuthorizationOptions.AlwaysDeny => new FixedAuthorizer(AuthorizationDecision.Deny("Everything is forbidden.")),
-                _ => throw new ArgumentException($"authorization-mode: \"{mode}\" is not a valid mode"),
-            });
-        }
+            AuthorizationOptions.Node => services.GetRequiredService<NodeAuthorizer>(),
+            AuthorizationOptions.Rbac => services.GetRequiredService<RbacAuthorizer>(),
+            AuthorizationOptions.AlwaysAllow => new FixedAuthorizer(AuthorizationDecision.Allow()),
+            _ => new FixedAuthorizer(AuthorizationDecision.Deny("Everything is forbidden.")),
+        };
 
-        return new AuthorizerChain(chain);
+        var configured = new ConfiguredAuthorizers(options, BuiltIn, services.GetRequiredService<Instruments>());
+        return new AuthorizerChain([new MastersAuthorizer(), new OpenPathsAuthorizer(options.AlwaysAllowPaths), .. configured.Create()]);
     }
 }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Authentication.Jwt;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
@@ -46,6 +47,24 @@ public sealed record AuthenticationOptions
     [Flag("anonymous-auth",
         "Enables anonymous requests to the health and version endpoints and to the ConfigMap kube-public/cluster-info. Anonymous requests have a username of system:anonymous, and a group name of system:unauthenticated.")]
     public bool AnonymousAuth { get; init; } = true;
+
+    [Flag("authentication-config",
+        "File with Authentication Configuration to configure the JWT Token authenticator or the anonymous authenticator. This flag is mutually exclusive with the --oidc-* flags.")]
+    public string ConfigFile { get; init; } = "";
+
+    [FlagGroup]
+    public OidcOptions Oidc { get; init; } = new();
+
+    [Flag("authentication-token-webhook-config-file",
+        "File with webhook configuration for token authentication in kubeconfig format. The API server will query the remote service to determine authentication for bearer tokens.")]
+    public string WebhookConfigFile { get; init; } = "";
+
+    [Flag("authentication-token-webhook-version",
+        "The API version of the authentication.k8s.io TokenReview to send to and expect from the webhook.")]
+    public string WebhookVersion { get; init; } = "v1beta1";
+
+    [Flag("authentication-token-webhook-cache-ttl", "The duration to cache responses from the webhook token authenticator.")]
+    public TimeSpan WebhookCacheTtl { get; init; } = TimeSpan.FromMinutes(2);
 
     /// <summary>The effective audiences.</summary>
     public IReadOnlyList<string> Audiences => ApiAudiences.Length > 0 ? ApiAudiences : ServiceAccountIssuers;

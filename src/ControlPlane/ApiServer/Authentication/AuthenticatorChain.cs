@@ -25,18 +25,28 @@ public sealed class AuthenticatorChain(IReadOnlyList<IAuthenticator> authenticat
             : user with { Groups = [.. user.Groups, UserInfo.Authenticated] };
 }
 
-/// <summary>Accepts requests without any credentials as the anonymous user, on the few paths that are open to everyone.
+/// <summary>Accepts requests without any credentials as the anonymous user, on the paths that are open to everyone.
 /// Wraps the chain, so that an invalid credential is never treated as none.</summary>
-public sealed class AnonymousFallback(IAuthenticator inner) : IAuthenticator
+public sealed class AnonymousFallback(IAuthenticator inner, Func<PathString, bool> isOpen) : IAuthenticator
 {
     /// <summary>Nodes that join read the last one, before they have verified the cluster and send their token.</summary>
-    private static readonly string[] OpenPaths =
+    private static readonly PathString[] OpenPaths =
         ["/healthz", "/livez", "/readyz", "/version", "/api/v1/namespaces/kube-public/configmaps/cluster-info"];
+
+    public static bool IsOpenByDefault(PathString path)
+    {
+        foreach (var open in OpenPaths)
+        {
+            if (path.StartsWithSegments(open)) return true;
+        }
+
+        return false;
+    }
 
     public async ValueTask<AuthenticationResult> AuthenticateAsync(HttpContext http, CancellationToken cancellationToken)
     {
         var result = await inner.AuthenticateAsync(http, cancellationToken);
         if (result.User is not null || result.Error is not null) return result;
-        return OpenPaths.Any(p => http.Request.Path.StartsWithSegments(p)) ? AuthenticationResult.Success(UserInfo.Anonymous) : result;
+        return isOpen(http.Request.Path) ? AuthenticationResult.Success(UserInfo.Anonymous) : result;
     }
 }

@@ -19,6 +19,14 @@ public readonly record struct TokenResult(UserInfo? User, IReadOnlyList<string> 
     public static TokenResult Success(UserInfo user, IReadOnlyList<string> audiences) => new(user, audiences, null);
 
     public static TokenResult Failure(string error) => new(null, [], error);
+
+    /// <summary>The result for a caller who accepts these audiences; any if there are none.</summary>
+    public TokenResult For(IReadOnlyList<string> wanted)
+    {
+        if (User is null || wanted.Count == 0) return this;
+        string[] accepted = [.. Audiences.Intersect(wanted, StringComparer.Ordinal)];
+        return accepted.Length > 0 ? this with { Audiences = accepted } : Failure("token audiences are invalid for the target audiences");
+    }
 }
 
 /// <summary>Tries each kind of token in turn.</summary>

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 
 /// <summary>The identity of a user, as determined by an authenticator and used by authorization, admission and audit.</summary>
@@ -26,4 +28,16 @@ public sealed record UserInfo
     public static UserInfo ApiServer { get; } = new() { Name = "system:apiserver", Groups = [Masters, Authenticated] };
 
     public bool InGroup(string group) => Groups.Contains(group, StringComparer.Ordinal);
+
+    /// <summary>With all members, even empty ones, so that expressions can use them.</summary>
+    /// <param name="nameMember">The member for the name.</param>
+    public JsonObject ToDocument(string nameMember) => new()
+    {
+        [nameMember] = Name,
+        ["uid"] = Uid,
+        ["groups"] = List(Groups),
+        ["extra"] = new JsonObject(Extra.Select(e => KeyValuePair.Create(e.Key, (JsonNode?)List(e.Value ?? [])))),
+    };
+
+    private static JsonArray List(IEnumerable<string> values) => new([.. values.Select(v => (JsonNode)v)]);
 }

@@ -5,6 +5,8 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization;
 /// <summary>Asks each authorizer in turn until one has an opinion. If none has, the decision contains all their reasons.</summary>
 public sealed class AuthorizerChain(IReadOnlyList<IAuthorizer> authorizers) : IAuthorizer
 {
+    public bool IsExternal => authorizers.Any(a => a.IsExternal);
+
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken)
     {
         List<string>? reasons = null;

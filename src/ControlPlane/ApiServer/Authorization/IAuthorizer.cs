@@ -9,6 +9,9 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization;
 public interface IAuthorizer
 {
     ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken);
+
+    /// <summary>Whether it depends on rules that the server cannot list.</summary>
+    bool IsExternal => false;
 }
 
 /// <summary>The request to authorize. It is for a resource or for a path.</summary>

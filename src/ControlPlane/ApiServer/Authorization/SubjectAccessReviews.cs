@@ -71,6 +71,7 @@ public sealed class SelfSubjectRulesReviews : VirtualResource
         if (string.IsNullOrEmpty(review.Spec?.Namespace)) throw ApiErrors.BadRequest("no namespace on request");
         var rules = await context.Services.GetRequiredService<Rbac.RbacAuthorizer>().RulesForAsync(context.User, review.Spec.Namespace,
             cancellationToken);
+        var isIncomplete = context.Services.GetService<IAuthorizer>()?.IsExternal == true;
         return ApiObject.Of(review with
         {
             Status = new SubjectRulesReviewStatus
@@ -81,7 +82,8 @@ public sealed class SelfSubjectRulesReviews : VirtualResource
                 })],
                 NonResourceRules = [.. rules.Where(r => r.NonResourceURLs is { Count: > 0 }).Select(
                     r => new NonResourceRule { Verbs = r.Verbs, NonResourceURLs = r.NonResourceURLs })],
-                Incomplete = false,
+                Incomplete = isIncomplete,
+                EvaluationError = isIncomplete ? "webhook authorizer does not support user rule resolution" : null,
             },
         });
     }

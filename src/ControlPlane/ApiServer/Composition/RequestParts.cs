@@ -41,6 +41,7 @@ public static class RequestParts
             Authenticator = services.GetRequiredService<IAuthenticator>(),
             IdentityHeaders = options.Authentication.RequestHeader,
             Auditor = services.GetService<Auditor>(),
+            IsOpen = services.GetRequiredService<AuthenticationFile>().AllowsAnonymous,
             Impersonate = services.GetRequiredService<Impersonation>().ResolveAsync,
             Resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
                 new RequestShares(), flows, new RequestCosts(storage.Caches), reach),

@@ -92,7 +92,8 @@ public class AuthenticatorTests
     [Fact]
     public async Task Without_credentials_only_health_and_version_are_open()
     {
-        var authenticator = new AnonymousFallback(new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1"), [])]));
+        var authenticator = new AnonymousFallback(new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1"), [])]),
+            AnonymousFallback.IsOpenByDefault);
         Assert.Equal("system:anonymous", (await authenticator.AuthenticateAsync(Http("/readyz"), default)).User!.Name);
         Assert.Equal("system:anonymous", (await authenticator.AuthenticateAsync(Http("/livez/ping"), default)).User!.Name);
         Assert.Null((await authenticator.AuthenticateAsync(Http("/api/v1/pods"), default)).User);

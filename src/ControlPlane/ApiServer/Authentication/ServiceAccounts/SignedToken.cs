@@ -23,6 +23,9 @@ internal static class SignedToken
         return parts.Length == 3 && Decode(parts[0]) is not null ? Decode(parts[1]) : null;
     }
 
+    /// <summary>The unverified header, or null.</summary>
+    public static JsonObject? Header(string token) => Decode(token.Split('.')[0]);
+
     /// <summary>Whether the token was signed with one of the keys. If its header names a known key, only that key is tried.</summary>
     public static bool IsSignedBy(string token, IReadOnlyList<TokenKey> keys)
     {
