@@ -142,6 +142,8 @@ public sealed class ResourcesTests
         Assert.Null(PodAdmission.Check(confined, [], allocatable, null, appArmor: true));
         var strict = Pod().With(s => s with { SecurityContext = new PodSecurityContext { SupplementalGroupsPolicy = "Strict" } });
         Assert.Equal("SupplementalGroupsPolicyNotSupported", PodAdmission.Check(strict, [], allocatable, null)?.Reason);
+        var claiming = Pod().With(s => s with { ResourceClaims = [new PodResourceClaim { Name = "gpu" }] });
+        Assert.Equal("ResourceClaimsNotSupported", PodAdmission.Check(claiming, [], allocatable, null)?.Reason);
     }
 
     private static MiniKube.Machinery.Api.Types.Core.Node Node(params (string Key, string Value)[] labels) => new()

@@ -33,6 +33,7 @@ public static class AdmissionServices
         (CertificateApproval.PluginName, s => new CertificateApproval(s.GetRequiredService<Authorization.IAuthorizer>())),
         (CertificateSigning.PluginName, s => new CertificateSigning(s.GetRequiredService<Authorization.IAuthorizer>())),
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),
+        (DefaultIngressClass.PluginName, _ => new DefaultIngressClass()),
         (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<Authorization.IAuthorizer>())),
         (MutatingPolicies.PluginName, s => new MutatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),

@@ -2,7 +2,7 @@ using MiniKube.ControlPlane.Scheduler.Framework;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
-/// <summary>Rejects pods that use resource claims: there is no API for the claims, and no driver that could allocate devices.</summary>
+/// <summary>Rejects pods that use resource claims: this scheduler does not allocate devices.</summary>
 public sealed class DynamicResources : IPreFilterPlugin, IEventHintPlugin
 {
     public const string PluginName = "DynamicResources";

@@ -157,6 +157,9 @@ public static class BuiltInResources
         Namespaced<Role>("roles"),
 
         Cluster<DeviceClass>("deviceclasses"),
+        Namespaced<ResourceClaim>("resourceclaims") with { Subresources = [SubresourceType.Status] },
+        Namespaced<ResourceClaimTemplate>("resourceclaimtemplates"),
+        Cluster<ResourceSlice>("resourceslices"),
 
         Cluster<PriorityClass>("priorityclasses", "pc"),
 

@@ -29,6 +29,9 @@ public static class DeviceSelection
             : null;
     }
 
+    /// <summary>Whether expressions can read the value of an attribute as a version.</summary>
+    public static bool IsVersion(string text) => Semver.Parse(text) is not null;
+
     private static CelType DeviceType()
     {
         var attributes = ByDomain(CelType.Dyn.WithMaxSize(LongestValue));

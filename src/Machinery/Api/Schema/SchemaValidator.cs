@@ -39,6 +39,10 @@ public static class SchemaValidator
         }
     }
 
+    /// <summary>Checks the status of a built-in kind, for kinds whose status is as strict as their spec.</summary>
+    public static IReadOnlyList<FieldError> ValidateStatus(JsonObject document, SchemaNode schema) =>
+        Validate(document["status"], schema.Find("status")!.Node, FieldPath.Of("status"));
+
     private static bool IsOld(FieldError error, JsonObject document, JsonObject old)
     {
         // A member is missing in the object around it.

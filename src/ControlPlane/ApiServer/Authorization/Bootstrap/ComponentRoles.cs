@@ -27,7 +27,11 @@ internal static class ComponentRoles
             $"{Rules.Read} | core | namespaces",
             $"{Rules.Read} | storage.k8s.io | csidrivers",
             $"{Rules.Read} | storage.k8s.io | csistoragecapacities",
-            $"{Rules.Read} | storage.k8s.io | volumeattachments")),
+            $"{Rules.Read} | storage.k8s.io | volumeattachments",
+            $"{Rules.Read} | resource.k8s.io | deviceclasses resourceslices",
+            $"create delete {Rules.Read} patch update | resource.k8s.io | resourceclaims",
+            $"{Rules.Read} patch update | resource.k8s.io | resourceclaims/status",
+            "update | core | pods/finalizers")),
         new("system:volume-scheduler", Rules.Of(
             $"{Rules.Read} patch update | core | persistentvolumes",
             $"{Rules.Read} | storage.k8s.io | storageclasses",

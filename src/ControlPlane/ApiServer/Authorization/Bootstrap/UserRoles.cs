@@ -29,6 +29,7 @@ internal static class UserRoles
             $"{Rules.Write} | batch | cronjobs jobs",
             $"{Rules.Write} | policy | poddisruptionbudgets",
             $"{Rules.Write} | networking.k8s.io | ingresses networkpolicies",
+            $"{Rules.Write} | resource.k8s.io | resourceclaims resourceclaimtemplates",
             $"{Rules.Write} {Rules.Read} | coordination.k8s.io | leases"), AggregatesTo: "edit"),
         new("system:aggregate-to-view", Rules.Of(
             $"{Rules.Read} | core | configmaps endpoints persistentvolumeclaims persistentvolumeclaims/status pods replicationcontrollers replicationcontrollers/scale serviceaccounts services services/status",
@@ -39,6 +40,7 @@ internal static class UserRoles
             $"{Rules.Read} | autoscaling | horizontalpodautoscalers horizontalpodautoscalers/status",
             $"{Rules.Read} | batch | cronjobs cronjobs/status jobs jobs/status",
             $"{Rules.Read} | policy | poddisruptionbudgets poddisruptionbudgets/status",
+            $"{Rules.Read} | resource.k8s.io | resourceclaims resourceclaims/status resourceclaimtemplates",
             $"{Rules.Read} | networking.k8s.io | ingresses ingresses/status networkpolicies"), AggregatesTo: "view"),
         new("system:basic-user", Rules.Of(
             "create | authorization.k8s.io | selfsubjectaccessreviews selfsubjectrulesreviews",

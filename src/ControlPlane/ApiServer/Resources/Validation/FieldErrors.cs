@@ -47,6 +47,33 @@ public sealed class FieldErrors : List<FieldError>
 
     public void Port(FieldPath path, long value) => Range(path, value, 1, 65535);
 
+    /// <summary>Checks each item, unless there are more than <paramref name="most"/>.</summary>
+    /// <param name="key">What no two items may have in common.</param>
+    public void Each<T>(FieldPath path, IReadOnlyList<T>? items, int most, Action<FieldPath, T> check, Func<T, string>? key = null)
+    {
+        if (items?.Count > most)
+        {
+            Add(FieldError.TooMany(path, items.Count, most));
+            return;
+        }
+        HashSet<string>? keys = key is null ? null : new(StringComparer.Ordinal);
+        for (int i = 0; i < (items?.Count ?? 0); i++)
+        {
+            check(path.Index(i), items![i]);
+            if (keys?.Add(key!(items[i])) == false)
+                Duplicate(path.Index(i), key(items[i]));
+        }
+    }
+
+    public void Each<T>(FieldPath path, IReadOnlyList<T>? items, Action<FieldPath, T> check) => Each(path, items, int.MaxValue, check);
+
+    /// <summary>Applies the rule to a text unless it is absent or empty.</summary>
+    public void IfSet(FieldPath path, string? value, Func<string, string?> rule)
+    {
+        if (!string.IsNullOrEmpty(value))
+            Rule(path, value, rule(value));
+    }
+
     /// <summary>Adds an error if the JSON values differ.</summary>
     public void SameJson<T>(FieldPath path, T now, T before)
         where T : class?

@@ -188,11 +188,11 @@ public sealed record ResourceRequirements : ApiRecord
 
     [Doc("Names of device claims that the container uses.")]
     [JsonPropertyName("claims"), Field(3, List = "map", Keys = ["name"])]
-    public IReadOnlyList<ResourceClaim>? Claims { get; init; }
+    public IReadOnlyList<ContainerResourceClaim>? Claims { get; init; }
 }
 
 [ApiType("io.k8s.api.core.v1.ResourceClaim")]
-public sealed record ResourceClaim : ApiRecord
+public sealed record ContainerResourceClaim : ApiRecord
 {
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }

@@ -1,0 +1,40 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Types.Devices;
+
+namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
+
+public static class ResourceClaimTemplateResource
+{
+    public static ResourceDescriptor Descriptor { get; } = new()
+    {
+        Type = BuiltInResources.Of<ResourceClaimTemplate>(),
+        Strategy = new ResourceClaimTemplateStrategy(),
+        Printer = new ResourceClaimTemplateTable(),
+    };
+}
+
+/// <summary>The spec of a template is immutable.</summary>
+public sealed class ResourceClaimTemplateStrategy : DefaultingStrategy<ResourceClaimTemplate>
+{
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => c.Verb == "create" ? [DeviceRules.NotAllocated] : [];
+
+    public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
+        DeviceClaimRules.AuthorizeAsync(
+            c, DeviceClaimRules.AdminAccess(Spec.Child("spec"), obj.As<ResourceClaimTemplate>().Spec?.Spec?.Devices), cancellationToken);
+
+    protected override ResourceClaimTemplate Default(ResourceClaimTemplate obj) =>
+        DeviceClaimRules.Default(obj.Spec?.Spec) is var spec && ReferenceEquals(spec, obj.Spec?.Spec)
+            ? obj
+            : obj with { Spec = obj.Spec! with { Spec = spec } };
+
+    protected override void Validate(RequestContext c, ResourceClaimTemplate obj, FieldErrors errors)
+    {
+        SelectorRules.Labels(obj.Spec?.Metadata?.Labels, Spec.Child("metadata").Child("labels"), errors);
+        DeviceClaimRules.Check(Spec.Child("spec"), obj.Spec?.Spec?.Devices, errors);
+    }
+
+    protected override void ValidateUpdate(RequestContext c, ResourceClaimTemplate obj, ResourceClaimTemplate old, FieldErrors errors) =>
+        errors.SameJson(Spec, obj.Spec, old.Spec);
+}

@@ -1,0 +1,163 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Machinery.Api.Types.Devices;
+
+[ApiType("io.k8s.api.resource.v1.ResourceClaimStatus")]
+public sealed record ResourceClaimStatus : ApiRecord
+{
+    [Doc("The allocated devices; absent until they are allocated.")]
+    [JsonPropertyName("allocation"), Field(1)]
+    public AllocationResult? Allocation { get; init; }
+
+    [Doc("The pods and other objects that may use the claim.")]
+    [JsonPropertyName("reservedFor"), Field(2, MergeKey = "uid", Strategy = "merge", List = "map", Keys = ["uid"])]
+    public IReadOnlyList<ResourceClaimConsumerReference>? ReservedFor { get; init; }
+
+    [Doc("What the drivers report about the allocated devices.")]
+    [JsonPropertyName("devices"), Field(4, List = "map", Keys = ["driver", "device", "pool", "shareID"])]
+    public IReadOnlyList<AllocatedDeviceStatus>? Devices { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.AllocationResult")]
+public sealed record AllocationResult : ApiRecord
+{
+    [JsonPropertyName("devices"), Field(1)]
+    public DeviceAllocationResult? Devices { get; init; }
+
+    [Doc("The nodes on which the devices are available; absent for all nodes.")]
+    [JsonPropertyName("nodeSelector"), Field(3)]
+    public NodeSelector? NodeSelector { get; init; }
+
+    [JsonPropertyName("allocationTimestamp"), Field(5)]
+    public Time? AllocationTimestamp { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.DeviceAllocationResult")]
+public sealed record DeviceAllocationResult : ApiRecord
+{
+    [Doc("One entry for each allocated device.")]
+    [JsonPropertyName("results"), Field(1, List = "atomic")]
+    public IReadOnlyList<DeviceRequestAllocationResult>? Results { get; init; }
+
+    [Doc("The settings of the claim and of its classes.")]
+    [JsonPropertyName("config"), Field(2, List = "atomic")]
+    public IReadOnlyList<DeviceAllocationConfiguration>? Config { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.DeviceRequestAllocationResult")]
+public sealed record DeviceRequestAllocationResult : ApiRecord
+{
+    [Doc("The request that the device satisfies.")]
+    [JsonPropertyName("request"), Field(1, Required = true)]
+    public string Request { get => field ?? ""; init; }
+
+    [JsonPropertyName("driver"), Field(2, Required = true)]
+    public string Driver { get => field ?? ""; init; }
+
+    [JsonPropertyName("pool"), Field(3, Required = true)]
+    public string Pool { get => field ?? ""; init; }
+
+    [JsonPropertyName("device"), Field(4, Required = true)]
+    public string Device { get => field ?? ""; init; }
+
+    [Doc("Access for monitoring and management, regardless of other claims.")]
+    [JsonPropertyName("adminAccess"), Field(5)]
+    public bool? AdminAccess { get; init; }
+
+    [Doc("The taints that a device may have.")]
+    [JsonPropertyName("tolerations"), Field(6, List = "atomic")]
+    public IReadOnlyList<DeviceToleration>? Tolerations { get; init; }
+
+    [Doc("Conditions of the device that must be true before a pod is bound.")]
+    [JsonPropertyName("bindingConditions"), Field(7, List = "atomic")]
+    public IReadOnlyList<string>? BindingConditions { get; init; }
+
+    [Doc("Conditions of the device that end the attempt to bind a pod.")]
+    [JsonPropertyName("bindingFailureConditions"), Field(8, List = "atomic")]
+    public IReadOnlyList<string>? BindingFailureConditions { get; init; }
+
+    [Doc("Identifies one of several allocations of the same device.")]
+    [JsonPropertyName("shareID"), Field(9)]
+    public string? ShareID { get; init; }
+
+    [Doc("What this allocation uses of a shared device.")]
+    [JsonPropertyName("consumedCapacity"), Field(10)]
+    public IReadOnlyDictionary<string, Quantity>? ConsumedCapacity { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.DeviceAllocationConfiguration")]
+public sealed record DeviceAllocationConfiguration : ApiRecord
+{
+    [Doc("Where the settings come from.")]
+    [JsonPropertyName("source"), Field(1, Required = true), Enum("FromClaim", "FromClass")]
+    public string Source { get => field ?? ""; init; }
+
+    [Doc("The requests that this applies to; all if the list is empty.")]
+    [JsonPropertyName("requests"), Field(2, List = "atomic")]
+    public IReadOnlyList<string>? Requests { get; init; }
+
+    [Doc("Settings that only the driver understands.")]
+    [JsonPropertyName("opaque"), Field(1, Inside = 3)]
+    public OpaqueDeviceConfiguration? Opaque { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourceClaimConsumerReference")]
+public sealed record ResourceClaimConsumerReference : ApiRecord
+{
+    [JsonPropertyName("apiGroup"), Field(1)]
+    public string? ApiGroup { get; init; }
+
+    [JsonPropertyName("resource"), Field(3, Required = true)]
+    public string Resource { get => field ?? ""; init; }
+
+    [JsonPropertyName("name"), Field(4, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("uid"), Field(5, Required = true)]
+    public string Uid { get => field ?? ""; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.AllocatedDeviceStatus")]
+public sealed record AllocatedDeviceStatus : ApiRecord
+{
+    [JsonPropertyName("driver"), Field(1, Required = true)]
+    public string Driver { get => field ?? ""; init; }
+
+    [JsonPropertyName("pool"), Field(2, Required = true)]
+    public string Pool { get => field ?? ""; init; }
+
+    [JsonPropertyName("device"), Field(3, Required = true)]
+    public string Device { get => field ?? ""; init; }
+
+    [JsonPropertyName("conditions"), Field(4, List = "map", Keys = ["type"])]
+    public IReadOnlyList<Condition>? Conditions { get; init; }
+
+    [Doc("An object in a form that the driver defines.")]
+    [JsonPropertyName("data"), Field(5)]
+    public JsonElement? Data { get; init; }
+
+    [JsonPropertyName("networkData"), Field(6)]
+    public NetworkDeviceData? NetworkData { get; init; }
+
+    [Doc("Identifies one of several allocations of the same device.")]
+    [JsonPropertyName("shareID"), Field(7)]
+    public string? ShareID { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.NetworkDeviceData")]
+public sealed record NetworkDeviceData : ApiRecord
+{
+    [JsonPropertyName("interfaceName"), Field(1)]
+    public string? InterfaceName { get; init; }
+
+    [JsonPropertyName("ips"), Field(2, List = "atomic")]
+    public IReadOnlyList<string>? Ips { get; init; }
+
+    [JsonPropertyName("hardwareAddress"), Field(3)]
+    public string? HardwareAddress { get; init; }
+}

@@ -1,0 +1,52 @@
+using System.Text.Json.Serialization;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.Machinery.Api.Types.Devices;
+
+[Doc("A description from which a claim is created for each pod that refers to it.")]
+[ApiType("io.k8s.api.resource.v1.ResourceClaimTemplate")]
+[ApiKind("resource.k8s.io", "v1", "ResourceClaimTemplate")]
+public sealed record ResourceClaimTemplate : ApiRecord, IKubeObject
+{
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("metadata"), Field(1)]
+    public ObjectMeta? Metadata { get; init; }
+
+    [Doc("The claim to create. It cannot be changed.")]
+    [JsonPropertyName("spec"), Field(2, Required = true)]
+    public ResourceClaimTemplateSpec? Spec { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourceClaimTemplateSpec")]
+public sealed record ResourceClaimTemplateSpec : ApiRecord
+{
+    [Doc("Labels and annotations of the claim.")]
+    [JsonPropertyName("metadata"), Field(1)]
+    public ObjectMeta? Metadata { get; init; }
+
+    [JsonPropertyName("spec"), Field(2, Required = true)]
+    public ResourceClaimSpec? Spec { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourceClaimTemplateList")]
+[ApiKind("resource.k8s.io", "v1", "ResourceClaimTemplateList")]
+public sealed record ResourceClaimTemplateList : ApiRecord, IKubeList<ResourceClaimTemplate>
+{
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("metadata"), Field(1)]
+    public ListMeta? Metadata { get; init; }
+
+    [JsonPropertyName("items"), Field(2, Required = true)]
+    public IReadOnlyList<ResourceClaimTemplate> Items { get => field ?? []; init; }
+}

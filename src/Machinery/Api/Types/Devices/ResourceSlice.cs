@@ -1,0 +1,110 @@
+using System.Text.Json.Serialization;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.Machinery.Api.Types.Devices;
+
+[Doc("Devices of one pool, as their driver publishes them.")]
+[ApiType("io.k8s.api.resource.v1.ResourceSlice")]
+[ApiKind("resource.k8s.io", "v1", "ResourceSlice")]
+public sealed record ResourceSlice : ApiRecord, IKubeObject
+{
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("metadata"), Field(1)]
+    public ObjectMeta? Metadata { get; init; }
+
+    [Doc("The devices, and the nodes that have access to them.")]
+    [JsonPropertyName("spec"), Field(2, Required = true)]
+    public ResourceSliceSpec? Spec { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourceSliceSpec")]
+public sealed record ResourceSliceSpec : ApiRecord
+{
+    [Doc("The driver that provides the devices.")]
+    [JsonPropertyName("driver"), Field(1, Required = true)]
+    public string Driver { get => field ?? ""; init; }
+
+    [Doc("The pool that the slice is a part of.")]
+    [JsonPropertyName("pool"), Field(2, Required = true)]
+    public ResourcePool? Pool { get; init; }
+
+    [Doc("The only node that has access.")]
+    [JsonPropertyName("nodeName"), Field(3)]
+    public string? NodeName { get; init; }
+
+    [Doc("The nodes that have access.")]
+    [JsonPropertyName("nodeSelector"), Field(4)]
+    public NodeSelector? NodeSelector { get; init; }
+
+    [Doc("All nodes have access.")]
+    [JsonPropertyName("allNodes"), Field(5)]
+    public bool? AllNodes { get; init; }
+
+    [JsonPropertyName("devices"), Field(6, List = "atomic")]
+    public IReadOnlyList<Device>? Devices { get; init; }
+
+    [Doc("Each device names the nodes that have access to it.")]
+    [JsonPropertyName("perDeviceNodeSelection"), Field(7)]
+    public bool? PerDeviceNodeSelection { get; init; }
+
+    [Doc("Amounts that several devices draw from.")]
+    [JsonPropertyName("sharedCounters"), Field(8, List = "atomic")]
+    public IReadOnlyList<CounterSet>? SharedCounters { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourcePool")]
+public sealed record ResourcePool : ApiRecord
+{
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [Doc("Increases with each change of the pool. Only slices of the highest generation count.")]
+    [JsonPropertyName("generation"), Field(2, Required = true)]
+    public long Generation { get; init; }
+
+    [Doc("The number of slices of this generation.")]
+    [JsonPropertyName("resourceSliceCount"), Field(3, Required = true)]
+    public long ResourceSliceCount { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.CounterSet")]
+public sealed record CounterSet : ApiRecord
+{
+    [JsonPropertyName("name"), Field(1, Required = true)]
+    public string Name { get => field ?? ""; init; }
+
+    [JsonPropertyName("counters"), Field(2, Required = true)]
+    public IReadOnlyDictionary<string, Counter>? Counters { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.Counter")]
+public sealed record Counter : ApiRecord
+{
+    [JsonPropertyName("value"), Field(1, Required = true)]
+    public Quantity? Value { get; init; }
+}
+
+[ApiType("io.k8s.api.resource.v1.ResourceSliceList")]
+[ApiKind("resource.k8s.io", "v1", "ResourceSliceList")]
+public sealed record ResourceSliceList : ApiRecord, IKubeList<ResourceSlice>
+{
+    [JsonPropertyName("apiVersion")]
+    public string? ApiVersion { get; init; }
+
+    [JsonPropertyName("kind")]
+    public string? Kind { get; init; }
+
+    [JsonPropertyName("metadata"), Field(1)]
+    public ListMeta? Metadata { get; init; }
+
+    [JsonPropertyName("items"), Field(2, Required = true)]
+    public IReadOnlyList<ResourceSlice> Items { get => field ?? []; init; }
+}
