@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Http;
 
@@ -11,24 +12,28 @@ public enum ObjectForm
 }
 
 /// <summary>The negotiated response format.</summary>
-public readonly record struct ResponseFormat(bool Yaml, ObjectForm Form, bool Pretty)
+public readonly record struct ResponseFormat(bool Yaml, ObjectForm Form, bool Pretty, bool Protobuf = false)
 {
-    public string ContentType => Yaml ? "application/yaml" : "application/json";
+    public string ContentType => Protobuf ? ProtobufBody.MediaType : Yaml ? "application/yaml" : "application/json";
 }
 
 /// <summary>Negotiates the format from the Accept header: by weight, then by order; the first that this server supports wins.</summary>
 public static class AcceptHeader
 {
-    public static readonly string[] Served = ["application/json", "application/yaml"];
+    /// <summary>The media types of a resource, for the message of a 406.</summary>
+    public static string[] Served(bool protobuf) =>
+        protobuf ? ["application/json", "application/yaml", ProtobufBody.MediaType] : ["application/json", "application/yaml"];
 
     /// <param name="forms">Whether forms other than the full object are available.</param>
+    /// <param name="protobuf">Whether the full object has a protobuf form. Its metadata always has one, a Table never.</param>
     /// <returns>Null if nothing the client accepts can be served.</returns>
-    public static ResponseFormat? Negotiate(string? accept, bool pretty, bool forms)
+    public static ResponseFormat? Negotiate(string? accept, bool pretty, bool forms, bool protobuf = false)
     {
         if (string.IsNullOrEmpty(accept) || accept is "*/*" or "application/json")
             return new ResponseFormat(false, ObjectForm.Full, pretty);
         foreach (Clause clause in Clauses(accept))
-            if (Match(clause, pretty, forms) is { } format)
+            if (Match(clause, pretty, forms) is { } format
+                && (!format.Protobuf || format.Form == ObjectForm.PartialMetadata || (protobuf && format.Form == ObjectForm.Full)))
                 return format;
         return null;
     }
@@ -67,7 +72,8 @@ public static class AcceptHeader
     private static ResponseFormat? Match(Clause clause, bool pretty, bool forms)
     {
         bool yaml = clause.Type is "application/yaml";
-        if (!yaml && clause.Type is not ("application/json" or "*/*" or "application/*"))
+        bool protobuf = clause.Type is ProtobufBody.MediaType;
+        if (!yaml && !protobuf && clause.Type is not ("application/json" or "*/*" or "application/*"))
             return null;
         ObjectForm? form = clause.As switch
         {
@@ -77,6 +83,6 @@ public static class AcceptHeader
                 ObjectForm.PartialMetadata,
             _ => null,
         };
-        return form is { } f ? new ResponseFormat(yaml, f, pretty) : null;
+        return form is { } f ? new ResponseFormat(yaml, f, pretty && !protobuf, protobuf) : null;
     }
 }

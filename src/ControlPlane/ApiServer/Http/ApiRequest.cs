@@ -22,7 +22,11 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     /// <summary>The response format. <paramref name="forms"/>: Table and PartialObjectMetadata are available.</summary>
     /// <exception cref="StatusException">406: the client accepts no format that this server supports.</exception>
     public ResponseFormat Format(bool forms) =>
-        AcceptHeader.Negotiate(Http.Request.Headers.Accept, WantsPretty, forms) ?? throw ApiErrors.NotAcceptable(AcceptHeader.Served);
+        AcceptHeader.Negotiate(Http.Request.Headers.Accept, WantsPretty, forms, HasProtobuf)
+            ?? throw ApiErrors.NotAcceptable(AcceptHeader.Served(HasProtobuf));
+
+    /// <summary>Custom resources have no field numbers.</summary>
+    private bool HasProtobuf => !Resource.Schema.IsStructural;
 
     private bool WantsPretty
     {

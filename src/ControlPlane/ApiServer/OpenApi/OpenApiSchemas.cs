@@ -2,6 +2,7 @@ using System.Reflection;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
@@ -75,6 +76,8 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
 
     private JsonObject Definition(string name)
     {
+        if (name is UntypedValues.Json or UntypedValues.SchemaOrArray or UntypedValues.SchemaOrBool or UntypedValues.SchemaOrStringArray)
+            return new JsonObject { ["description"] = "A value that can have more than one type." };
         if (Find(name) is not { } node) return new JsonObject { ["type"] = "object" };
         if (node.Type != SchemaType.Object) return Primitive(node);
         var definition = ObjectOf(node);

@@ -16,7 +16,7 @@ public sealed record Condition : ApiRecord
     public string Status { get => field ?? ""; init; }
 
     [Doc("The generation the condition is about.")]
-    [JsonPropertyName("observedGeneration"), Field(3)]
+    [JsonPropertyName("observedGeneration"), Field(3, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [Doc("When the status last changed.")]

@@ -32,7 +32,7 @@ public sealed record ObjectMeta : ApiRecord
     public string? ResourceVersion { get; init; }
 
     [Doc("Rises with each change of what is wanted.")]
-    [JsonPropertyName("generation"), Field(7)]
+    [JsonPropertyName("generation"), Field(7, Zero = Zero.Omitted)]
     public long? Generation { get; init; }
 
     [Doc("When the object was created.")]

@@ -38,6 +38,9 @@ public sealed class FieldAttribute(int number = 0) : Attribute
 
     public bool Required { get; set; }
 
+    /// <summary>What the zero value means, where the type of the member does not say.</summary>
+    public Zero Zero { get; set; }
+
     /// <summary>The name in OpenAPI of a type that has no record, since its values are JSON of any form.</summary>
     public string? As { get; set; }
 
@@ -55,6 +58,23 @@ public sealed class FieldAttribute(int number = 0) : Attribute
 
     /// <summary>Apply: <c>atomic</c> or <c>granular</c>.</summary>
     public string? Map { get; set; }
+}
+
+/// <summary>How the zero value of a member (false, 0, or an empty string, list, map or object) relates to its absence. Go clients
+/// read and write objects in these terms, so an object has to mean the same after it has passed through one.</summary>
+public enum Zero
+{
+    /// <summary><see cref="Omitted"/> for optional strings, lists and maps; <see cref="Kept"/> for all other members.</summary>
+    ByType,
+
+    /// <summary>Zero and absence are the same, and the member is left out.</summary>
+    Omitted,
+
+    /// <summary>Zero and absence differ.</summary>
+    Kept,
+
+    /// <summary>Zero and absence are the same, and the member is written. For objects only.</summary>
+    Implied,
 }
 
 /// <summary>The value that defaulting writes where the member is absent, as JSON (<c>"\"Always\""</c>, <c>"1"</c>).</summary>

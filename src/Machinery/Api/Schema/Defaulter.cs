@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 
 namespace MiniKube.Machinery.Api.Schema;
 
-/// <summary>Writes the schema's defaults where members are absent. In a record an empty string counts as absent, since that is what it
-/// means in every string that has a default. Absent objects are not created for the sake of defaults inside them.</summary>
+/// <summary>Writes the schema's defaults where members are absent. In a record an empty string counts as absent, unless it is
+/// <see cref="Zero.Kept"/>. Absent objects are not created for the sake of defaults inside them.</summary>
 public sealed class Defaulter
 {
     private const int MostSteps = 10_000_000;
@@ -61,5 +61,6 @@ public sealed class Defaulter
 
     private static bool IsAbsent(JsonObject obj, SchemaField field) => field.Node.IsStructural
         ? !obj.ContainsKey(field.Name)
-        : obj[field.Name] is not { } value || (value is JsonValue v && v.TryGetValue<string>(out var text) && text.Length == 0);
+        : obj[field.Name] is not { } value
+            || (field.Zero != Zero.Kept && value is JsonValue v && v.TryGetValue<string>(out var text) && text.Length == 0);
 }

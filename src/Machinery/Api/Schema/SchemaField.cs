@@ -20,6 +20,10 @@ public sealed class SchemaField
 
     public bool Required { get; init; }
 
+    /// <summary><see cref="Zero.ByType"/> only for required strings, which validation refuses if they are empty, and for members of
+    /// structural schemas.</summary>
+    public Zero Zero { get; init; }
+
     /// <summary>Strategic merge: the member that tells elements apart; null where the list is replaced or holds scalars.</summary>
     public string? MergeKey { get; init; }
 

@@ -97,6 +97,9 @@ public sealed class SchemaNode
     /// <summary>In the order of the declaration; empty unless <see cref="SchemaType.Object"/>.</summary>
     public IReadOnlyList<SchemaField> Fields => _content?.Fields ?? [];
 
+    /// <summary>The members that are <see cref="Zero.Implied"/>.</summary>
+    internal SchemaField[] ImpliedFields => _content?.Implied ?? [];
+
     /// <summary>Of a list's elements or a map's values; null for other types.</summary>
     public SchemaNode? Element => _content?.Element;
 
@@ -134,6 +137,8 @@ public sealed class SchemaNode
             _fields ?? Interlocked.CompareExchange(ref _fields, fields?.Invoke() ?? [], null) ?? _fields!;
 
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
+
+        public SchemaField[] Implied => field ??= [.. Fields.Where(f => f.Zero == Zero.Implied)];
 
         public SchemaNode? Element => _element ??= element?.Invoke();
 

@@ -60,13 +60,15 @@ internal static class SchemaReflection
     {
         var field = property.GetCustomAttribute<FieldAttribute>() ?? new FieldAttribute();
         var strategy = field.Strategy?.Split(',') ?? [];
+        var node = NodeOf(property, field);
         return new SchemaField
         {
             Name = property.GetCustomAttribute<JsonPropertyNameAttribute>()!.Name,
-            Node = NodeOf(property, field),
+            Node = node,
             Number = field.Number,
             Inside = field.Inside,
             Required = field.Required,
+            Zero = field.Zero == Zero.ByType ? ZeroOf(node.Type, field.Required) : field.Zero,
             MergeKey = field.MergeKey,
             PatchMerges = strategy.Contains("merge"),
             PatchReplaces = strategy.Contains("replace"),
@@ -75,6 +77,13 @@ internal static class SchemaReflection
             Doc = property.GetCustomAttribute<DocAttribute>()?.Text ?? DocOfEveryKind(property),
         };
     }
+
+    private static Zero ZeroOf(SchemaType type, bool required) => (type, required) switch
+    {
+        (SchemaType.String or SchemaType.List or SchemaType.Map, false) => Zero.Omitted,
+        (SchemaType.String, true) => Zero.ByType,
+        _ => Zero.Kept,
+    };
 
     /// <summary>The member's type, with what the member says about its values.</summary>
     private static SchemaNode NodeOf(PropertyInfo property, FieldAttribute field)

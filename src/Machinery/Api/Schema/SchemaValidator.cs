@@ -97,7 +97,7 @@ public static class SchemaValidator
             return;
         }
 
-        if (IsEmptyText(value, field.Node))
+        if (field.Zero != Zero.Kept && IsEmptyText(value, field.Node))
         {
             // A required string must say something, except where it is free text beside a name ("value").
             if (field.Required && field.Name != "value") errors.Add(FieldError.Required(path.Child(field.Name)));
@@ -108,7 +108,7 @@ public static class SchemaValidator
         }
     }
 
-    // In a record an empty string is the same as none.
+    // In a record an empty string is the same as none, unless the member says otherwise.
     private static bool IsEmptyText(JsonNode? value, SchemaNode schema) =>
         schema is { Type: SchemaType.String, IsStructural: false } && value is JsonValue v && v.GetValueKind() == JsonValueKind.String
             && v.TryGetValue<string>(out var text) && text.Length == 0;

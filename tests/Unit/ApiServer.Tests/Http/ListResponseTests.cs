@@ -5,8 +5,11 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
@@ -45,6 +48,24 @@ public class ListResponseTests
         using var sent = new Pieces();
         await AnswerAsync(sent, 3, accept, query, "");
         Assert.StartsWith(start, Encoding.UTF8.GetString(sent.ToArray()), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("gzip")]
+    public async Task A_large_list_is_sent_piece_by_piece_in_protobuf(string encoding)
+    {
+        using var sent = new Pieces();
+        await AnswerAsync(sent, Items, ProtobufBody.MediaType, "", encoding);
+
+        Assert.InRange(sent.Largest, 1, 3 * ItemBytes);
+        sent.Position = 0;
+        using Stream body = encoding == "gzip" ? new GZipStream(sent, CompressionMode.Decompress) : sent;
+        using var plain = new MemoryStream();
+        await body.CopyToAsync(plain);
+        JsonObject list = ProtobufBody.Decode(plain.ToArray(), SchemaRegistry.For<ConfigMapList>());
+        Assert.Equal(("ConfigMapList", "5"), ((string?)list["kind"], (string?)list["metadata"]!["resourceVersion"]));
+        Assert.Equal(Enumerable.Range(0, Items).Select(i => $"c{i}"), list["items"]!.AsArray().Select(i => (string)i!["metadata"]!["name"]!));
     }
 
     private static async Task AnswerAsync(Pieces sent, int items, string accept, string query, string encoding)

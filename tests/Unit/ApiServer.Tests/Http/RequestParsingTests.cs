@@ -53,6 +53,14 @@ public sealed class RequestParsingTests
     [InlineData("text/html")]
     public void NothingAcceptableIsNoAnswer(string accept) => Assert.Null(AcceptHeader.Negotiate(accept, false, forms: true));
 
+    [Theory]
+    [InlineData("", true, true)]
+    [InlineData("", false, false)]
+    [InlineData(";as=PartialObjectMetadata;g=meta.k8s.io;v=v1", false, true)]
+    [InlineData(";as=Table;g=meta.k8s.io;v=v1", true, false)]
+    public void ProtobufIsServedWhereTheFormExists(string parameters, bool isBuiltIn, bool expected) => Assert.Equal(expected,
+        AcceptHeader.Negotiate($"application/vnd.kubernetes.protobuf{parameters},*/*", false, forms: true, isBuiltIn)!.Value.Protobuf);
+
     [Fact]
     public void YamlIsServed() => Assert.True(AcceptHeader.Negotiate("application/yaml", false, forms: false)!.Value.Yaml);
 

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 
 /// <summary>Bodies of type <c>application/vnd.kubernetes.protobuf</c>: four magic bytes, then a <c>runtime.Unknown</c> that names the kind
-/// and carries the object. Typed Go clients send them and accept JSON in response.</summary>
+/// and carries the object. Typed Go clients send and prefer them.</summary>
 public static class ProtobufBody
 {
     public const string MediaType = "application/vnd.kubernetes.protobuf";

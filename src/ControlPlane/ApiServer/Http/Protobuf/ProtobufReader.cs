@@ -1,32 +1,23 @@
-using System.Collections.Frozen;
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 
 /// <summary>Reads a protobuf message against a schema into the document that the JSON form of the same object would give. Fields are found
-/// by the numbers of the schema; unknown numbers are skipped. Go writes zero values of required members, which JSON clients leave
-/// out: empty strings, nulls and zero times are dropped here too.</summary>
+/// by the numbers of the schema; unknown numbers are skipped. Go writes zero values in protobuf that it leaves out in JSON;
+/// they are dropped.</summary>
 public static class ProtobufReader
 {
-    /// <summary>
-    /// Members that Go always writes in protobuf, zero or not, and never in JSON when zero. A zero in any other member was set explicitly.
-    /// </summary>
-    private static readonly FrozenSet<string> ZeroIsAbsent = FrozenSet.Create(
-        StringComparer.Ordinal,
-        "generation", "hostIPC", "hostNetwork", "hostPID", "stdin", "stdinOnce", "tty", "paused", "publishNotReadyAddresses", "readOnly",
-        "unschedulable",
-        "minReadySeconds", "nodePort", "healthCheckNodePort", "hostPort", "initialDelaySeconds", "timeoutSeconds", "periodSeconds",
-        "successThreshold",
-        "failureThreshold", "observedGeneration", "count", "active", "succeeded", "failed", "availableReplicas", "readyReplicas",
-        "updatedReplicas",
-        "unavailableReplicas", "fullyLabeledReplicas", "currentReplicas", "weight");
-
     /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
     public static JsonObject Read(byte[] message, SchemaNode schema)
     {
+        // Schemas of definitions are recursive.
+        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+            throw new DecodeException("exceeded max depth");
         JsonObject obj = [];
         ReadInto(obj, message, schema, inside: 0);
         return obj;
@@ -64,7 +55,7 @@ public static class ProtobufReader
                 ReadEntry(input.ReadBytes().ToByteArray(), field.Node.Element!, map);
                 break;
             default:
-                if (ReadValue(input, field.Node) is { } value && !IsOmitted(value, field))
+                if (ReadValue(input, field.Node) is { } value && !ZeroValues.IsOmitted(value, field))
                     obj[field.Name] = value;
                 break;
         }
@@ -120,7 +111,8 @@ public static class ProtobufReader
         SchemaType.IntOrString => ReadIntOrString(input.ReadBytes().ToByteArray()),
         SchemaType.Time => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         SchemaType.MicroTime => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
-        SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray()),
+        SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray(), node),
+        _ when node.AllowsOtherValues => ReadSchemaOrValue(input.ReadBytes().ToByteArray(), node),
         _ => Read(input.ReadBytes().ToByteArray(), node),
     };
 
@@ -131,8 +123,10 @@ public static class ProtobufReader
         return input.ReadTag() != 0 ? input.ReadString() : null;
     }
 
-    private static JsonNode? ReadRaw(byte[] message)
+    private static JsonNode? ReadRaw(byte[] message, SchemaNode node)
     {
+        if (node.ApiName == UntypedValues.SubresourceStatus)
+            return new JsonObject();
         var input = new CodedInputStream(message);
         if (input.ReadTag() == 0)
             return null;
@@ -144,6 +138,25 @@ public static class ProtobufReader
         {
             throw new DecodeException($"embedded JSON: {e.Message}");
         }
+    }
+
+    /// <summary>A flag (1) and a schema (2), or a schema (1) and a list of schemas (2).</summary>
+    private static JsonNode ReadSchemaOrValue(byte[] message, SchemaNode node)
+    {
+        var input = new CodedInputStream(message);
+        bool hasFlag = node.ApiName == UntypedValues.SchemaOrBool;
+        JsonNode value = hasFlag ? JsonValue.Create(false) : new JsonArray();
+        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        {
+            bool isFirst = WireFormat.GetTagFieldNumber(tag) == 1;
+            if (hasFlag && isFirst)
+                value = JsonValue.Create(input.ReadBool());
+            else if (!isFirst && value is JsonArray list)
+                list.Add(Read(input.ReadBytes().ToByteArray(), node));
+            else
+                value = Read(input.ReadBytes().ToByteArray(), node);
+        }
+        return value;
     }
 
     private static JsonValue ReadIntOrString(byte[] message)
@@ -184,16 +197,6 @@ public static class ProtobufReader
         if (seconds is < -62135596799 or > 253402300799) // the zero time of Go, or no date at all
             return null;
         return DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanos / 100).UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
-    }
-
-    private static bool IsOmitted(JsonNode value, SchemaField field)
-    {
-        if (value is not JsonValue v)
-            return false;
-        if (v.TryGetValue(out string? text))
-            return text.Length == 0 && !field.Required;
-        bool zero = (v.TryGetValue(out bool flag) && !flag) || (v.TryGetValue(out long number) && number == 0);
-        return zero && ZeroIsAbsent.Contains(field.Name);
     }
 
     private static SchemaField? ByNumber(SchemaNode schema, int number, int inside)

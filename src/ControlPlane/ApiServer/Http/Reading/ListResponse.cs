@@ -1,7 +1,10 @@
 using System.Buffers;
+using System.Globalization;
 using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
@@ -19,11 +22,18 @@ public static class ListResponse
     public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
+        if (format.Protobuf)
+        {
+            await SendAsync(request.Http, format, page, InProtobuf(ProtobufForm.Of(request.Resource.Schema, format.Form), page));
+            return;
+        }
         var writer = new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
         long size = page.Items.Sum(i => (long)i.Json.Length + 1);
         if (size > (format.Yaml || format.Pretty ? WholeBytes : BodySender.PieceBytes))
         {
-            await SendAsync(request.Http, writer, format, page, size);
+            byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
+            var parts = new Parts(head, writer.WriteItem, ObjectWriter.ListEnd.ToArray(), size - 1, format.Form == ObjectForm.Full);
+            await SendAsync(request.Http, format, page, parts);
             return;
         }
         var buffer = new ArrayBufferWriter<byte>((int)size + 512);
@@ -31,26 +41,46 @@ public static class ListResponse
         await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, buffer.WrittenMemory);
     }
 
-    private static async Task SendAsync(HttpContext http, ObjectWriter writer, ResponseFormat format, ListPage page, long size)
+    /// <summary>The length of a list precedes its items. They are encoded twice, so that they need not be kept.</summary>
+    private static Parts InProtobuf(ProtobufForm form, ListPage page)
     {
-        byte[] head = writer.ListHead(page.Revision, page.Continue, page.Remaining);
+        var item = new MessageBuffer();
+        long size = page.Items.Sum(i => (long)Encode(i.Json).Length);
+        var metadata = new ListMeta
+        {
+            ResourceVersion = page.Revision.ToString(CultureInfo.InvariantCulture),
+            Continue = page.Continue,
+            RemainingItemCount = page.Remaining,
+        };
+        return new Parts(form.ListHead(metadata, size), (output, json, _) => output.Write(Encode(json).Span), default, size, IsExact: true);
+
+        ReadOnlyMemory<byte> Encode(byte[] json)
+        {
+            item.Clear();
+            form.WriteItem(item, json);
+            return item.Written;
+        }
+    }
+
+    private static async Task SendAsync(HttpContext http, ResponseFormat format, ListPage page, Parts parts)
+    {
         http.Response.StatusCode = StatusCodes.Status200OK;
         http.Response.ContentType = format.ContentType;
         var packed = new MemoryStream();
-        using GZipStream? gzip = size >= BodyWriter.CompressFrom && BodyWriter.AcceptsGzip(http.Request)
+        using GZipStream? gzip = parts.ItemBytes >= BodyWriter.CompressFrom && BodyWriter.AcceptsGzip(http.Request)
             ? BodyWriter.Compressor(http.Response, packed)
             : null;
-        if (gzip is null && format.Form == ObjectForm.Full)
-            http.Response.ContentLength = head.Length + size - 1 + ObjectWriter.ListEnd.Length;
-        var piece = new ArrayBufferWriter<byte>(2 * BodySender.PieceBytes);
-        piece.Write(head);
+        if (gzip is null && parts.IsExact)
+            http.Response.ContentLength = parts.Head.Length + parts.ItemBytes + parts.End.Length;
+        var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, 2 * BodySender.PieceBytes));
+        piece.Write(parts.Head.Span);
         for (int i = 0; i < page.Items.Count; i++)
         {
-            writer.WriteItem(piece, page.Items[i].Json, i == 0);
+            parts.WriteItem(piece, page.Items[i].Json, i == 0);
             if (piece.WrittenCount >= BodySender.PieceBytes)
                 await FlushAsync(isLast: false);
         }
-        piece.Write(ObjectWriter.ListEnd);
+        piece.Write(parts.End.Span);
         await FlushAsync(isLast: true);
 
         async ValueTask FlushAsync(bool isLast)
@@ -68,4 +98,10 @@ public static class ListResponse
             piece.ResetWrittenCount();
         }
     }
+
+    /// <summary>What a streamed list consists of.</summary>
+    /// <param name="WriteItem">Gets the JSON of an object, and whether it is the first.</param>
+    /// <param name="ItemBytes">The length of all items; an estimate unless <paramref name="IsExact"/>.</param>
+    private sealed record Parts(
+        ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, byte[], bool> WriteItem, ReadOnlyMemory<byte> End, long ItemBytes, bool IsExact);
 }

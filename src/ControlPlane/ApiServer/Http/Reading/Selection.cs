@@ -42,6 +42,8 @@ public static class Selection
 
     private static void CheckWatch(ListQuery query, bool matches, FieldPath match, List<FieldError> errors)
     {
+        if (matches && query.Continue.Length > 0)
+            errors.Add(FieldError.Forbidden(match, "resourceVersionMatch is forbidden when continue is provided"));
         if (query.SendInitialEvents is null)
         {
             if (matches)

@@ -1,4 +1,3 @@
-using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -23,10 +22,7 @@ internal static class VirtualReads
     {
         ResponseFormat format = request.Format(forms: true);
         IReadOnlyList<ApiObject> items = await request.Resource.Virtual!.ListAsync(request.Context, request.Aborted);
-        var buffer = new ArrayBufferWriter<byte>(4096);
-        new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time)
-            .WriteList(buffer, [.. items.Select(Stored)], 0, null, null);
-        await BodyWriter.WriteAsync(request.Http, StatusCodes.Status200OK, format, buffer.WrittenMemory);
+        await ListResponse.WriteAsync(request, format, new ListPage([.. items.Select(Stored)], 0, null, null));
     }
 
     private static StoredObject Stored(ApiObject obj) => new()

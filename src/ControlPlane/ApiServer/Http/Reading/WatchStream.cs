@@ -1,8 +1,10 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -10,11 +12,12 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>The frames of one watch connection. Objects are written as the cached bytes: nothing is encoded per watcher, unless it
-/// requested a Table or only metadata.</summary>
-internal sealed class WatchStream(ApiRequest request, ObjectForm form)
+/// requested a Table, only metadata, or protobuf.</summary>
+internal sealed class WatchStream(ApiRequest request, ResponseFormat format)
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
-    private readonly ObjectWriter _writer = new(request.Resource, form, ObjectResponse.Include(request.Http), request.Context.Time);
+    private readonly ObjectWriter _writer = new(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
+    private readonly ProtobufForm? _protobuf = format.Protobuf ? ProtobufForm.Of(request.Resource.Schema, format.Form) : null;
     private bool _columnsSent;
 
     public bool IsOpen => !request.Aborted.IsCancellationRequested;
@@ -26,7 +29,7 @@ internal sealed class WatchStream(ApiRequest request, ObjectForm form)
     {
         HttpResponse response = request.Http.Response;
         response.StatusCode = StatusCodes.Status200OK;
-        response.ContentType = "application/json";
+        response.ContentType = format.Protobuf ? $"{ProtobufBody.MediaType};stream=watch" : "application/json";
         response.Headers.CacheControl = "no-cache, private";
     }
 
@@ -38,13 +41,20 @@ internal sealed class WatchStream(ApiRequest request, ObjectForm form)
             return;
         }
         StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
-        _output.Write(Prefix(item.Type));
-        if (form == ObjectForm.Full)
-            await BodySender.WriteAsync(request.Http, served.Json);
+        if (_protobuf is not null)
+        {
+            await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));
+        }
         else
-            _writer.WriteObject(_output, served.Json, withColumns: !_columnsSent);
-        _columnsSent = true;
-        _output.Write("}\n"u8);
+        {
+            _output.Write(Prefix(item.Type));
+            if (format.Form == ObjectForm.Full)
+                await BodySender.WriteAsync(request.Http, served.Json);
+            else
+                _writer.WriteObject(_output, served.Json, withColumns: !_columnsSent);
+            _columnsSent = true;
+            _output.Write("}\n"u8);
+        }
         LastRevision = Math.Max(LastRevision, item.Revision);
         if (_output.UnflushedBytes >= BodySender.PieceBytes)
             await FlushAsync();
@@ -56,26 +66,55 @@ internal sealed class WatchStream(ApiRequest request, ObjectForm form)
             return;
         LastRevision = Math.Max(LastRevision, revision);
         string annotations = initialEventsEnd ? ",\"annotations\":{\"k8s.io/initial-events-end\":\"true\"}" : "";
-        string kind = form == ObjectForm.PartialMetadata ? "PartialObjectMetadata" : request.Resource.Kind;
-        string version = form == ObjectForm.PartialMetadata ? "meta.k8s.io/v1" : request.Resource.GroupVersion;
-        string frame = string.Create(
+        var (version, kind) = format.Form switch
+        {
+            ObjectForm.PartialMetadata => ("meta.k8s.io/v1", "PartialObjectMetadata"),
+            ObjectForm.Table => ("meta.k8s.io/v1", "Table"),
+            _ => (request.Resource.GroupVersion, request.Resource.Kind),
+        };
+        string json = string.Create(
             CultureInfo.InvariantCulture,
-            $"{{\"type\":\"BOOKMARK\",\"object\":{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{{\"resourceVersion\":\"{revision}\",\"creationTimestamp\":null{annotations}}}}}}}\n");
-        _output.Write(Encoding.UTF8.GetBytes(frame));
+            $"{{\"kind\":\"{kind}\",\"apiVersion\":\"{version}\",\"metadata\":{{\"resourceVersion\":\"{revision}\"{annotations}}}}}");
+        WriteEvent(_protobuf, "BOOKMARK", Encoding.UTF8.GetBytes(json));
     }
 
-    public void WriteError(StatusException error)
-    {
-        _output.Write("{\"type\":\"ERROR\",\"object\":"u8);
-        _output.Write(error.ToUtf8Json());
-        _output.Write("}\n"u8);
-    }
+    public void WriteError(StatusException error) => WriteEvent(format.Protobuf ? ProtobufForm.Status : null, "ERROR", error.ToUtf8Json());
 
     public async ValueTask FlushAsync()
     {
         if (IsOpen)
             await BodySender.FlushAsync(request.Http);
     }
+
+    /// <param name="form">Null for JSON.</param>
+    private void WriteEvent(ProtobufForm? form, string type, byte[] json)
+    {
+        if (form is not null)
+        {
+            _output.Write(Frame(form, type, json).Span);
+            return;
+        }
+        _output.Write(Encoding.UTF8.GetBytes($"{{\"type\":\"{type}\",\"object\":"));
+        _output.Write(json);
+        _output.Write("}\n"u8);
+    }
+
+    /// <summary>Writes the length of the event, and returns the event.</summary>
+    private ReadOnlyMemory<byte> Frame(ProtobufForm form, string type, byte[] json)
+    {
+        var frame = new MessageBuffer();
+        form.WriteEvent(frame, type, json);
+        BinaryPrimitives.WriteInt32BigEndian(_output.GetSpan(sizeof(int)), frame.Length);
+        _output.Advance(sizeof(int));
+        return frame.Written;
+    }
+
+    private static string Name(WatchItemType type) => type switch
+    {
+        WatchItemType.Added => "ADDED",
+        WatchItemType.Modified => "MODIFIED",
+        _ => "DELETED",
+    };
 
     private static ReadOnlySpan<byte> Prefix(WatchItemType type) => type switch
     {

@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>
-/// GET with <c>watch=true</c>: a stream of events, one JSON object per line, until the client disconnects, the timeout expires or the
+/// GET with <c>watch=true</c>: a stream of events, in JSON one per line, until the client disconnects, the timeout expires or the
 /// server stops.
 /// </summary>
 public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime)
@@ -29,7 +29,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token);
-        var output = new WatchStream(request, format.Form);
+        var output = new WatchStream(request, format);
         output.Begin();
         try
         {

@@ -8,7 +8,8 @@ using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
-/// <summary>Writes a JSON response body in the negotiated format: plain, indented or as YAML, and compressed if it is large.</summary>
+/// <summary>Writes a response body, compressed if it is large. JSON is indented or converted to YAML if the format says so; protobuf
+/// is encoded by the caller.</summary>
 public static class BodyWriter
 {
     public const int CompressFrom = 128 * 1024;

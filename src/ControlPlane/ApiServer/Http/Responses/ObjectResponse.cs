@@ -1,5 +1,6 @@
 using System.Buffers;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -16,6 +17,8 @@ public static class ObjectResponse
     public static ValueTask WriteAsync(ApiRequest request, int status, byte[] json, ResponseFormat format)
     {
         AddWarnings(request.Http, request.Context);
+        if (format.Protobuf)
+            return BodyWriter.WriteAsync(request.Http, status, format, ProtobufFormOf(request, json, format.Form).Encode(json));
         if (format.Form == ObjectForm.Full)
             return BodyWriter.WriteAsync(request.Http, status, format, json);
         var buffer = new ArrayBufferWriter<byte>(json.Length);
@@ -28,8 +31,9 @@ public static class ObjectResponse
     {
         if (error.RetryAfter is { } wait)
             http.Response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture);
-        ResponseFormat format = AcceptHeader.Negotiate(http.Request.Headers.Accept, false, forms: false) ?? default;
-        return BodyWriter.WriteAsync(http, error.Code, format, error.ToUtf8Json());
+        ResponseFormat format = AcceptHeader.Negotiate(http.Request.Headers.Accept, false, forms: false, protobuf: true) ?? default;
+        byte[] json = error.ToUtf8Json();
+        return BodyWriter.WriteAsync(http, error.Code, format, format.Protobuf ? ProtobufForm.Status.Encode(json) : json);
     }
 
     public static void AddWarnings(HttpContext http, RequestContext context)
@@ -47,4 +51,10 @@ public static class ObjectResponse
         "Object" => IncludeObject.Object,
         var other => throw ApiErrors.BadRequest($"unrecognized includeObject value: {other}"),
     };
+
+    /// <summary>A response is a Status, or has the kind of the subresource, or that of the resource.</summary>
+    private static ProtobufForm ProtobufFormOf(ApiRequest request, byte[] json, ObjectForm form) =>
+        form == ObjectForm.Full && JsonMember.Text(json, "kind"u8) == "Status"
+            ? ProtobufForm.Status
+            : ProtobufForm.Of(request.Resource.Subresource(request.Context.Subresource)?.Type.Schema ?? request.Resource.Schema, form);
 }

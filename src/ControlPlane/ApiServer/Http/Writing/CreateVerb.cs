@@ -13,7 +13,7 @@ public sealed class CreateVerb(ObjectRegistry registry, IAdmissionGate admission
 {
     public async Task HandleAsync(ApiRequest request, WriteQuery query)
     {
-        _ = request.Format(forms: true);
+        _ = request.Format(forms: request.Resource.Virtual is null);
         ApiObject obj = ObjectBody.Read(request, request.Resource.Schema, query.Validation);
         ObjectBody.CheckIdentity(request, obj, named: false);
         ApiObject answer = request.Resource.Virtual is null

@@ -24,7 +24,8 @@ public static class DocumentRules
     /// <exception cref="StatusException">413: with its defaults the object is larger than any may be.</exception>
     public static void Default(ResourceDescriptor resource, ApiObject obj)
     {
-        if (Defaulter.Apply(obj.Document, resource.Schema))
+        bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
+        if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         if (JsonExtent.Of(obj.Document).Bytes is > ApiLimits.ObjectBytes and var bytes)
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");

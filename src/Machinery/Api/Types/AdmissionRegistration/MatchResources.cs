@@ -28,7 +28,7 @@ public sealed record MatchResources : ApiRecord
 
     [Doc("Whether a rule for one version of a resource is for all of them.")]
     [Default("\"Equivalent\""), Enum("Exact", "Equivalent")]
-    [JsonPropertyName("matchPolicy"), Field(7)]
+    [JsonPropertyName("matchPolicy"), Field(7, Zero = Zero.Kept)]
     public string? MatchPolicy { get; init; }
 }
 
@@ -55,7 +55,7 @@ public sealed record NamedRuleWithOperations : ApiRecord, IRequestRule
 
     [Doc("Cluster, Namespaced or * for both.")]
     [Default("\"*\"")]
-    [JsonPropertyName("scope"), Field(4, Inside = 22)]
+    [JsonPropertyName("scope"), Field(4, Inside = 22, Zero = Zero.Kept)]
     public string? Scope { get; init; }
 }
 

@@ -18,7 +18,7 @@ public sealed record MutatingAdmissionPolicy : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public MutatingAdmissionPolicySpec? Spec { get; init; }
 }
 
@@ -43,7 +43,7 @@ public sealed record MutatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 
     [Doc("What happens to a request if an expression fails.")]
     [Default("\"Fail\""), Enum("Fail", "Ignore")]
-    [JsonPropertyName("failurePolicy"), Field(5)]
+    [JsonPropertyName("failurePolicy"), Field(5, Zero = Zero.Kept)]
     public string? FailurePolicy { get; init; }
 
     [Doc("Further conditions for a request. Each has to be true.")]
@@ -117,7 +117,7 @@ public sealed record MutatingAdmissionPolicyBinding : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public MutatingAdmissionPolicyBindingSpec? Spec { get; init; }
 }
 

@@ -40,6 +40,6 @@ public sealed record RuleWithOperations : ApiRecord, IRequestRule
 
     [Doc("Cluster, Namespaced or * for both.")]
     [Default("\"*\"")]
-    [JsonPropertyName("scope"), Field(4, Inside = 2)]
+    [JsonPropertyName("scope"), Field(4, Inside = 2, Zero = Zero.Kept)]
     public string? Scope { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed record ValidatingAdmissionPolicy : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ValidatingAdmissionPolicySpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -42,7 +42,7 @@ public sealed record ValidatingAdmissionPolicySpec : ApiRecord, IPolicySpec
 
     [Doc("What happens to a request if an expression fails.")]
     [Default("\"Fail\""), Enum("Fail", "Ignore")]
-    [JsonPropertyName("failurePolicy"), Field(4)]
+    [JsonPropertyName("failurePolicy"), Field(4, Zero = Zero.Kept)]
     public string? FailurePolicy { get; init; }
 
     [Doc("What is noted about a request.")]
@@ -70,7 +70,7 @@ public sealed record Validation : ApiRecord
     public string? Message { get; init; }
 
     [Doc("The reason in the answer to a refused request.")]
-    [JsonPropertyName("reason"), Field(3)]
+    [JsonPropertyName("reason"), Field(3, Zero = Zero.Kept)]
     public string? Reason { get; init; }
 
     [Doc("Makes the message, in place of a fixed one.")]
@@ -112,7 +112,7 @@ public sealed record ParamKind : ApiRecord
 [ApiType("io.k8s.api.admissionregistration.v1.ValidatingAdmissionPolicyStatus")]
 public sealed record ValidatingAdmissionPolicyStatus : ApiRecord
 {
-    [JsonPropertyName("observedGeneration"), Field(1)]
+    [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [Doc("What is wrong with the expressions for the types that the policy matches.")]

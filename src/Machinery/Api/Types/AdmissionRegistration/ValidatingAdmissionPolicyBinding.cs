@@ -18,7 +18,7 @@ public sealed record ValidatingAdmissionPolicyBinding : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ValidatingAdmissionPolicyBindingSpec? Spec { get; init; }
 }
 
@@ -55,7 +55,7 @@ public sealed record ParamRef : ApiRecord
 
     [Doc("What happens to a request if there is no such object.")]
     [Enum("Allow", "Deny")]
-    [JsonPropertyName("parameterNotFoundAction"), Field(4)]
+    [JsonPropertyName("parameterNotFoundAction"), Field(4, Zero = Zero.Kept)]
     public string? ParameterNotFoundAction { get; init; }
 }
 

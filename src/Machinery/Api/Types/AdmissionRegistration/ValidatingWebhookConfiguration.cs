@@ -29,7 +29,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("clientConfig"), Field(2, Required = true)]
+    [JsonPropertyName("clientConfig"), Field(2, Required = true, Zero = Zero.Implied)]
     public AdmissionClientConfig? ClientConfig { get; init; }
 
     [Doc("The requests that the webhook is called for. One of the rules has to match.")]
@@ -38,7 +38,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
 
     [Doc("What happens to a request if the webhook cannot be called.")]
     [Default("\"Fail\""), Enum("Fail", "Ignore")]
-    [JsonPropertyName("failurePolicy"), Field(4)]
+    [JsonPropertyName("failurePolicy"), Field(4, Zero = Zero.Kept)]
     public string? FailurePolicy { get; init; }
 
     [Doc("The labels of the namespace.")]
@@ -47,7 +47,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
     public LabelSelector? NamespaceSelector { get; init; }
 
     [Doc("None, or NoneOnDryRun if the webhook changes something itself, except for dry runs.")]
-    [JsonPropertyName("sideEffects"), Field(6, Required = true)]
+    [JsonPropertyName("sideEffects"), Field(6, Required = true, Zero = Zero.Kept)]
     public string? SideEffects { get; init; }
 
     [Doc("How long the webhook may take: 1 to 30 seconds.")]
@@ -61,7 +61,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
 
     [Doc("Whether a rule for one version of a resource is for all of them.")]
     [Default("\"Equivalent\""), Enum("Exact", "Equivalent")]
-    [JsonPropertyName("matchPolicy"), Field(9)]
+    [JsonPropertyName("matchPolicy"), Field(9, Zero = Zero.Kept)]
     public string? MatchPolicy { get; init; }
 
     [Doc("The labels of the object, before or after the change.")]

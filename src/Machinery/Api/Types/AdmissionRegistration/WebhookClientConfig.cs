@@ -38,7 +38,7 @@ public sealed record AdmissionClientConfig : ApiRecord, IWebhookClientConfig
     public byte[]? CaBundle { get; init; }
 
     [Doc("The address of a webhook that is not a Service: https://HOST:PORT/PATH.")]
-    [JsonPropertyName("url"), Field(3)]
+    [JsonPropertyName("url"), Field(3, Zero = Zero.Kept)]
     public string? Url { get; init; }
 
     IWebhookService? IWebhookClientConfig.Service => Service;
@@ -53,7 +53,7 @@ public sealed record AdmissionServiceReference : ApiRecord, IWebhookService
     [JsonPropertyName("name"), Field(2, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("path"), Field(3)]
+    [JsonPropertyName("path"), Field(3, Zero = Zero.Kept)]
     public string? Path { get; init; }
 
     [Default("443")]

@@ -66,7 +66,7 @@ public sealed record CustomResourceDefinitionSpec : ApiRecord
     public CustomResourceConversion? Conversion { get; init; }
 
     [Doc("Deprecated: set x-kubernetes-preserve-unknown-fields in the schema instead.")]
-    [JsonPropertyName("preserveUnknownFields"), Field(10)]
+    [JsonPropertyName("preserveUnknownFields"), Field(10, Zero = Zero.Omitted)]
     public bool? PreserveUnknownFields { get; init; }
 }
 
@@ -113,7 +113,7 @@ public sealed record CustomResourceDefinitionStatus : ApiRecord
     [JsonPropertyName("storedVersions"), Field(3, List = "atomic")]
     public IReadOnlyList<string>? StoredVersions { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(4)]
+    [JsonPropertyName("observedGeneration"), Field(4, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 }
 
@@ -135,6 +135,6 @@ public sealed record CustomResourceDefinitionCondition : ApiRecord
     [JsonPropertyName("message"), Field(5)]
     public string? Message { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(6)]
+    [JsonPropertyName("observedGeneration"), Field(6, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 }

@@ -33,7 +33,7 @@ public sealed record CustomResourceDefinitionVersion : ApiRecord
     public IReadOnlyList<CustomResourceColumnDefinition>? AdditionalPrinterColumns { get; init; }
 
     [Doc("Requests for this version are answered with a warning.")]
-    [JsonPropertyName("deprecated"), Field(7)]
+    [JsonPropertyName("deprecated"), Field(7, Zero = Zero.Omitted)]
     public bool? Deprecated { get; init; }
 
     [Doc("The text of that warning, if the default does not suit.")]
@@ -55,7 +55,7 @@ public sealed record CustomResourceValidation : ApiRecord
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceSubresources")]
 public sealed record CustomResourceSubresources : ApiRecord
 {
-    [JsonPropertyName("status"), Field(1)]
+    [JsonPropertyName("status"), Field(1, As = UntypedValues.SubresourceStatus)]
     public JsonElement? Status { get; init; }
 
     [JsonPropertyName("scale"), Field(2)]
@@ -94,7 +94,7 @@ public sealed record CustomResourceColumnDefinition : ApiRecord
     public string? Description { get; init; }
 
     [Doc("Columns with a priority above 0 are shown with -o wide only.")]
-    [JsonPropertyName("priority"), Field(5)]
+    [JsonPropertyName("priority"), Field(5, Zero = Zero.Omitted)]
     public int? Priority { get; init; }
 
     [Doc("Where the value is found in the object, such as .spec.replicas.")]

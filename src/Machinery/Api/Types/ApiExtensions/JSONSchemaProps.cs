@@ -29,19 +29,19 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("title"), Field(7)]
     public string? Title { get; init; }
 
-    [JsonPropertyName("default"), Field(8)]
+    [JsonPropertyName("default"), Field(8, As = UntypedValues.Json)]
     public JsonElement? Default { get; init; }
 
     [JsonPropertyName("maximum"), Field(9)]
     public double? Maximum { get; init; }
 
-    [JsonPropertyName("exclusiveMaximum"), Field(10)]
+    [JsonPropertyName("exclusiveMaximum"), Field(10, Zero = Zero.Omitted)]
     public bool? ExclusiveMaximum { get; init; }
 
     [JsonPropertyName("minimum"), Field(11)]
     public double? Minimum { get; init; }
 
-    [JsonPropertyName("exclusiveMinimum"), Field(12)]
+    [JsonPropertyName("exclusiveMinimum"), Field(12, Zero = Zero.Omitted)]
     public bool? ExclusiveMinimum { get; init; }
 
     [JsonPropertyName("maxLength"), Field(13)]
@@ -59,13 +59,13 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("minItems"), Field(17)]
     public long? MinItems { get; init; }
 
-    [JsonPropertyName("uniqueItems"), Field(18)]
+    [JsonPropertyName("uniqueItems"), Field(18, Zero = Zero.Omitted)]
     public bool? UniqueItems { get; init; }
 
     [JsonPropertyName("multipleOf"), Field(19)]
     public double? MultipleOf { get; init; }
 
-    [JsonPropertyName("enum"), Field(20, List = "atomic")]
+    [JsonPropertyName("enum"), Field(20, List = "atomic", As = UntypedValues.Json)]
     public IReadOnlyList<JsonElement>? Enum { get; init; }
 
     [JsonPropertyName("maxProperties"), Field(21)]
@@ -77,7 +77,7 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("required"), Field(23, List = "atomic")]
     public IReadOnlyList<string>? Required { get; init; }
 
-    [JsonPropertyName("items"), Field(24)]
+    [JsonPropertyName("items"), Field(24, As = UntypedValues.SchemaOrArray)]
     public SchemaOrValue? Items { get; init; }
 
     [JsonPropertyName("allOf"), Field(25, List = "atomic")]
@@ -95,16 +95,16 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("properties"), Field(29)]
     public IReadOnlyDictionary<string, JSONSchemaProps>? Properties { get; init; }
 
-    [JsonPropertyName("additionalProperties"), Field(30)]
+    [JsonPropertyName("additionalProperties"), Field(30, As = UntypedValues.SchemaOrBool)]
     public SchemaOrValue? AdditionalProperties { get; init; }
 
     [JsonPropertyName("patternProperties"), Field(31)]
     public IReadOnlyDictionary<string, JSONSchemaProps>? PatternProperties { get; init; }
 
-    [JsonPropertyName("dependencies"), Field(32)]
+    [JsonPropertyName("dependencies"), Field(32, As = UntypedValues.SchemaOrStringArray)]
     public IReadOnlyDictionary<string, JsonElement>? Dependencies { get; init; }
 
-    [JsonPropertyName("additionalItems"), Field(33)]
+    [JsonPropertyName("additionalItems"), Field(33, As = UntypedValues.SchemaOrBool)]
     public SchemaOrValue? AdditionalItems { get; init; }
 
     [JsonPropertyName("definitions"), Field(34)]
@@ -113,19 +113,19 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("externalDocs"), Field(35)]
     public ExternalDocumentation? ExternalDocs { get; init; }
 
-    [JsonPropertyName("example"), Field(36)]
+    [JsonPropertyName("example"), Field(36, As = UntypedValues.Json)]
     public JsonElement? Example { get; init; }
 
-    [JsonPropertyName("nullable"), Field(37)]
+    [JsonPropertyName("nullable"), Field(37, Zero = Zero.Omitted)]
     public bool? Nullable { get; init; }
 
     [JsonPropertyName("x-kubernetes-preserve-unknown-fields"), Field(38)]
     public bool? PreserveUnknownFields { get; init; }
 
-    [JsonPropertyName("x-kubernetes-embedded-resource"), Field(39)]
+    [JsonPropertyName("x-kubernetes-embedded-resource"), Field(39, Zero = Zero.Omitted)]
     public bool? EmbeddedResource { get; init; }
 
-    [JsonPropertyName("x-kubernetes-int-or-string"), Field(40)]
+    [JsonPropertyName("x-kubernetes-int-or-string"), Field(40, Zero = Zero.Omitted)]
     public bool? IntOrString { get; init; }
 
     [JsonPropertyName("x-kubernetes-list-map-keys"), Field(41, List = "atomic")]

@@ -39,7 +39,7 @@ public sealed record APIServiceSpec : ApiRecord
     public string? Version { get; init; }
 
     [Doc("Disables the verification of the server's certificate. Use caBundle instead.")]
-    [JsonPropertyName("insecureSkipTLSVerify"), Field(4)]
+    [JsonPropertyName("insecureSkipTLSVerify"), Field(4, Zero = Zero.Omitted)]
     public bool? InsecureSkipTLSVerify { get; init; }
 
     [Doc("PEM-encoded authorities of the server's certificate. If it is not set, the authorities of the API server's machine are used.")]

@@ -20,7 +20,7 @@ public sealed record DaemonSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is wanted.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public DaemonSetSpec? Spec { get; init; }
 
     [Doc("What is there.")]
@@ -36,14 +36,14 @@ public sealed record DaemonSetSpec : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("Blueprint of the pods.")]
-    [JsonPropertyName("template"), Field(2, Required = true)]
+    [JsonPropertyName("template"), Field(2, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
     [Doc("How pods are replaced by new ones.")]
-    [JsonPropertyName("updateStrategy"), Field(3)]
+    [JsonPropertyName("updateStrategy"), Field(3, Zero = Zero.Implied)]
     public DaemonSetUpdateStrategy? UpdateStrategy { get; init; }
 
-    [JsonPropertyName("minReadySeconds"), Field(4)]
+    [JsonPropertyName("minReadySeconds"), Field(4, Zero = Zero.Omitted)]
     public int? MinReadySeconds { get; init; }
 
     [Doc("Old revisions kept for rollback.")]
@@ -67,16 +67,16 @@ public sealed record DaemonSetStatus : ApiRecord
     [JsonPropertyName("numberReady"), Field(4, Required = true)]
     public int NumberReady { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(5)]
+    [JsonPropertyName("observedGeneration"), Field(5, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
-    [JsonPropertyName("updatedNumberScheduled"), Field(6)]
+    [JsonPropertyName("updatedNumberScheduled"), Field(6, Zero = Zero.Omitted)]
     public int? UpdatedNumberScheduled { get; init; }
 
-    [JsonPropertyName("numberAvailable"), Field(7)]
+    [JsonPropertyName("numberAvailable"), Field(7, Zero = Zero.Omitted)]
     public int? NumberAvailable { get; init; }
 
-    [JsonPropertyName("numberUnavailable"), Field(8)]
+    [JsonPropertyName("numberUnavailable"), Field(8, Zero = Zero.Omitted)]
     public int? NumberUnavailable { get; init; }
 
     [JsonPropertyName("collisionCount"), Field(9)]

@@ -20,7 +20,7 @@ public sealed record Deployment : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is wanted.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public DeploymentSpec? Spec { get; init; }
 
     [Doc("How far it has come.")]
@@ -41,15 +41,15 @@ public sealed record DeploymentSpec : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("Blueprint of the pods.")]
-    [JsonPropertyName("template"), Field(3, Required = true)]
+    [JsonPropertyName("template"), Field(3, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
     [Doc("How old pods are replaced by new ones.")]
-    [JsonPropertyName("strategy"), Field(4, Strategy = "retainKeys")]
+    [JsonPropertyName("strategy"), Field(4, Strategy = "retainKeys", Zero = Zero.Implied)]
     public DeploymentStrategy? Strategy { get; init; }
 
     [Doc("Seconds a new pod must be ready to count as available.")]
-    [JsonPropertyName("minReadySeconds"), Field(5)]
+    [JsonPropertyName("minReadySeconds"), Field(5, Zero = Zero.Omitted)]
     public int? MinReadySeconds { get; init; }
 
     [Doc("Old ReplicaSets kept for rollback.")]
@@ -58,7 +58,7 @@ public sealed record DeploymentSpec : ApiRecord
     public int? RevisionHistoryLimit { get; init; }
 
     [Doc("Holds the rollout.")]
-    [JsonPropertyName("paused"), Field(7)]
+    [JsonPropertyName("paused"), Field(7, Zero = Zero.Omitted)]
     public bool? Paused { get; init; }
 
     [Doc("Seconds without progress after which the rollout counts as failed.")]
@@ -71,23 +71,23 @@ public sealed record DeploymentSpec : ApiRecord
 public sealed record DeploymentStatus : ApiRecord
 {
     [Doc("The generation the controller has seen.")]
-    [JsonPropertyName("observedGeneration"), Field(1)]
+    [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [Doc("Pods in all.")]
-    [JsonPropertyName("replicas"), Field(2)]
+    [JsonPropertyName("replicas"), Field(2, Zero = Zero.Omitted)]
     public int? Replicas { get; init; }
 
     [Doc("Pods of the current template.")]
-    [JsonPropertyName("updatedReplicas"), Field(3)]
+    [JsonPropertyName("updatedReplicas"), Field(3, Zero = Zero.Omitted)]
     public int? UpdatedReplicas { get; init; }
 
     [Doc("Pods ready for at least minReadySeconds.")]
-    [JsonPropertyName("availableReplicas"), Field(4)]
+    [JsonPropertyName("availableReplicas"), Field(4, Zero = Zero.Omitted)]
     public int? AvailableReplicas { get; init; }
 
     [Doc("Pods still missing.")]
-    [JsonPropertyName("unavailableReplicas"), Field(5)]
+    [JsonPropertyName("unavailableReplicas"), Field(5, Zero = Zero.Omitted)]
     public int? UnavailableReplicas { get; init; }
 
     [Doc("Available, Progressing and ReplicaFailure.")]
@@ -95,7 +95,7 @@ public sealed record DeploymentStatus : ApiRecord
     public IReadOnlyList<DeploymentCondition>? Conditions { get; init; }
 
     [Doc("Pods that are ready.")]
-    [JsonPropertyName("readyReplicas"), Field(7)]
+    [JsonPropertyName("readyReplicas"), Field(7, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
     [JsonPropertyName("collisionCount"), Field(8)]

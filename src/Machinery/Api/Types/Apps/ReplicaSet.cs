@@ -20,7 +20,7 @@ public sealed record ReplicaSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is wanted.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ReplicaSetSpec? Spec { get; init; }
 
     [Doc("What is there.")]
@@ -41,11 +41,11 @@ public sealed record ReplicaSetSpec : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("Blueprint of new pods.")]
-    [JsonPropertyName("template"), Field(3)]
+    [JsonPropertyName("template"), Field(3, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
     [Doc("Seconds a pod must be ready to count as available.")]
-    [JsonPropertyName("minReadySeconds"), Field(4)]
+    [JsonPropertyName("minReadySeconds"), Field(4, Zero = Zero.Omitted)]
     public int? MinReadySeconds { get; init; }
 }
 
@@ -56,18 +56,18 @@ public sealed record ReplicaSetStatus : ApiRecord
     [JsonPropertyName("replicas"), Field(1, Required = true)]
     public int Replicas { get; init; }
 
-    [JsonPropertyName("fullyLabeledReplicas"), Field(2)]
+    [JsonPropertyName("fullyLabeledReplicas"), Field(2, Zero = Zero.Omitted)]
     public int? FullyLabeledReplicas { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(3)]
+    [JsonPropertyName("observedGeneration"), Field(3, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [Doc("Pods that are ready.")]
-    [JsonPropertyName("readyReplicas"), Field(4)]
+    [JsonPropertyName("readyReplicas"), Field(4, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
     [Doc("Pods ready for at least minReadySeconds.")]
-    [JsonPropertyName("availableReplicas"), Field(5)]
+    [JsonPropertyName("availableReplicas"), Field(5, Zero = Zero.Omitted)]
     public int? AvailableReplicas { get; init; }
 
     [JsonPropertyName("conditions"), Field(6, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]

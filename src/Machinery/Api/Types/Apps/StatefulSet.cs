@@ -20,7 +20,7 @@ public sealed record StatefulSet : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is wanted.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public StatefulSetSpec? Spec { get; init; }
 
     [Doc("What is there.")]
@@ -41,7 +41,7 @@ public sealed record StatefulSetSpec : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("Blueprint of the pods.")]
-    [JsonPropertyName("template"), Field(3, Required = true)]
+    [JsonPropertyName("template"), Field(3, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
     [Doc("Claims made for each pod.")]
@@ -58,7 +58,7 @@ public sealed record StatefulSetSpec : ApiRecord
     public string? PodManagementPolicy { get; init; }
 
     [Doc("How pods are replaced by new ones.")]
-    [JsonPropertyName("updateStrategy"), Field(7)]
+    [JsonPropertyName("updateStrategy"), Field(7, Zero = Zero.Implied)]
     public StatefulSetUpdateStrategy? UpdateStrategy { get; init; }
 
     [Doc("Old revisions kept for rollback.")]
@@ -66,7 +66,7 @@ public sealed record StatefulSetSpec : ApiRecord
     [JsonPropertyName("revisionHistoryLimit"), Field(8)]
     public int? RevisionHistoryLimit { get; init; }
 
-    [JsonPropertyName("minReadySeconds"), Field(9)]
+    [JsonPropertyName("minReadySeconds"), Field(9, Zero = Zero.Omitted)]
     public int? MinReadySeconds { get; init; }
 
     [JsonPropertyName("persistentVolumeClaimRetentionPolicy"), Field(10)]
@@ -79,19 +79,19 @@ public sealed record StatefulSetSpec : ApiRecord
 [ApiType("io.k8s.api.apps.v1.StatefulSetStatus")]
 public sealed record StatefulSetStatus : ApiRecord
 {
-    [JsonPropertyName("observedGeneration"), Field(1)]
+    [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [JsonPropertyName("replicas"), Field(2, Required = true)]
     public int Replicas { get; init; }
 
-    [JsonPropertyName("readyReplicas"), Field(3)]
+    [JsonPropertyName("readyReplicas"), Field(3, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
-    [JsonPropertyName("currentReplicas"), Field(4)]
+    [JsonPropertyName("currentReplicas"), Field(4, Zero = Zero.Omitted)]
     public int? CurrentReplicas { get; init; }
 
-    [JsonPropertyName("updatedReplicas"), Field(5)]
+    [JsonPropertyName("updatedReplicas"), Field(5, Zero = Zero.Omitted)]
     public int? UpdatedReplicas { get; init; }
 
     [JsonPropertyName("currentRevision"), Field(6)]

@@ -25,6 +25,6 @@ public sealed record SelfSubjectReview : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.authentication.v1.SelfSubjectReviewStatus")]
 public sealed record SelfSubjectReviewStatus : ApiRecord
 {
-    [JsonPropertyName("userInfo"), Field(1)]
+    [JsonPropertyName("userInfo"), Field(1, Zero = Zero.Implied)]
     public UserInfo? UserInfo { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed record TokenReview : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public TokenReviewSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -38,10 +38,10 @@ public sealed record TokenReviewSpec : ApiRecord
 [ApiType("io.k8s.api.authentication.v1.TokenReviewStatus")]
 public sealed record TokenReviewStatus : ApiRecord
 {
-    [JsonPropertyName("authenticated"), Field(1)]
+    [JsonPropertyName("authenticated"), Field(1, Zero = Zero.Omitted)]
     public bool? Authenticated { get; init; }
 
-    [JsonPropertyName("user"), Field(2)]
+    [JsonPropertyName("user"), Field(2, Zero = Zero.Implied)]
     public UserInfo? User { get; init; }
 
     [JsonPropertyName("error"), Field(3)]

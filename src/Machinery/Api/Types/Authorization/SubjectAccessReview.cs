@@ -18,7 +18,7 @@ public sealed record SubjectAccessReview : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public SubjectAccessReviewSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -59,7 +59,7 @@ public sealed record SubjectAccessReviewStatus : ApiRecord
     [JsonPropertyName("evaluationError"), Field(3)]
     public string? EvaluationError { get; init; }
 
-    [JsonPropertyName("denied"), Field(4)]
+    [JsonPropertyName("denied"), Field(4, Zero = Zero.Omitted)]
     public bool? Denied { get; init; }
 }
 

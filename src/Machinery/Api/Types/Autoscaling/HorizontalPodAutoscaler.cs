@@ -19,7 +19,7 @@ public sealed record HorizontalPodAutoscaler : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public HorizontalPodAutoscalerSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -30,7 +30,7 @@ public sealed record HorizontalPodAutoscaler : ApiRecord, IKubeObject
 public sealed record HorizontalPodAutoscalerSpec : ApiRecord
 {
     [Doc("What is scaled.")]
-    [JsonPropertyName("scaleTargetRef"), Field(1, Required = true)]
+    [JsonPropertyName("scaleTargetRef"), Field(1, Required = true, Zero = Zero.Implied)]
     public ScaleTargetReference? ScaleTargetRef { get; init; }
 
     [Doc("The lowest number of replicas.")]
@@ -78,7 +78,7 @@ public sealed record HorizontalPodAutoscalerBehavior : ApiRecord
 public sealed record HPAScalingRules : ApiRecord
 {
     [Doc("Which policy counts: Max, Min or Disabled.")]
-    [JsonPropertyName("selectPolicy"), Field(1)]
+    [JsonPropertyName("selectPolicy"), Field(1, Zero = Zero.Kept)]
     public string? SelectPolicy { get; init; }
 
     [JsonPropertyName("policies"), Field(2, List = "atomic")]
@@ -117,7 +117,7 @@ public sealed record HorizontalPodAutoscalerStatus : ApiRecord
     [JsonPropertyName("lastScaleTime"), Field(2)]
     public Time? LastScaleTime { get; init; }
 
-    [JsonPropertyName("currentReplicas"), Field(3)]
+    [JsonPropertyName("currentReplicas"), Field(3, Zero = Zero.Omitted)]
     public int? CurrentReplicas { get; init; }
 
     [JsonPropertyName("desiredReplicas"), Field(4, Required = true)]

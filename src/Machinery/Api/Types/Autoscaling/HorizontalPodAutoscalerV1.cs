@@ -18,7 +18,7 @@ public sealed record HorizontalPodAutoscalerV1 : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public HorizontalPodAutoscalerSpecV1? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -29,7 +29,7 @@ public sealed record HorizontalPodAutoscalerV1 : ApiRecord, IKubeObject
 public sealed record HorizontalPodAutoscalerSpecV1 : ApiRecord
 {
     [Doc("What is scaled.")]
-    [JsonPropertyName("scaleTargetRef"), Field(1, Required = true)]
+    [JsonPropertyName("scaleTargetRef"), Field(1, Required = true, Zero = Zero.Implied)]
     public CrossVersionObjectReference? ScaleTargetRef { get; init; }
 
     [Doc("The least number of replicas.")]

@@ -32,13 +32,13 @@ public sealed record MetricSpec : ApiRecord
 [ApiType("io.k8s.api.autoscaling.v2.ObjectMetricSource")]
 public sealed record ObjectMetricSource : ApiRecord
 {
-    [JsonPropertyName("describedObject"), Field(1, Required = true)]
+    [JsonPropertyName("describedObject"), Field(1, Required = true, Zero = Zero.Implied)]
     public ScaleTargetReference? DescribedObject { get; init; }
 
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricTarget? Target { get; init; }
 
-    [JsonPropertyName("metric"), Field(3, Required = true)]
+    [JsonPropertyName("metric"), Field(3, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 }
 
@@ -46,10 +46,10 @@ public sealed record ObjectMetricSource : ApiRecord
 [ApiType("io.k8s.api.autoscaling.v2.PodsMetricSource")]
 public sealed record PodsMetricSource : ApiRecord
 {
-    [JsonPropertyName("metric"), Field(1, Required = true)]
+    [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricTarget? Target { get; init; }
 }
 
@@ -60,7 +60,7 @@ public sealed record ResourceMetricSource : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricTarget? Target { get; init; }
 }
 
@@ -71,7 +71,7 @@ public sealed record ContainerResourceMetricSource : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricTarget? Target { get; init; }
 
     [JsonPropertyName("container"), Field(3, Required = true)]
@@ -82,10 +82,10 @@ public sealed record ContainerResourceMetricSource : ApiRecord
 [ApiType("io.k8s.api.autoscaling.v2.ExternalMetricSource")]
 public sealed record ExternalMetricSource : ApiRecord
 {
-    [JsonPropertyName("metric"), Field(1, Required = true)]
+    [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricTarget? Target { get; init; }
 }
 

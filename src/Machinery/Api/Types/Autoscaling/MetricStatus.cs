@@ -31,23 +31,23 @@ public sealed record MetricStatus : ApiRecord
 [ApiType("io.k8s.api.autoscaling.v2.ObjectMetricStatus")]
 public sealed record ObjectMetricStatus : ApiRecord
 {
-    [JsonPropertyName("metric"), Field(1, Required = true)]
+    [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 
-    [JsonPropertyName("current"), Field(2, Required = true)]
+    [JsonPropertyName("current"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricValueStatus? Current { get; init; }
 
-    [JsonPropertyName("describedObject"), Field(3, Required = true)]
+    [JsonPropertyName("describedObject"), Field(3, Required = true, Zero = Zero.Implied)]
     public ScaleTargetReference? DescribedObject { get; init; }
 }
 
 [ApiType("io.k8s.api.autoscaling.v2.PodsMetricStatus")]
 public sealed record PodsMetricStatus : ApiRecord
 {
-    [JsonPropertyName("metric"), Field(1, Required = true)]
+    [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 
-    [JsonPropertyName("current"), Field(2, Required = true)]
+    [JsonPropertyName("current"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricValueStatus? Current { get; init; }
 }
 
@@ -57,7 +57,7 @@ public sealed record ResourceMetricStatus : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("current"), Field(2, Required = true)]
+    [JsonPropertyName("current"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricValueStatus? Current { get; init; }
 }
 
@@ -67,7 +67,7 @@ public sealed record ContainerResourceMetricStatus : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("current"), Field(2, Required = true)]
+    [JsonPropertyName("current"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricValueStatus? Current { get; init; }
 
     [JsonPropertyName("container"), Field(3, Required = true)]
@@ -77,10 +77,10 @@ public sealed record ContainerResourceMetricStatus : ApiRecord
 [ApiType("io.k8s.api.autoscaling.v2.ExternalMetricStatus")]
 public sealed record ExternalMetricStatus : ApiRecord
 {
-    [JsonPropertyName("metric"), Field(1, Required = true)]
+    [JsonPropertyName("metric"), Field(1, Required = true, Zero = Zero.Implied)]
     public MetricIdentifier? Metric { get; init; }
 
-    [JsonPropertyName("current"), Field(2, Required = true)]
+    [JsonPropertyName("current"), Field(2, Required = true, Zero = Zero.Implied)]
     public MetricValueStatus? Current { get; init; }
 }
 

@@ -18,7 +18,7 @@ public sealed record Scale : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ScaleSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -29,7 +29,7 @@ public sealed record Scale : ApiRecord, IKubeObject
 public sealed record ScaleSpec : ApiRecord
 {
     [Doc("Number of pods wanted.")]
-    [JsonPropertyName("replicas"), Field(1)]
+    [JsonPropertyName("replicas"), Field(1, Zero = Zero.Omitted)]
     public int? Replicas { get; init; }
 }
 

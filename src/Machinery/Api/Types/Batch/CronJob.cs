@@ -20,7 +20,7 @@ public sealed record CronJob : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("When and what.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CronJobSpec? Spec { get; init; }
 
     [Doc("What was started.")]
@@ -50,7 +50,7 @@ public sealed record CronJobSpec : ApiRecord
     public bool? Suspend { get; init; }
 
     [Doc("Blueprint of the Jobs.")]
-    [JsonPropertyName("jobTemplate"), Field(5, Required = true)]
+    [JsonPropertyName("jobTemplate"), Field(5, Required = true, Zero = Zero.Implied)]
     public JobTemplateSpec? JobTemplate { get; init; }
 
     [Doc("Succeeded Jobs kept.")]
@@ -64,7 +64,7 @@ public sealed record CronJobSpec : ApiRecord
     public int? FailedJobsHistoryLimit { get; init; }
 
     [Doc("Time zone of the schedule.")]
-    [JsonPropertyName("timeZone"), Field(8)]
+    [JsonPropertyName("timeZone"), Field(8, Zero = Zero.Kept)]
     public string? TimeZone { get; init; }
 }
 
@@ -101,9 +101,9 @@ public sealed record CronJobList : ApiRecord, IKubeList<CronJob>
 [ApiType("io.k8s.api.batch.v1.JobTemplateSpec")]
 public sealed record JobTemplateSpec : ApiRecord
 {
-    [JsonPropertyName("metadata"), Field(1)]
+    [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public JobSpec? Spec { get; init; }
 }

@@ -20,7 +20,7 @@ public sealed record Job : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What should run.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public JobSpec? Spec { get; init; }
 
     [Doc("How far it has come.")]
@@ -52,7 +52,7 @@ public sealed record JobSpec : ApiRecord
     public bool? ManualSelector { get; init; }
 
     [Doc("Blueprint of the pods.")]
-    [JsonPropertyName("template"), Field(6, Required = true)]
+    [JsonPropertyName("template"), Field(6, Required = true, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 
     [Doc("Failures after which the Job has failed.")]
@@ -65,7 +65,7 @@ public sealed record JobSpec : ApiRecord
 
     [Doc("Whether pods are numbered.")]
     [Enum("Indexed", "NonIndexed")]
-    [JsonPropertyName("completionMode"), Field(9)]
+    [JsonPropertyName("completionMode"), Field(9, Zero = Zero.Kept)]
     public string? CompletionMode { get; init; }
 
     [Doc("Holds the Job: no pod runs.")]
@@ -84,10 +84,10 @@ public sealed record JobSpec : ApiRecord
 
     [Doc("When a failing pod is replaced.")]
     [Enum("Failed", "TerminatingOrFailed")]
-    [JsonPropertyName("podReplacementPolicy"), Field(14)]
+    [JsonPropertyName("podReplacementPolicy"), Field(14, Zero = Zero.Kept)]
     public string? PodReplacementPolicy { get; init; }
 
-    [JsonPropertyName("managedBy"), Field(15)]
+    [JsonPropertyName("managedBy"), Field(15, Zero = Zero.Kept)]
     public string? ManagedBy { get; init; }
 
     [JsonPropertyName("successPolicy"), Field(16)]
@@ -108,15 +108,15 @@ public sealed record JobStatus : ApiRecord
     public Time? CompletionTime { get; init; }
 
     [Doc("Pods that are running or waiting to.")]
-    [JsonPropertyName("active"), Field(4)]
+    [JsonPropertyName("active"), Field(4, Zero = Zero.Omitted)]
     public int? Active { get; init; }
 
     [Doc("Pods that have succeeded.")]
-    [JsonPropertyName("succeeded"), Field(5)]
+    [JsonPropertyName("succeeded"), Field(5, Zero = Zero.Omitted)]
     public int? Succeeded { get; init; }
 
     [Doc("Pods that have failed.")]
-    [JsonPropertyName("failed"), Field(6)]
+    [JsonPropertyName("failed"), Field(6, Zero = Zero.Omitted)]
     public int? Failed { get; init; }
 
     [JsonPropertyName("completedIndexes"), Field(7)]
@@ -128,7 +128,7 @@ public sealed record JobStatus : ApiRecord
     [JsonPropertyName("ready"), Field(9)]
     public int? Ready { get; init; }
 
-    [JsonPropertyName("failedIndexes"), Field(10)]
+    [JsonPropertyName("failedIndexes"), Field(10, Zero = Zero.Kept)]
     public string? FailedIndexes { get; init; }
 
     [JsonPropertyName("terminating"), Field(11)]

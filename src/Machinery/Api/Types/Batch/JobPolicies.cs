@@ -29,7 +29,7 @@ public sealed record PodFailurePolicyRule : ApiRecord
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicyOnExitCodesRequirement")]
 public sealed record PodFailurePolicyOnExitCodesRequirement : ApiRecord
 {
-    [JsonPropertyName("containerName"), Field(1)]
+    [JsonPropertyName("containerName"), Field(1, Zero = Zero.Kept)]
     public string? ContainerName { get; init; }
 
     [Doc("How the exit code relates to the values.")]
@@ -62,7 +62,7 @@ public sealed record SuccessPolicy : ApiRecord
 [ApiType("io.k8s.api.batch.v1.SuccessPolicyRule")]
 public sealed record SuccessPolicyRule : ApiRecord
 {
-    [JsonPropertyName("succeededIndexes"), Field(1)]
+    [JsonPropertyName("succeededIndexes"), Field(1, Zero = Zero.Kept)]
     public string? SucceededIndexes { get; init; }
 
     [JsonPropertyName("succeededCount"), Field(2)]

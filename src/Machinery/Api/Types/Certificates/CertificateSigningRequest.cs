@@ -19,7 +19,7 @@ public sealed record CertificateSigningRequest : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The request and who made it. Immutable.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CertificateSigningRequestSpec? Spec { get; init; }
 
     [Doc("The decision and the certificate.")]

@@ -19,7 +19,7 @@ public sealed record Lease : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("Who holds it and since when.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public LeaseSpec? Spec { get; init; }
 }
 
@@ -27,7 +27,7 @@ public sealed record Lease : ApiRecord, IKubeObject
 public sealed record LeaseSpec : ApiRecord
 {
     [Doc("The holder.")]
-    [JsonPropertyName("holderIdentity"), Field(1)]
+    [JsonPropertyName("holderIdentity"), Field(1, Zero = Zero.Kept)]
     public string? HolderIdentity { get; init; }
 
     [Doc("Seconds without renewal after which others may take it.")]
@@ -46,10 +46,10 @@ public sealed record LeaseSpec : ApiRecord
     [JsonPropertyName("leaseTransitions"), Field(5)]
     public int? LeaseTransitions { get; init; }
 
-    [JsonPropertyName("strategy"), Field(6)]
+    [JsonPropertyName("strategy"), Field(6, Zero = Zero.Kept)]
     public string? Strategy { get; init; }
 
-    [JsonPropertyName("preferredHolder"), Field(7)]
+    [JsonPropertyName("preferredHolder"), Field(7, Zero = Zero.Kept)]
     public string? PreferredHolder { get; init; }
 }
 

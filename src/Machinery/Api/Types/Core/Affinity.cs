@@ -38,7 +38,7 @@ public sealed record PreferredSchedulingTerm : ApiRecord
     [JsonPropertyName("weight"), Field(1, Required = true)]
     public int Weight { get; init; }
 
-    [JsonPropertyName("preference"), Field(2, Required = true)]
+    [JsonPropertyName("preference"), Field(2, Required = true, Zero = Zero.Implied)]
     public NodeSelectorTerm? Preference { get; init; }
 }
 
@@ -93,6 +93,6 @@ public sealed record WeightedPodAffinityTerm : ApiRecord
     [JsonPropertyName("weight"), Field(1, Required = true)]
     public int Weight { get; init; }
 
-    [JsonPropertyName("podAffinityTerm"), Field(2, Required = true)]
+    [JsonPropertyName("podAffinityTerm"), Field(2, Required = true, Zero = Zero.Implied)]
     public PodAffinityTerm? PodAffinityTerm { get; init; }
 }

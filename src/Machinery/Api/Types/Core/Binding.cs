@@ -19,6 +19,6 @@ public sealed record Binding : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The node.")]
-    [JsonPropertyName("target"), Field(2, Required = true)]
+    [JsonPropertyName("target"), Field(2, Required = true, Zero = Zero.Implied)]
     public ObjectReference? Target { get; init; }
 }

@@ -13,10 +13,10 @@ public sealed record AWSElasticBlockStoreVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(2)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("partition"), Field(3)]
+    [JsonPropertyName("partition"), Field(3, Zero = Zero.Omitted)]
     public int? Partition { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -24,7 +24,7 @@ public sealed record AWSElasticBlockStoreVolumeSource : ApiRecord
 public sealed record AzureDiskVolumeSource : ApiRecord
 {
     [Default("\"Shared\""), Enum("Dedicated", "Managed", "Shared")]
-    [JsonPropertyName("kind"), Field(6)]
+    [JsonPropertyName("kind"), Field(6, Zero = Zero.Kept)]
     public string? Kind { get; init; }
 
     [JsonPropertyName("diskName"), Field(1, Required = true)]
@@ -34,11 +34,11 @@ public sealed record AzureDiskVolumeSource : ApiRecord
     public string DiskURI { get => field ?? ""; init; }
 
     [Default("\"ReadWrite\""), Enum("None", "ReadOnly", "ReadWrite")]
-    [JsonPropertyName("cachingMode"), Field(3)]
+    [JsonPropertyName("cachingMode"), Field(3, Zero = Zero.Kept)]
     public string? CachingMode { get; init; }
 
     [Default("\"ext4\"")]
-    [JsonPropertyName("fsType"), Field(4)]
+    [JsonPropertyName("fsType"), Field(4, Zero = Zero.Kept)]
     public string? FsType { get; init; }
 
     [Default("false")]
@@ -55,7 +55,7 @@ public sealed record AzureFileVolumeSource : ApiRecord
     [JsonPropertyName("shareName"), Field(2, Required = true)]
     public string ShareName { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -68,10 +68,10 @@ public sealed record AzureFilePersistentVolumeSource : ApiRecord
     [JsonPropertyName("shareName"), Field(2, Required = true)]
     public string ShareName { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
-    [JsonPropertyName("secretNamespace"), Field(4)]
+    [JsonPropertyName("secretNamespace"), Field(4, Zero = Zero.Kept)]
     public string? SecretNamespace { get; init; }
 }
 
@@ -84,10 +84,10 @@ public sealed record GCEPersistentDiskVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(2)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("partition"), Field(3)]
+    [JsonPropertyName("partition"), Field(3, Zero = Zero.Omitted)]
     public int? Partition { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -100,7 +100,7 @@ public sealed record CinderVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(2)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("secretRef"), Field(4)]
@@ -116,7 +116,7 @@ public sealed record CinderPersistentVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(2)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("secretRef"), Field(4)]

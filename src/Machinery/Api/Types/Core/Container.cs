@@ -39,7 +39,7 @@ public sealed record Container : ApiRecord
     public IReadOnlyList<EnvVar>? Env { get; init; }
 
     [Doc("What the container needs (requests) and may use at most (limits).")]
-    [JsonPropertyName("resources"), Field(8)]
+    [JsonPropertyName("resources"), Field(8, Zero = Zero.Implied)]
     public ResourceRequirements? Resources { get; init; }
 
     [Doc("Where the pod's volumes appear in the container's file system.")]
@@ -73,15 +73,15 @@ public sealed record Container : ApiRecord
     public SecurityContext? SecurityContext { get; init; }
 
     [Doc("Keep standard input open.")]
-    [JsonPropertyName("stdin"), Field(16)]
+    [JsonPropertyName("stdin"), Field(16, Zero = Zero.Omitted)]
     public bool? Stdin { get; init; }
 
     [Doc("Close standard input after the first attached client leaves.")]
-    [JsonPropertyName("stdinOnce"), Field(17)]
+    [JsonPropertyName("stdinOnce"), Field(17, Zero = Zero.Omitted)]
     public bool? StdinOnce { get; init; }
 
     [Doc("Give the container a terminal; needs stdin.")]
-    [JsonPropertyName("tty"), Field(18)]
+    [JsonPropertyName("tty"), Field(18, Zero = Zero.Omitted)]
     public bool? Tty { get; init; }
 
     [Doc("Whole ConfigMaps or Secrets turned into environment variables.")]
@@ -107,7 +107,7 @@ public sealed record Container : ApiRecord
 
     [Doc("Restart behaviour of this container; Always on an init container makes it a sidecar.")]
     [Enum("Always", "Never", "OnFailure")]
-    [JsonPropertyName("restartPolicy"), Field(24)]
+    [JsonPropertyName("restartPolicy"), Field(24, Zero = Zero.Kept)]
     public string? RestartPolicy { get; init; }
 
     [JsonPropertyName("restartPolicyRules"), Field(25, List = "atomic")]
@@ -122,7 +122,7 @@ public sealed record ContainerPort : ApiRecord
     public string? Name { get; init; }
 
     [Doc("Port number on the node.")]
-    [JsonPropertyName("hostPort"), Field(2)]
+    [JsonPropertyName("hostPort"), Field(2, Zero = Zero.Omitted)]
     public int? HostPort { get; init; }
 
     [Doc("Port number in the pod, 1 to 65535.")]

@@ -14,11 +14,11 @@ public sealed record ContainerStatus : ApiRecord
     public string Name { get => field ?? ""; init; }
 
     [Doc("What the container is doing now.")]
-    [JsonPropertyName("state"), Field(2)]
+    [JsonPropertyName("state"), Field(2, Zero = Zero.Implied)]
     public ContainerState? State { get; init; }
 
     [Doc("How its previous run ended.")]
-    [JsonPropertyName("lastState"), Field(3)]
+    [JsonPropertyName("lastState"), Field(3, Zero = Zero.Implied)]
     public ContainerState? LastState { get; init; }
 
     [Doc("Whether it passes its readiness probe.")]
@@ -60,7 +60,7 @@ public sealed record ContainerStatus : ApiRecord
     [JsonPropertyName("allocatedResourcesStatus"), Field(14, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
     public IReadOnlyList<ResourceStatus>? AllocatedResourcesStatus { get; init; }
 
-    [JsonPropertyName("stopSignal"), Field(15)]
+    [JsonPropertyName("stopSignal"), Field(15, Zero = Zero.Kept)]
     public string? StopSignal { get; init; }
 }
 
@@ -106,7 +106,7 @@ public sealed record ContainerStateTerminated : ApiRecord
     public int ExitCode { get; init; }
 
     [Doc("Signal that ended it.")]
-    [JsonPropertyName("signal"), Field(2)]
+    [JsonPropertyName("signal"), Field(2, Zero = Zero.Omitted)]
     public int? Signal { get; init; }
 
     [Doc("One word, such as Completed, Error or OOMKilled.")]
@@ -165,7 +165,7 @@ public sealed record ResourceHealth : ApiRecord
     [JsonPropertyName("health"), Field(2)]
     public string? Health { get; init; }
 
-    [JsonPropertyName("message"), Field(6)]
+    [JsonPropertyName("message"), Field(6, Zero = Zero.Kept)]
     public string? Message { get; init; }
 }
 
@@ -178,10 +178,10 @@ public sealed record VolumeMountStatus : ApiRecord
     [JsonPropertyName("mountPath"), Field(2, Required = true)]
     public string MountPath { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
-    [JsonPropertyName("recursiveReadOnly"), Field(4)]
+    [JsonPropertyName("recursiveReadOnly"), Field(4, Zero = Zero.Kept)]
     public string? RecursiveReadOnly { get; init; }
 
     [JsonPropertyName("volumeStatus"), Field(5)]

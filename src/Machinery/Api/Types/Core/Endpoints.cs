@@ -65,7 +65,7 @@ public sealed record EndpointAddress : ApiRecord
     [JsonPropertyName("hostname"), Field(3)]
     public string? Hostname { get; init; }
 
-    [JsonPropertyName("nodeName"), Field(4)]
+    [JsonPropertyName("nodeName"), Field(4, Zero = Zero.Kept)]
     public string? NodeName { get; init; }
 }
 
@@ -83,6 +83,6 @@ public sealed record EndpointPort : ApiRecord
     [JsonPropertyName("protocol"), Field(3)]
     public string? Protocol { get; init; }
 
-    [JsonPropertyName("appProtocol"), Field(4)]
+    [JsonPropertyName("appProtocol"), Field(4, Zero = Zero.Kept)]
     public string? AppProtocol { get; init; }
 }

@@ -46,10 +46,10 @@ public sealed record EphemeralContainer : ApiRecord
     [JsonPropertyName("resizePolicy"), Field(23, Inside = 1, List = "atomic")]
     public IReadOnlyList<ContainerResizePolicy>? ResizePolicy { get; init; }
 
-    [JsonPropertyName("resources"), Field(8, Inside = 1)]
+    [JsonPropertyName("resources"), Field(8, Inside = 1, Zero = Zero.Implied)]
     public ResourceRequirements? Resources { get; init; }
 
-    [JsonPropertyName("restartPolicy"), Field(24, Inside = 1)]
+    [JsonPropertyName("restartPolicy"), Field(24, Inside = 1, Zero = Zero.Kept)]
     public string? RestartPolicy { get; init; }
 
     [JsonPropertyName("restartPolicyRules"), Field(25, Inside = 1, List = "atomic")]
@@ -61,10 +61,10 @@ public sealed record EphemeralContainer : ApiRecord
     [JsonPropertyName("startupProbe"), Field(22, Inside = 1)]
     public Probe? StartupProbe { get; init; }
 
-    [JsonPropertyName("stdin"), Field(16, Inside = 1)]
+    [JsonPropertyName("stdin"), Field(16, Inside = 1, Zero = Zero.Omitted)]
     public bool? Stdin { get; init; }
 
-    [JsonPropertyName("stdinOnce"), Field(17, Inside = 1)]
+    [JsonPropertyName("stdinOnce"), Field(17, Inside = 1, Zero = Zero.Omitted)]
     public bool? StdinOnce { get; init; }
 
     [Default("\"/dev/termination-log\"")]
@@ -75,7 +75,7 @@ public sealed record EphemeralContainer : ApiRecord
     [JsonPropertyName("terminationMessagePolicy"), Field(20, Inside = 1)]
     public string? TerminationMessagePolicy { get; init; }
 
-    [JsonPropertyName("tty"), Field(18, Inside = 1)]
+    [JsonPropertyName("tty"), Field(18, Inside = 1, Zero = Zero.Omitted)]
     public bool? Tty { get; init; }
 
     [JsonPropertyName("volumeDevices"),

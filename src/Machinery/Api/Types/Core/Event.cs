@@ -19,7 +19,7 @@ public sealed record Event : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The object it is about.")]
-    [JsonPropertyName("involvedObject"), Field(2, Required = true)]
+    [JsonPropertyName("involvedObject"), Field(2, Required = true, Zero = Zero.Implied)]
     public ObjectReference? InvolvedObject { get; init; }
 
     [Doc("One CamelCase word for what happened.")]
@@ -31,7 +31,7 @@ public sealed record Event : ApiRecord, IKubeObject
     public string? Message { get; init; }
 
     [Doc("Who reports it.")]
-    [JsonPropertyName("source"), Field(5)]
+    [JsonPropertyName("source"), Field(5, Zero = Zero.Implied)]
     public EventSource? Source { get; init; }
 
     [Doc("When it happened first.")]
@@ -43,7 +43,7 @@ public sealed record Event : ApiRecord, IKubeObject
     public Time? LastTimestamp { get; init; }
 
     [Doc("How often it happened.")]
-    [JsonPropertyName("count"), Field(8)]
+    [JsonPropertyName("count"), Field(8, Zero = Zero.Omitted)]
     public int? Count { get; init; }
 
     [Doc("Normal or Warning.")]
@@ -89,7 +89,7 @@ public sealed record EventList : ApiRecord, IKubeList<Event>
 [ApiType("io.k8s.api.core.v1.EventSeries")]
 public sealed record EventSeries : ApiRecord
 {
-    [JsonPropertyName("count"), Field(1)]
+    [JsonPropertyName("count"), Field(1, Zero = Zero.Omitted)]
     public int? Count { get; init; }
 
     [JsonPropertyName("lastObservedTime"), Field(2)]

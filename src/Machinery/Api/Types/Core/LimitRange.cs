@@ -20,7 +20,7 @@ public sealed record LimitRange : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The bounds.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public LimitRangeSpec? Spec { get; init; }
 }
 

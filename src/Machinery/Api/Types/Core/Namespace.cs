@@ -19,7 +19,7 @@ public sealed record Namespace : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("Behaviour of the namespace.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NamespaceSpec? Spec { get; init; }
 
     [Doc("State of the namespace.")]

@@ -15,7 +15,7 @@ public sealed record NFSVolumeSource : ApiRecord
     [JsonPropertyName("path"), Field(2, Required = true)]
     public string Path { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -38,22 +38,22 @@ public sealed record ISCSIVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(5)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(6)]
+    [JsonPropertyName("readOnly"), Field(6, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("portals"), Field(7, List = "atomic")]
     public IReadOnlyList<string>? Portals { get; init; }
 
-    [JsonPropertyName("chapAuthDiscovery"), Field(8)]
+    [JsonPropertyName("chapAuthDiscovery"), Field(8, Zero = Zero.Omitted)]
     public bool? ChapAuthDiscovery { get; init; }
 
     [JsonPropertyName("secretRef"), Field(10)]
     public LocalObjectReference? SecretRef { get; init; }
 
-    [JsonPropertyName("chapAuthSession"), Field(11)]
+    [JsonPropertyName("chapAuthSession"), Field(11, Zero = Zero.Omitted)]
     public bool? ChapAuthSession { get; init; }
 
-    [JsonPropertyName("initiatorName"), Field(12)]
+    [JsonPropertyName("initiatorName"), Field(12, Zero = Zero.Kept)]
     public string? InitiatorName { get; init; }
 }
 
@@ -76,22 +76,22 @@ public sealed record ISCSIPersistentVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(5)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(6)]
+    [JsonPropertyName("readOnly"), Field(6, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("portals"), Field(7, List = "atomic")]
     public IReadOnlyList<string>? Portals { get; init; }
 
-    [JsonPropertyName("chapAuthDiscovery"), Field(8)]
+    [JsonPropertyName("chapAuthDiscovery"), Field(8, Zero = Zero.Omitted)]
     public bool? ChapAuthDiscovery { get; init; }
 
     [JsonPropertyName("secretRef"), Field(10)]
     public SecretReference? SecretRef { get; init; }
 
-    [JsonPropertyName("chapAuthSession"), Field(11)]
+    [JsonPropertyName("chapAuthSession"), Field(11, Zero = Zero.Omitted)]
     public bool? ChapAuthSession { get; init; }
 
-    [JsonPropertyName("initiatorName"), Field(12)]
+    [JsonPropertyName("initiatorName"), Field(12, Zero = Zero.Kept)]
     public string? InitiatorName { get; init; }
 }
 
@@ -107,7 +107,7 @@ public sealed record FCVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(3)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("wwids"), Field(5, List = "atomic")]
@@ -132,7 +132,7 @@ public sealed record CephFSVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(5)]
     public LocalObjectReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(6)]
+    [JsonPropertyName("readOnly"), Field(6, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -154,7 +154,7 @@ public sealed record CephFSPersistentVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(5)]
     public SecretReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(6)]
+    [JsonPropertyName("readOnly"), Field(6, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -185,7 +185,7 @@ public sealed record RBDVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(7)]
     public LocalObjectReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(8)]
+    [JsonPropertyName("readOnly"), Field(8, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -216,7 +216,7 @@ public sealed record RBDPersistentVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(7)]
     public SecretReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(8)]
+    [JsonPropertyName("readOnly"), Field(8, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -229,7 +229,7 @@ public sealed record GlusterfsVolumeSource : ApiRecord
     [JsonPropertyName("path"), Field(2, Required = true)]
     public string Path { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -242,10 +242,10 @@ public sealed record GlusterfsPersistentVolumeSource : ApiRecord
     [JsonPropertyName("path"), Field(2, Required = true)]
     public string Path { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
-    [JsonPropertyName("endpointsNamespace"), Field(4)]
+    [JsonPropertyName("endpointsNamespace"), Field(4, Zero = Zero.Kept)]
     public string? EndpointsNamespace { get; init; }
 }
 

@@ -20,7 +20,7 @@ public sealed record Node : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What the cluster has decided about the node.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NodeSpec? Spec { get; init; }
 
     [Doc("What the kubelet says about the node.")]
@@ -43,7 +43,7 @@ public sealed record NodeSpec : ApiRecord
     public string? ProviderID { get; init; }
 
     [Doc("Keeps new pods away.")]
-    [JsonPropertyName("unschedulable"), Field(4)]
+    [JsonPropertyName("unschedulable"), Field(4, Zero = Zero.Omitted)]
     public bool? Unschedulable { get; init; }
 
     [Doc("Keep away, or push out, pods that do not tolerate them.")]

@@ -28,11 +28,11 @@ public sealed record NodeStatus : ApiRecord
     public IReadOnlyList<NodeAddress>? Addresses { get; init; }
 
     [Doc("Ports of the daemons on the node.")]
-    [JsonPropertyName("daemonEndpoints"), Field(6)]
+    [JsonPropertyName("daemonEndpoints"), Field(6, Zero = Zero.Implied)]
     public NodeDaemonEndpoints? DaemonEndpoints { get; init; }
 
     [Doc("Ids and versions of the machine and its software.")]
-    [JsonPropertyName("nodeInfo"), Field(7)]
+    [JsonPropertyName("nodeInfo"), Field(7, Zero = Zero.Implied)]
     public NodeSystemInfo? NodeInfo { get; init; }
 
     [Doc("Images present on the node.")]
@@ -137,7 +137,7 @@ public sealed record NodeSwapStatus : ApiRecord
 [ApiType("io.k8s.api.core.v1.NodeDaemonEndpoints")]
 public sealed record NodeDaemonEndpoints : ApiRecord
 {
-    [JsonPropertyName("kubeletEndpoint"), Field(1)]
+    [JsonPropertyName("kubeletEndpoint"), Field(1, Zero = Zero.Implied)]
     public DaemonEndpoint? KubeletEndpoint { get; init; }
 }
 
@@ -154,7 +154,7 @@ public sealed record ContainerImage : ApiRecord
     [JsonPropertyName("names"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Names { get; init; }
 
-    [JsonPropertyName("sizeBytes"), Field(2)]
+    [JsonPropertyName("sizeBytes"), Field(2, Zero = Zero.Omitted)]
     public long? SizeBytes { get; init; }
 }
 

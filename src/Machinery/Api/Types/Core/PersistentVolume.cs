@@ -20,7 +20,7 @@ public sealed record PersistentVolume : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What the volume is and who holds it.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PersistentVolumeSpec? Spec { get; init; }
 
     [Doc("State of the volume.")]
@@ -123,14 +123,14 @@ public sealed record PersistentVolumeSpec : ApiRecord
 
     [Doc("Whether it is used with a file system.")]
     [Default("\"Filesystem\""), Enum("Block", "Filesystem")]
-    [JsonPropertyName("volumeMode"), Field(8)]
+    [JsonPropertyName("volumeMode"), Field(8, Zero = Zero.Kept)]
     public string? VolumeMode { get; init; }
 
     [Doc("Nodes from which the volume can be reached.")]
     [JsonPropertyName("nodeAffinity"), Field(9)]
     public VolumeNodeAffinity? NodeAffinity { get; init; }
 
-    [JsonPropertyName("volumeAttributesClassName"), Field(10)]
+    [JsonPropertyName("volumeAttributesClassName"), Field(10, Zero = Zero.Kept)]
     public string? VolumeAttributesClassName { get; init; }
 }
 
@@ -174,7 +174,7 @@ public sealed record LocalVolumeSource : ApiRecord
     [JsonPropertyName("path"), Field(1, Required = true)]
     public string Path { get => field ?? ""; init; }
 
-    [JsonPropertyName("fsType"), Field(2)]
+    [JsonPropertyName("fsType"), Field(2, Zero = Zero.Kept)]
     public string? FsType { get; init; }
 }
 
@@ -187,7 +187,7 @@ public sealed record CSIPersistentVolumeSource : ApiRecord
     [JsonPropertyName("volumeHandle"), Field(2, Required = true)]
     public string VolumeHandle { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("fsType"), Field(4)]

@@ -20,7 +20,7 @@ public sealed record PersistentVolumeClaim : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The wish.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PersistentVolumeClaimSpec? Spec { get; init; }
 
     [Doc("What became of it.")]
@@ -36,7 +36,7 @@ public sealed record PersistentVolumeClaimSpec : ApiRecord
     public IReadOnlyList<string>? AccessModes { get; init; }
 
     [Doc("The least size.")]
-    [JsonPropertyName("resources"), Field(2)]
+    [JsonPropertyName("resources"), Field(2, Zero = Zero.Implied)]
     public VolumeResourceRequirements? Resources { get; init; }
 
     [Doc("The volume bound to the claim.")]
@@ -48,12 +48,12 @@ public sealed record PersistentVolumeClaimSpec : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("The class wanted.")]
-    [JsonPropertyName("storageClassName"), Field(5)]
+    [JsonPropertyName("storageClassName"), Field(5, Zero = Zero.Kept)]
     public string? StorageClassName { get; init; }
 
     [Doc("Whether it is used with a file system.")]
     [Default("\"Filesystem\""), Enum("Block", "Filesystem")]
-    [JsonPropertyName("volumeMode"), Field(6)]
+    [JsonPropertyName("volumeMode"), Field(6, Zero = Zero.Kept)]
     public string? VolumeMode { get; init; }
 
     [JsonPropertyName("dataSource"), Field(7)]
@@ -62,7 +62,7 @@ public sealed record PersistentVolumeClaimSpec : ApiRecord
     [JsonPropertyName("dataSourceRef"), Field(8)]
     public TypedObjectReference? DataSourceRef { get; init; }
 
-    [JsonPropertyName("volumeAttributesClassName"), Field(9)]
+    [JsonPropertyName("volumeAttributesClassName"), Field(9, Zero = Zero.Kept)]
     public string? VolumeAttributesClassName { get; init; }
 }
 
@@ -88,7 +88,7 @@ public sealed record PersistentVolumeClaimStatus : ApiRecord
     [JsonPropertyName("allocatedResourceStatuses"), Field(7, Map = "granular")]
     public IReadOnlyDictionary<string, string>? AllocatedResourceStatuses { get; init; }
 
-    [JsonPropertyName("currentVolumeAttributesClassName"), Field(8)]
+    [JsonPropertyName("currentVolumeAttributesClassName"), Field(8, Zero = Zero.Kept)]
     public string? CurrentVolumeAttributesClassName { get; init; }
 
     [JsonPropertyName("modifyVolumeStatus"), Field(9)]

@@ -20,7 +20,7 @@ public sealed record Pod : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What should run: containers, volumes, and where and how the pod is scheduled.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PodSpec? Spec { get; init; }
 
     [Doc("What the kubelet last saw of the pod.")]

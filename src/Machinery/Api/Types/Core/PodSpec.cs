@@ -53,15 +53,15 @@ public sealed record PodSpec : ApiRecord
     public string? NodeName { get; init; }
 
     [Doc("Use the network of the node.")]
-    [JsonPropertyName("hostNetwork"), Field(11)]
+    [JsonPropertyName("hostNetwork"), Field(11, Zero = Zero.Omitted)]
     public bool? HostNetwork { get; init; }
 
     [Doc("Use the process namespace of the node.")]
-    [JsonPropertyName("hostPID"), Field(12)]
+    [JsonPropertyName("hostPID"), Field(12, Zero = Zero.Omitted)]
     public bool? HostPID { get; init; }
 
     [Doc("Use the IPC namespace of the node.")]
-    [JsonPropertyName("hostIPC"), Field(13)]
+    [JsonPropertyName("hostIPC"), Field(13, Zero = Zero.Omitted)]
     public bool? HostIPC { get; init; }
 
     [Doc("Security settings for all containers of the pod.")]
@@ -126,7 +126,7 @@ public sealed record PodSpec : ApiRecord
     public IReadOnlyList<PodReadinessGate>? ReadinessGates { get; init; }
 
     [Doc("The RuntimeClass that runs the pod.")]
-    [JsonPropertyName("runtimeClassName"), Field(29)]
+    [JsonPropertyName("runtimeClassName"), Field(29, Zero = Zero.Kept)]
     public string? RuntimeClassName { get; init; }
 
     [Doc("Whether the Services of the namespace appear as environment variables.")]
@@ -135,7 +135,7 @@ public sealed record PodSpec : ApiRecord
 
     [Doc("Whether the pod may push out pods of lower priority.")]
     [Enum("Never", "PreemptLowerPriority")]
-    [JsonPropertyName("preemptionPolicy"), Field(31)]
+    [JsonPropertyName("preemptionPolicy"), Field(31, Zero = Zero.Kept)]
     public string? PreemptionPolicy { get; init; }
 
     [Doc("Resources of the sandbox itself, from the RuntimeClass.")]
@@ -175,7 +175,7 @@ public sealed record PodSpec : ApiRecord
     [JsonPropertyName("resources"), Field(40)]
     public ResourceRequirements? Resources { get; init; }
 
-    [JsonPropertyName("hostnameOverride"), Field(41)]
+    [JsonPropertyName("hostnameOverride"), Field(41, Zero = Zero.Kept)]
     public string? HostnameOverride { get; init; }
 
     [JsonPropertyName("schedulingGroup"), Field(43)]
@@ -201,7 +201,7 @@ public sealed record PodDNSConfigOption : ApiRecord
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
-    [JsonPropertyName("value"), Field(2)]
+    [JsonPropertyName("value"), Field(2, Zero = Zero.Kept)]
     public string? Value { get; init; }
 }
 
@@ -236,10 +236,10 @@ public sealed record PodResourceClaim : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("resourceClaimName"), Field(3)]
+    [JsonPropertyName("resourceClaimName"), Field(3, Zero = Zero.Kept)]
     public string? ResourceClaimName { get; init; }
 
-    [JsonPropertyName("resourceClaimTemplateName"), Field(4)]
+    [JsonPropertyName("resourceClaimTemplateName"), Field(4, Zero = Zero.Kept)]
     public string? ResourceClaimTemplateName { get; init; }
 }
 
@@ -253,6 +253,6 @@ public sealed record PodSchedulingGate : ApiRecord
 [ApiType("io.k8s.api.core.v1.PodSchedulingGroup")]
 public sealed record PodSchedulingGroup : ApiRecord
 {
-    [JsonPropertyName("podGroupName"), Field(1)]
+    [JsonPropertyName("podGroupName"), Field(1, Zero = Zero.Kept)]
     public string? PodGroupName { get; init; }
 }

@@ -74,7 +74,7 @@ public sealed record PodStatus : ApiRecord
     public IReadOnlyList<HostIP>? HostIPs { get; init; }
 
     [Doc("The generation this status was written for.")]
-    [JsonPropertyName("observedGeneration"), Field(17)]
+    [JsonPropertyName("observedGeneration"), Field(17, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [JsonPropertyName("extendedResourceClaimStatus"), Field(18)]
@@ -117,7 +117,7 @@ public sealed record PodCondition : ApiRecord
     [JsonPropertyName("message"), Field(6)]
     public string? Message { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(7)]
+    [JsonPropertyName("observedGeneration"), Field(7, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 }
 
@@ -141,7 +141,7 @@ public sealed record PodResourceClaimStatus : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("resourceClaimName"), Field(2)]
+    [JsonPropertyName("resourceClaimName"), Field(2, Zero = Zero.Kept)]
     public string? ResourceClaimName { get; init; }
 }
 

@@ -19,7 +19,7 @@ public sealed record PodTemplate : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The blueprint itself.")]
-    [JsonPropertyName("template"), Field(2)]
+    [JsonPropertyName("template"), Field(2, Zero = Zero.Implied)]
     public PodTemplateSpec? Template { get; init; }
 }
 
@@ -27,11 +27,11 @@ public sealed record PodTemplate : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.core.v1.PodTemplateSpec")]
 public sealed record PodTemplateSpec : ApiRecord
 {
-    [JsonPropertyName("metadata"), Field(1)]
+    [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The spec of the pods made from this template.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PodSpec? Spec { get; init; }
 }
 

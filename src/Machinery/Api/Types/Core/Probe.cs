@@ -25,27 +25,27 @@ public sealed record Probe : ApiRecord
     public TCPSocketAction? TcpSocket { get; init; }
 
     [Doc("Seconds after container start before the first check.")]
-    [JsonPropertyName("initialDelaySeconds"), Field(2)]
+    [JsonPropertyName("initialDelaySeconds"), Field(2, Zero = Zero.Omitted)]
     public int? InitialDelaySeconds { get; init; }
 
     [Doc("Seconds after which a check has failed.")]
     [Default("1")]
-    [JsonPropertyName("timeoutSeconds"), Field(3)]
+    [JsonPropertyName("timeoutSeconds"), Field(3, Zero = Zero.Omitted)]
     public int? TimeoutSeconds { get; init; }
 
     [Doc("Seconds between checks.")]
     [Default("10")]
-    [JsonPropertyName("periodSeconds"), Field(4)]
+    [JsonPropertyName("periodSeconds"), Field(4, Zero = Zero.Omitted)]
     public int? PeriodSeconds { get; init; }
 
     [Doc("Successes in a row that count as success after a failure.")]
     [Default("1")]
-    [JsonPropertyName("successThreshold"), Field(5)]
+    [JsonPropertyName("successThreshold"), Field(5, Zero = Zero.Omitted)]
     public int? SuccessThreshold { get; init; }
 
     [Doc("Failures in a row that count as failure after a success.")]
     [Default("3")]
-    [JsonPropertyName("failureThreshold"), Field(6)]
+    [JsonPropertyName("failureThreshold"), Field(6, Zero = Zero.Omitted)]
     public int? FailureThreshold { get; init; }
 
     [Doc("Grace period of the stop that a failed probe causes.")]
@@ -64,7 +64,7 @@ public sealed record Lifecycle : ApiRecord
     [JsonPropertyName("preStop"), Field(2)]
     public LifecycleHandler? PreStop { get; init; }
 
-    [JsonPropertyName("stopSignal"), Field(3)]
+    [JsonPropertyName("stopSignal"), Field(3, Zero = Zero.Kept)]
     public string? StopSignal { get; init; }
 }
 
@@ -149,7 +149,7 @@ public sealed record GRPCAction : ApiRecord
 
     [Doc("Service name put into the health request.")]
     [Default("\"\"")]
-    [JsonPropertyName("service"), Field(2)]
+    [JsonPropertyName("service"), Field(2, Zero = Zero.Kept)]
     public string? Service { get; init; }
 }
 

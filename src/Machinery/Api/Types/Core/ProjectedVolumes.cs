@@ -181,10 +181,10 @@ public sealed record ServiceAccountTokenProjection : ApiRecord
 [ApiType("io.k8s.api.core.v1.ClusterTrustBundleProjection")]
 public sealed record ClusterTrustBundleProjection : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1)]
+    [JsonPropertyName("name"), Field(1, Zero = Zero.Kept)]
     public string? Name { get; init; }
 
-    [JsonPropertyName("signerName"), Field(2)]
+    [JsonPropertyName("signerName"), Field(2, Zero = Zero.Kept)]
     public string? SignerName { get; init; }
 
     [JsonPropertyName("labelSelector"), Field(3)]

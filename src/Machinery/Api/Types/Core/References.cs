@@ -43,7 +43,7 @@ public sealed record TypedLocalObjectReference : ApiRecord
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [JsonPropertyName("apiGroup"), Field(1)]
+    [JsonPropertyName("apiGroup"), Field(1, Zero = Zero.Kept)]
     public string? ApiGroup { get; init; }
 
     [JsonPropertyName("name"), Field(3, Required = true)]
@@ -56,13 +56,13 @@ public sealed record TypedObjectReference : ApiRecord
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [JsonPropertyName("apiGroup"), Field(1)]
+    [JsonPropertyName("apiGroup"), Field(1, Zero = Zero.Kept)]
     public string? ApiGroup { get; init; }
 
     [JsonPropertyName("name"), Field(3, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("namespace"), Field(4)]
+    [JsonPropertyName("namespace"), Field(4, Zero = Zero.Kept)]
     public string? Namespace { get; init; }
 }
 

@@ -19,7 +19,7 @@ public sealed record ReplicationController : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is wanted.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ReplicationControllerSpec? Spec { get; init; }
 
     [Doc("What is there.")]
@@ -43,7 +43,7 @@ public sealed record ReplicationControllerSpec : ApiRecord
     [JsonPropertyName("template"), Field(3)]
     public PodTemplateSpec? Template { get; init; }
 
-    [JsonPropertyName("minReadySeconds"), Field(4)]
+    [JsonPropertyName("minReadySeconds"), Field(4, Zero = Zero.Omitted)]
     public int? MinReadySeconds { get; init; }
 }
 
@@ -53,16 +53,16 @@ public sealed record ReplicationControllerStatus : ApiRecord
     [JsonPropertyName("replicas"), Field(1, Required = true)]
     public int Replicas { get; init; }
 
-    [JsonPropertyName("fullyLabeledReplicas"), Field(2)]
+    [JsonPropertyName("fullyLabeledReplicas"), Field(2, Zero = Zero.Omitted)]
     public int? FullyLabeledReplicas { get; init; }
 
-    [JsonPropertyName("observedGeneration"), Field(3)]
+    [JsonPropertyName("observedGeneration"), Field(3, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
-    [JsonPropertyName("readyReplicas"), Field(4)]
+    [JsonPropertyName("readyReplicas"), Field(4, Zero = Zero.Omitted)]
     public int? ReadyReplicas { get; init; }
 
-    [JsonPropertyName("availableReplicas"), Field(5)]
+    [JsonPropertyName("availableReplicas"), Field(5, Zero = Zero.Omitted)]
     public int? AvailableReplicas { get; init; }
 
     [JsonPropertyName("conditions"), Field(6, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]

@@ -20,7 +20,7 @@ public sealed record ResourceQuota : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The cap.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ResourceQuotaSpec? Spec { get; init; }
 
     [Doc("The cap in force and what is used.")]

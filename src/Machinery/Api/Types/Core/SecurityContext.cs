@@ -40,7 +40,7 @@ public sealed record SecurityContext : ApiRecord
 
     [Doc("Which parts of /proc are hidden.")]
     [Enum("Default", "Unmasked")]
-    [JsonPropertyName("procMount"), Field(9)]
+    [JsonPropertyName("procMount"), Field(9, Zero = Zero.Kept)]
     public string? ProcMount { get; init; }
 
     [JsonPropertyName("windowsOptions"), Field(10)]
@@ -89,7 +89,7 @@ public sealed record PodSecurityContext : ApiRecord
 
     [Doc("When the ownership of a volume is changed.")]
     [Enum("Always", "OnRootMismatch")]
-    [JsonPropertyName("fsGroupChangePolicy"), Field(9)]
+    [JsonPropertyName("fsGroupChangePolicy"), Field(9, Zero = Zero.Kept)]
     public string? FsGroupChangePolicy { get; init; }
 
     [JsonPropertyName("seccompProfile"), Field(10)]
@@ -100,12 +100,12 @@ public sealed record PodSecurityContext : ApiRecord
 
     [Doc("Whether groups of the image are added.")]
     [Enum("Merge", "Strict")]
-    [JsonPropertyName("supplementalGroupsPolicy"), Field(12)]
+    [JsonPropertyName("supplementalGroupsPolicy"), Field(12, Zero = Zero.Kept)]
     public string? SupplementalGroupsPolicy { get; init; }
 
     [Doc("How volumes get their SELinux label.")]
     [Enum("MountOption", "Recursive")]
-    [JsonPropertyName("seLinuxChangePolicy"), Field(13)]
+    [JsonPropertyName("seLinuxChangePolicy"), Field(13, Zero = Zero.Kept)]
     public string? SeLinuxChangePolicy { get; init; }
 }
 
@@ -127,7 +127,7 @@ public sealed record SeccompProfile : ApiRecord
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("localhostProfile"), Field(2)]
+    [JsonPropertyName("localhostProfile"), Field(2, Zero = Zero.Kept)]
     public string? LocalhostProfile { get; init; }
 }
 
@@ -139,7 +139,7 @@ public sealed record AppArmorProfile : ApiRecord
     [JsonPropertyName("type"), Field(1, Required = true)]
     public string Type { get => field ?? ""; init; }
 
-    [JsonPropertyName("localhostProfile"), Field(2)]
+    [JsonPropertyName("localhostProfile"), Field(2, Zero = Zero.Kept)]
     public string? LocalhostProfile { get; init; }
 }
 
@@ -162,13 +162,13 @@ public sealed record SELinuxOptions : ApiRecord
 [ApiType("io.k8s.api.core.v1.WindowsSecurityContextOptions")]
 public sealed record WindowsSecurityContextOptions : ApiRecord
 {
-    [JsonPropertyName("gmsaCredentialSpecName"), Field(1)]
+    [JsonPropertyName("gmsaCredentialSpecName"), Field(1, Zero = Zero.Kept)]
     public string? GmsaCredentialSpecName { get; init; }
 
-    [JsonPropertyName("gmsaCredentialSpec"), Field(2)]
+    [JsonPropertyName("gmsaCredentialSpec"), Field(2, Zero = Zero.Kept)]
     public string? GmsaCredentialSpec { get; init; }
 
-    [JsonPropertyName("runAsUserName"), Field(3)]
+    [JsonPropertyName("runAsUserName"), Field(3, Zero = Zero.Kept)]
     public string? RunAsUserName { get; init; }
 
     [JsonPropertyName("hostProcess"), Field(4)]

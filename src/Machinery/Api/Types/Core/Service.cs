@@ -19,7 +19,7 @@ public sealed record Service : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("How the Service is reached and which pods it leads to.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ServiceSpec? Spec { get; init; }
 
     [Doc("Addresses given by a load balancer.")]
@@ -74,11 +74,11 @@ public sealed record ServiceSpec : ApiRecord
     public string? ExternalTrafficPolicy { get; init; }
 
     [Doc("Port on which nodes say whether they have local endpoints.")]
-    [JsonPropertyName("healthCheckNodePort"), Field(12)]
+    [JsonPropertyName("healthCheckNodePort"), Field(12, Zero = Zero.Omitted)]
     public int? HealthCheckNodePort { get; init; }
 
     [Doc("Publish pods before they are ready.")]
-    [JsonPropertyName("publishNotReadyAddresses"), Field(13)]
+    [JsonPropertyName("publishNotReadyAddresses"), Field(13, Zero = Zero.Omitted)]
     public bool? PublishNotReadyAddresses { get; init; }
 
     [Doc("Settings of session affinity.")]
@@ -87,7 +87,7 @@ public sealed record ServiceSpec : ApiRecord
 
     [Doc("How many address families are wanted.")]
     [Enum("PreferDualStack", "RequireDualStack", "SingleStack")]
-    [JsonPropertyName("ipFamilyPolicy"), Field(17)]
+    [JsonPropertyName("ipFamilyPolicy"), Field(17, Zero = Zero.Kept)]
     public string? IpFamilyPolicy { get; init; }
 
     [Doc("All cluster addresses, the first equal to clusterIP.")]
@@ -103,16 +103,16 @@ public sealed record ServiceSpec : ApiRecord
     public bool? AllocateLoadBalancerNodePorts { get; init; }
 
     [Doc("The load balancer implementation that takes care of the Service.")]
-    [JsonPropertyName("loadBalancerClass"), Field(21)]
+    [JsonPropertyName("loadBalancerClass"), Field(21, Zero = Zero.Kept)]
     public string? LoadBalancerClass { get; init; }
 
     [Doc("Whether traffic from inside may be sent to pods of other nodes.")]
     [Enum("Cluster", "Local")]
-    [JsonPropertyName("internalTrafficPolicy"), Field(22)]
+    [JsonPropertyName("internalTrafficPolicy"), Field(22, Zero = Zero.Kept)]
     public string? InternalTrafficPolicy { get; init; }
 
     [Doc("Preference for near endpoints.")]
-    [JsonPropertyName("trafficDistribution"), Field(23)]
+    [JsonPropertyName("trafficDistribution"), Field(23, Zero = Zero.Kept)]
     public string? TrafficDistribution { get; init; }
 }
 
@@ -120,7 +120,7 @@ public sealed record ServiceSpec : ApiRecord
 public sealed record ServiceStatus : ApiRecord
 {
     [Doc("Where the load balancer can be reached.")]
-    [JsonPropertyName("loadBalancer"), Field(1)]
+    [JsonPropertyName("loadBalancer"), Field(1, Zero = Zero.Implied)]
     public LoadBalancerStatus? LoadBalancer { get; init; }
 
     [JsonPropertyName("conditions"), Field(2, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
@@ -165,11 +165,11 @@ public sealed record ServicePort : ApiRecord
     public IntOrString? TargetPort { get; init; }
 
     [Doc("Port on every node, for NodePort and LoadBalancer.")]
-    [JsonPropertyName("nodePort"), Field(5)]
+    [JsonPropertyName("nodePort"), Field(5, Zero = Zero.Omitted)]
     public int? NodePort { get; init; }
 
     [Doc("Application protocol, as a hint.")]
-    [JsonPropertyName("appProtocol"), Field(6)]
+    [JsonPropertyName("appProtocol"), Field(6, Zero = Zero.Kept)]
     public string? AppProtocol { get; init; }
 }
 
@@ -205,7 +205,7 @@ public sealed record LoadBalancerIngress : ApiRecord
 
     [Doc("How the address behaves.")]
     [Enum("Proxy", "VIP")]
-    [JsonPropertyName("ipMode"), Field(3)]
+    [JsonPropertyName("ipMode"), Field(3, Zero = Zero.Kept)]
     public string? IpMode { get; init; }
 
     [JsonPropertyName("ports"), Field(4, List = "atomic")]
@@ -221,6 +221,6 @@ public sealed record PortStatus : ApiRecord
     [JsonPropertyName("protocol"), Field(2, Required = true)]
     public string Protocol { get => field ?? ""; init; }
 
-    [JsonPropertyName("error"), Field(3)]
+    [JsonPropertyName("error"), Field(3, Zero = Zero.Kept)]
     public string? Error { get; init; }
 }

@@ -29,12 +29,12 @@ public sealed record TopologySpreadConstraint : ApiRecord
 
     [Doc("Whether only nodes that the pod could use are counted.")]
     [Enum("Honor", "Ignore")]
-    [JsonPropertyName("nodeAffinityPolicy"), Field(6)]
+    [JsonPropertyName("nodeAffinityPolicy"), Field(6, Zero = Zero.Kept)]
     public string? NodeAffinityPolicy { get; init; }
 
     [Doc("Whether nodes with taints not tolerated are left out.")]
     [Enum("Honor", "Ignore")]
-    [JsonPropertyName("nodeTaintsPolicy"), Field(7)]
+    [JsonPropertyName("nodeTaintsPolicy"), Field(7, Zero = Zero.Kept)]
     public string? NodeTaintsPolicy { get; init; }
 
     [JsonPropertyName("matchLabelKeys"), Field(8, List = "atomic")]

@@ -16,7 +16,7 @@ public sealed record FlexVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(3)]
     public LocalObjectReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("options"), Field(5)]
@@ -35,7 +35,7 @@ public sealed record FlexPersistentVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(3)]
     public SecretReference? SecretRef { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("options"), Field(5)]
@@ -61,7 +61,7 @@ public sealed record PortworxVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(2)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -74,7 +74,7 @@ public sealed record QuobyteVolumeSource : ApiRecord
     [JsonPropertyName("volume"), Field(2, Required = true)]
     public string Volume { get => field ?? ""; init; }
 
-    [JsonPropertyName("readOnly"), Field(3)]
+    [JsonPropertyName("readOnly"), Field(3, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("user"), Field(4)]
@@ -99,7 +99,7 @@ public sealed record ScaleIOVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(3, Required = true)]
     public LocalObjectReference? SecretRef { get; init; }
 
-    [JsonPropertyName("sslEnabled"), Field(4)]
+    [JsonPropertyName("sslEnabled"), Field(4, Zero = Zero.Omitted)]
     public bool? SslEnabled { get; init; }
 
     [JsonPropertyName("protectionDomain"), Field(5)]
@@ -119,7 +119,7 @@ public sealed record ScaleIOVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(9)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(10)]
+    [JsonPropertyName("readOnly"), Field(10, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -135,7 +135,7 @@ public sealed record ScaleIOPersistentVolumeSource : ApiRecord
     [JsonPropertyName("secretRef"), Field(3, Required = true)]
     public SecretReference? SecretRef { get; init; }
 
-    [JsonPropertyName("sslEnabled"), Field(4)]
+    [JsonPropertyName("sslEnabled"), Field(4, Zero = Zero.Omitted)]
     public bool? SslEnabled { get; init; }
 
     [JsonPropertyName("protectionDomain"), Field(5)]
@@ -155,7 +155,7 @@ public sealed record ScaleIOPersistentVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(9)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(10)]
+    [JsonPropertyName("readOnly"), Field(10, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -171,7 +171,7 @@ public sealed record StorageOSVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(3)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("secretRef"), Field(5)]
@@ -190,7 +190,7 @@ public sealed record StorageOSPersistentVolumeSource : ApiRecord
     [JsonPropertyName("fsType"), Field(3)]
     public string? FsType { get; init; }
 
-    [JsonPropertyName("readOnly"), Field(4)]
+    [JsonPropertyName("readOnly"), Field(4, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [JsonPropertyName("secretRef"), Field(5)]

@@ -135,7 +135,7 @@ public sealed record HostPathVolumeSource : ApiRecord
 
     [Doc("What must be at the path, or is made there.")]
     [Default("\"\""), Enum("", "BlockDevice", "CharDevice", "Directory", "DirectoryOrCreate", "File", "FileOrCreate", "Socket")]
-    [JsonPropertyName("type"), Field(2)]
+    [JsonPropertyName("type"), Field(2, Zero = Zero.Kept)]
     public string? Type { get; init; }
 }
 
@@ -157,7 +157,7 @@ public sealed record PersistentVolumeClaimVolumeSource : ApiRecord
     public string ClaimName { get => field ?? ""; init; }
 
     [Doc("Mount without write access.")]
-    [JsonPropertyName("readOnly"), Field(2)]
+    [JsonPropertyName("readOnly"), Field(2, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 }
 
@@ -171,10 +171,10 @@ public sealed record EphemeralVolumeSource : ApiRecord
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaimTemplate")]
 public sealed record PersistentVolumeClaimTemplate : ApiRecord
 {
-    [JsonPropertyName("metadata"), Field(1)]
+    [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public PersistentVolumeClaimSpec? Spec { get; init; }
 }
 
@@ -187,7 +187,7 @@ public sealed record CSIVolumeSource : ApiRecord
     [JsonPropertyName("readOnly"), Field(2)]
     public bool? ReadOnly { get; init; }
 
-    [JsonPropertyName("fsType"), Field(3)]
+    [JsonPropertyName("fsType"), Field(3, Zero = Zero.Kept)]
     public string? FsType { get; init; }
 
     [JsonPropertyName("volumeAttributes"), Field(4)]

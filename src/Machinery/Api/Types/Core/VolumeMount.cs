@@ -12,7 +12,7 @@ public sealed record VolumeMount : ApiRecord
     public string Name { get => field ?? ""; init; }
 
     [Doc("Mount without write access.")]
-    [JsonPropertyName("readOnly"), Field(2)]
+    [JsonPropertyName("readOnly"), Field(2, Zero = Zero.Omitted)]
     public bool? ReadOnly { get; init; }
 
     [Doc("Path in the container; no colon.")]
@@ -25,7 +25,7 @@ public sealed record VolumeMount : ApiRecord
 
     [Doc("How mounts travel between node and container.")]
     [Enum("Bidirectional", "HostToContainer", "None")]
-    [JsonPropertyName("mountPropagation"), Field(5)]
+    [JsonPropertyName("mountPropagation"), Field(5, Zero = Zero.Kept)]
     public string? MountPropagation { get; init; }
 
     [Doc("Like subPath, with $(NAME) expanded from the environment.")]
@@ -34,7 +34,7 @@ public sealed record VolumeMount : ApiRecord
 
     [Doc("Whether readOnly covers mounts below.")]
     [Enum("Disabled", "Enabled", "IfPossible")]
-    [JsonPropertyName("recursiveReadOnly"), Field(7)]
+    [JsonPropertyName("recursiveReadOnly"), Field(7, Zero = Zero.Kept)]
     public string? RecursiveReadOnly { get; init; }
 }
 

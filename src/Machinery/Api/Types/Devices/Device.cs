@@ -26,7 +26,7 @@ public sealed record Device : ApiRecord
     public IReadOnlyList<DeviceCounterConsumption>? ConsumesCounters { get; init; }
 
     [Doc("The only node that has access.")]
-    [JsonPropertyName("nodeName"), Field(5)]
+    [JsonPropertyName("nodeName"), Field(5, Zero = Zero.Kept)]
     public string? NodeName { get; init; }
 
     [Doc("The nodes that have access.")]
@@ -71,11 +71,11 @@ public sealed record DeviceAttribute : ApiRecord
     [JsonPropertyName("bool"), Field(3)]
     public bool? BoolValue { get; init; }
 
-    [JsonPropertyName("string"), Field(4)]
+    [JsonPropertyName("string"), Field(4, Zero = Zero.Kept)]
     public string? StringValue { get; init; }
 
     [Doc("A semantic version.")]
-    [JsonPropertyName("version"), Field(5)]
+    [JsonPropertyName("version"), Field(5, Zero = Zero.Kept)]
     public string? VersionValue { get; init; }
 
     [JsonPropertyName("ints"), Field(6, List = "atomic")]

@@ -20,7 +20,7 @@ public sealed record DeviceClass : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What devices of the class have in common.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public DeviceClassSpec? Spec { get; init; }
 }
 
@@ -36,7 +36,7 @@ public sealed record DeviceClassSpec : ApiRecord
     public IReadOnlyList<DeviceClassConfiguration>? Config { get; init; }
 
     [Doc("The extended resource by which pods can request a device of this class without a claim.")]
-    [JsonPropertyName("extendedResourceName"), Field(4)]
+    [JsonPropertyName("extendedResourceName"), Field(4, Zero = Zero.Kept)]
     public string? ExtendedResourceName { get; init; }
 }
 

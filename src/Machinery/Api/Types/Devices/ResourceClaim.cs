@@ -20,7 +20,7 @@ public sealed record ResourceClaim : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("What is requested. It cannot be changed.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourceClaimSpec? Spec { get; init; }
 
     [Doc("What has been allocated, and who uses it.")]
@@ -32,7 +32,7 @@ public sealed record ResourceClaim : ApiRecord, IKubeObject
 public sealed record ResourceClaimSpec : ApiRecord
 {
     [Doc("The devices that are requested.")]
-    [JsonPropertyName("devices"), Field(1)]
+    [JsonPropertyName("devices"), Field(1, Zero = Zero.Implied)]
     public DeviceClaim? Devices { get; init; }
 }
 
@@ -98,7 +98,7 @@ public sealed record ExactDeviceRequest : ApiRecord, IDeviceDemand
     public string? AllocationMode { get; init; }
 
     [Doc("The number of devices, if the mode is ExactCount.")]
-    [JsonPropertyName("count"), Field(4)]
+    [JsonPropertyName("count"), Field(4, Zero = Zero.Omitted)]
     public long? Count { get; init; }
 
     [Doc("Access for monitoring and management, regardless of other claims.")]
@@ -134,7 +134,7 @@ public sealed record DeviceSubRequest : ApiRecord, IDeviceDemand
     public string? AllocationMode { get; init; }
 
     [Doc("The number of devices, if the mode is ExactCount.")]
-    [JsonPropertyName("count"), Field(5)]
+    [JsonPropertyName("count"), Field(5, Zero = Zero.Omitted)]
     public long? Count { get; init; }
 
     [Doc("The taints that a device may have.")]
@@ -185,11 +185,11 @@ public sealed record DeviceConstraint : ApiRecord
     public IReadOnlyList<string>? Requests { get; init; }
 
     [Doc("An attribute that has the same value in all devices.")]
-    [JsonPropertyName("matchAttribute"), Field(2)]
+    [JsonPropertyName("matchAttribute"), Field(2, Zero = Zero.Kept)]
     public string? MatchAttribute { get; init; }
 
     [Doc("An attribute that has a different value in each device.")]
-    [JsonPropertyName("distinctAttribute"), Field(3)]
+    [JsonPropertyName("distinctAttribute"), Field(3, Zero = Zero.Kept)]
     public string? DistinctAttribute { get; init; }
 }
 

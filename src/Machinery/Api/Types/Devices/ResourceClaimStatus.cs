@@ -26,7 +26,7 @@ public sealed record ResourceClaimStatus : ApiRecord
 [ApiType("io.k8s.api.resource.v1.AllocationResult")]
 public sealed record AllocationResult : ApiRecord
 {
-    [JsonPropertyName("devices"), Field(1)]
+    [JsonPropertyName("devices"), Field(1, Zero = Zero.Implied)]
     public DeviceAllocationResult? Devices { get; init; }
 
     [Doc("The nodes on which the devices are available; absent for all nodes.")]
@@ -82,7 +82,7 @@ public sealed record DeviceRequestAllocationResult : ApiRecord
     public IReadOnlyList<string>? BindingFailureConditions { get; init; }
 
     [Doc("Identifies one of several allocations of the same device.")]
-    [JsonPropertyName("shareID"), Field(9)]
+    [JsonPropertyName("shareID"), Field(9, Zero = Zero.Kept)]
     public string? ShareID { get; init; }
 
     [Doc("What this allocation uses of a shared device.")]
@@ -145,7 +145,7 @@ public sealed record AllocatedDeviceStatus : ApiRecord
     public NetworkDeviceData? NetworkData { get; init; }
 
     [Doc("Identifies one of several allocations of the same device.")]
-    [JsonPropertyName("shareID"), Field(7)]
+    [JsonPropertyName("shareID"), Field(7, Zero = Zero.Kept)]
     public string? ShareID { get; init; }
 }
 

@@ -19,7 +19,7 @@ public sealed record ResourceClaimTemplate : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The claim to create. It cannot be changed.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourceClaimTemplateSpec? Spec { get; init; }
 }
 
@@ -27,10 +27,10 @@ public sealed record ResourceClaimTemplate : ApiRecord, IKubeObject
 public sealed record ResourceClaimTemplateSpec : ApiRecord
 {
     [Doc("Labels and annotations of the claim.")]
-    [JsonPropertyName("metadata"), Field(1)]
+    [JsonPropertyName("metadata"), Field(1, Zero = Zero.Implied)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourceClaimSpec? Spec { get; init; }
 }
 

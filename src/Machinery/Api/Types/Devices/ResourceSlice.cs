@@ -21,7 +21,7 @@ public sealed record ResourceSlice : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The devices, and the nodes that have access to them.")]
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourceSliceSpec? Spec { get; init; }
 }
 
@@ -33,11 +33,11 @@ public sealed record ResourceSliceSpec : ApiRecord
     public string Driver { get => field ?? ""; init; }
 
     [Doc("The pool that the slice is a part of.")]
-    [JsonPropertyName("pool"), Field(2, Required = true)]
+    [JsonPropertyName("pool"), Field(2, Required = true, Zero = Zero.Implied)]
     public ResourcePool? Pool { get; init; }
 
     [Doc("The only node that has access.")]
-    [JsonPropertyName("nodeName"), Field(3)]
+    [JsonPropertyName("nodeName"), Field(3, Zero = Zero.Kept)]
     public string? NodeName { get; init; }
 
     [Doc("The nodes that have access.")]

@@ -58,10 +58,10 @@ public sealed record Endpoint : ApiRecord
     public IReadOnlyList<string> Addresses { get => field ?? []; init; }
 
     [Doc("Whether it is ready, serving or terminating.")]
-    [JsonPropertyName("conditions"), Field(2)]
+    [JsonPropertyName("conditions"), Field(2, Zero = Zero.Implied)]
     public EndpointConditions? Conditions { get; init; }
 
-    [JsonPropertyName("hostname"), Field(3)]
+    [JsonPropertyName("hostname"), Field(3, Zero = Zero.Kept)]
     public string? Hostname { get; init; }
 
     [JsonPropertyName("targetRef"), Field(4)]
@@ -70,10 +70,10 @@ public sealed record Endpoint : ApiRecord
     [JsonPropertyName("deprecatedTopology"), Field(5)]
     public IReadOnlyDictionary<string, string>? DeprecatedTopology { get; init; }
 
-    [JsonPropertyName("nodeName"), Field(6)]
+    [JsonPropertyName("nodeName"), Field(6, Zero = Zero.Kept)]
     public string? NodeName { get; init; }
 
-    [JsonPropertyName("zone"), Field(7)]
+    [JsonPropertyName("zone"), Field(7, Zero = Zero.Kept)]
     public string? Zone { get; init; }
 
     [JsonPropertyName("hints"), Field(8)]
@@ -122,17 +122,17 @@ public sealed record EndpointPort : ApiRecord
 {
     [Doc("Name of the port.")]
     [Default("\"\"")]
-    [JsonPropertyName("name"), Field(1)]
+    [JsonPropertyName("name"), Field(1, Zero = Zero.Kept)]
     public string? Name { get; init; }
 
     [Doc("Transport protocol.")]
     [Default("\"TCP\""), Enum("SCTP", "TCP", "UDP")]
-    [JsonPropertyName("protocol"), Field(2)]
+    [JsonPropertyName("protocol"), Field(2, Zero = Zero.Kept)]
     public string? Protocol { get; init; }
 
     [JsonPropertyName("port"), Field(3)]
     public int? Port { get; init; }
 
-    [JsonPropertyName("appProtocol"), Field(4)]
+    [JsonPropertyName("appProtocol"), Field(4, Zero = Zero.Kept)]
     public string? AppProtocol { get; init; }
 }

@@ -42,7 +42,7 @@ public sealed record Event : ApiRecord, IKubeObject
     public string? Reason { get; init; }
 
     [Doc("The object it is about.")]
-    [JsonPropertyName("regarding"), Field(8)]
+    [JsonPropertyName("regarding"), Field(8, Zero = Zero.Implied)]
     public ObjectReference? Regarding { get; init; }
 
     [JsonPropertyName("related"), Field(9)]
@@ -56,7 +56,7 @@ public sealed record Event : ApiRecord, IKubeObject
     [JsonPropertyName("type"), Field(11)]
     public string? Type { get; init; }
 
-    [JsonPropertyName("deprecatedSource"), Field(12)]
+    [JsonPropertyName("deprecatedSource"), Field(12, Zero = Zero.Implied)]
     public EventSource? DeprecatedSource { get; init; }
 
     [JsonPropertyName("deprecatedFirstTimestamp"), Field(13)]
@@ -65,7 +65,7 @@ public sealed record Event : ApiRecord, IKubeObject
     [JsonPropertyName("deprecatedLastTimestamp"), Field(14)]
     public Time? DeprecatedLastTimestamp { get; init; }
 
-    [JsonPropertyName("deprecatedCount"), Field(15)]
+    [JsonPropertyName("deprecatedCount"), Field(15, Zero = Zero.Omitted)]
     public int? DeprecatedCount { get; init; }
 }
 

@@ -72,7 +72,7 @@ public sealed record ResourcePolicyRule : ApiRecord
     public IReadOnlyList<string> Resources { get => field ?? []; init; }
 
     [Doc("Matches requests without a namespace.")]
-    [JsonPropertyName("clusterScope"), Field(4)]
+    [JsonPropertyName("clusterScope"), Field(4, Zero = Zero.Omitted)]
     public bool? ClusterScope { get; init; }
 
     [Doc("Matches requests in these namespaces.")]

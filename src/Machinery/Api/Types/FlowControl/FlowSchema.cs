@@ -18,7 +18,7 @@ public sealed record FlowSchema : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public FlowSchemaSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -29,7 +29,7 @@ public sealed record FlowSchema : ApiRecord, IKubeObject
 public sealed record FlowSchemaSpec : ApiRecord
 {
     [Doc("The priority level of the requests.")]
-    [JsonPropertyName("priorityLevelConfiguration"), Field(1, Required = true)]
+    [JsonPropertyName("priorityLevelConfiguration"), Field(1, Required = true, Zero = Zero.Implied)]
     public PriorityLevelConfigurationReference? PriorityLevelConfiguration { get; init; }
 
     [Doc("A request belongs to the schema with the lowest value among those that match it.")]

@@ -18,7 +18,7 @@ public sealed record PriorityLevelConfiguration : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PriorityLevelConfigurationSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -49,7 +49,7 @@ public sealed record LimitedPriorityLevelConfiguration : ApiRecord
     public int? NominalConcurrencyShares { get; init; }
 
     [Doc("What happens to requests that cannot be served at once.")]
-    [JsonPropertyName("limitResponse"), Field(2)]
+    [JsonPropertyName("limitResponse"), Field(2, Zero = Zero.Implied)]
     public LimitResponse? LimitResponse { get; init; }
 
     [Doc("The part of its share that other levels may borrow.")]

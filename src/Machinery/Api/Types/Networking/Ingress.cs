@@ -20,7 +20,7 @@ public sealed record Ingress : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The rules.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public IngressSpec? Spec { get; init; }
 
     [Doc("Where the load balancer can be reached.")]
@@ -44,14 +44,14 @@ public sealed record IngressSpec : ApiRecord
     public IReadOnlyList<IngressRule>? Rules { get; init; }
 
     [Doc("The IngressClass whose controller takes care of it.")]
-    [JsonPropertyName("ingressClassName"), Field(4)]
+    [JsonPropertyName("ingressClassName"), Field(4, Zero = Zero.Kept)]
     public string? IngressClassName { get; init; }
 }
 
 [ApiType("io.k8s.api.networking.v1.IngressStatus")]
 public sealed record IngressStatus : ApiRecord
 {
-    [JsonPropertyName("loadBalancer"), Field(1)]
+    [JsonPropertyName("loadBalancer"), Field(1, Zero = Zero.Implied)]
     public IngressLoadBalancerStatus? LoadBalancer { get; init; }
 }
 
@@ -95,12 +95,12 @@ public sealed record HTTPIngressPath : ApiRecord
     [JsonPropertyName("path"), Field(1)]
     public string? Path { get; init; }
 
-    [JsonPropertyName("backend"), Field(2, Required = true)]
+    [JsonPropertyName("backend"), Field(2, Required = true, Zero = Zero.Implied)]
     public IngressBackend? Backend { get; init; }
 
     [Doc("How the path is compared.")]
     [Enum("Exact", "ImplementationSpecific", "Prefix")]
-    [JsonPropertyName("pathType"), Field(3, Required = true)]
+    [JsonPropertyName("pathType"), Field(3, Required = true, Zero = Zero.Kept)]
     public string PathType { get => field ?? ""; init; }
 }
 
@@ -120,7 +120,7 @@ public sealed record IngressServiceBackend : ApiRecord
     [JsonPropertyName("name"), Field(1, Required = true)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("port"), Field(2)]
+    [JsonPropertyName("port"), Field(2, Zero = Zero.Implied)]
     public ServiceBackendPort? Port { get; init; }
 }
 
@@ -130,7 +130,7 @@ public sealed record ServiceBackendPort : ApiRecord
     [JsonPropertyName("name"), Field(1)]
     public string? Name { get; init; }
 
-    [JsonPropertyName("number"), Field(2)]
+    [JsonPropertyName("number"), Field(2, Zero = Zero.Omitted)]
     public int? Number { get; init; }
 }
 
@@ -173,6 +173,6 @@ public sealed record IngressPortStatus : ApiRecord
     [JsonPropertyName("protocol"), Field(2, Required = true)]
     public string Protocol { get => field ?? ""; init; }
 
-    [JsonPropertyName("error"), Field(3)]
+    [JsonPropertyName("error"), Field(3, Zero = Zero.Kept)]
     public string? Error { get; init; }
 }

@@ -18,7 +18,7 @@ public sealed record IngressClass : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public IngressClassSpec? Spec { get; init; }
 }
 
@@ -55,7 +55,7 @@ public sealed record IngressClassParametersReference : ApiRecord
     [JsonPropertyName("kind"), Field(2, Required = true)]
     public string Kind { get => field ?? ""; init; }
 
-    [JsonPropertyName("apiGroup"), Field(1)]
+    [JsonPropertyName("apiGroup"), Field(1, Zero = Zero.Kept)]
     public string? ApiGroup { get; init; }
 
     [JsonPropertyName("name"), Field(3, Required = true)]
@@ -63,9 +63,9 @@ public sealed record IngressClassParametersReference : ApiRecord
 
     [Doc("Scope of the parameters object.")]
     [Default("\"Cluster\""), Enum("Cluster", "Namespace")]
-    [JsonPropertyName("scope"), Field(4)]
+    [JsonPropertyName("scope"), Field(4, Zero = Zero.Kept)]
     public string? Scope { get; init; }
 
-    [JsonPropertyName("namespace"), Field(5)]
+    [JsonPropertyName("namespace"), Field(5, Zero = Zero.Kept)]
     public string? Namespace { get; init; }
 }

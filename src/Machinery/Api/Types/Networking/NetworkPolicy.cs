@@ -19,7 +19,7 @@ public sealed record NetworkPolicy : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The rules.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NetworkPolicySpec? Spec { get; init; }
 }
 
@@ -27,7 +27,7 @@ public sealed record NetworkPolicy : ApiRecord, IKubeObject
 public sealed record NetworkPolicySpec : ApiRecord
 {
     [Doc("The pods under the policy; empty for all.")]
-    [JsonPropertyName("podSelector"), Field(1)]
+    [JsonPropertyName("podSelector"), Field(1, Zero = Zero.Implied)]
     public LabelSelector? PodSelector { get; init; }
 
     [Doc("Traffic let in.")]
@@ -98,7 +98,7 @@ public sealed record NetworkPolicyPort : ApiRecord
 {
     [Doc("Transport protocol.")]
     [Default("\"TCP\""), Enum("SCTP", "TCP", "UDP")]
-    [JsonPropertyName("protocol"), Field(1)]
+    [JsonPropertyName("protocol"), Field(1, Zero = Zero.Kept)]
     public string? Protocol { get; init; }
 
     [JsonPropertyName("port"), Field(2)]

@@ -18,7 +18,7 @@ public sealed record ServiceCIDR : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public ServiceCIDRSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]

@@ -19,7 +19,7 @@ public sealed record PodDisruptionBudget : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The limit.")]
-    [JsonPropertyName("spec"), Field(2)]
+    [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PodDisruptionBudgetSpec? Spec { get; init; }
 
     [Doc("How the group is doing.")]
@@ -44,14 +44,14 @@ public sealed record PodDisruptionBudgetSpec : ApiRecord
 
     [Doc("When pods that are not ready may be evicted.")]
     [Enum("AlwaysAllow", "IfHealthyBudget")]
-    [JsonPropertyName("unhealthyPodEvictionPolicy"), Field(4)]
+    [JsonPropertyName("unhealthyPodEvictionPolicy"), Field(4, Zero = Zero.Kept)]
     public string? UnhealthyPodEvictionPolicy { get; init; }
 }
 
 [ApiType("io.k8s.api.policy.v1.PodDisruptionBudgetStatus")]
 public sealed record PodDisruptionBudgetStatus : ApiRecord
 {
-    [JsonPropertyName("observedGeneration"), Field(1)]
+    [JsonPropertyName("observedGeneration"), Field(1, Zero = Zero.Omitted)]
     public long? ObservedGeneration { get; init; }
 
     [JsonPropertyName("disruptedPods"), Field(2)]

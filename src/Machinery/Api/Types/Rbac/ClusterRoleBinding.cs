@@ -23,7 +23,7 @@ public sealed record ClusterRoleBinding : ApiRecord, IKubeObject
     public IReadOnlyList<Subject>? Subjects { get; init; }
 
     [Doc("The role; cannot change.")]
-    [JsonPropertyName("roleRef"), Field(3, Required = true)]
+    [JsonPropertyName("roleRef"), Field(3, Required = true, Zero = Zero.Implied)]
     public RoleRef? RoleRef { get; init; }
 }
 

@@ -23,7 +23,7 @@ public sealed record PriorityClass : ApiRecord, IKubeObject
     public int? Value { get; init; }
 
     [Doc("Whether pods without a class get this one.")]
-    [JsonPropertyName("globalDefault"), Field(3)]
+    [JsonPropertyName("globalDefault"), Field(3, Zero = Zero.Omitted)]
     public bool? GlobalDefault { get; init; }
 
     [Doc("When to use it.")]
@@ -32,7 +32,7 @@ public sealed record PriorityClass : ApiRecord, IKubeObject
 
     [Doc("Whether its pods may push out others.")]
     [Default("\"PreemptLowerPriority\""), Enum("Never", "PreemptLowerPriority")]
-    [JsonPropertyName("preemptionPolicy"), Field(5)]
+    [JsonPropertyName("preemptionPolicy"), Field(5, Zero = Zero.Kept)]
     public string? PreemptionPolicy { get; init; }
 }
 

@@ -18,7 +18,7 @@ public sealed record CSIDriver : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CSIDriverSpec? Spec { get; init; }
 }
 
@@ -42,7 +42,7 @@ public sealed record CSIDriverSpec : ApiRecord
     public bool? StorageCapacity { get; init; }
 
     [Default("\"ReadWriteOnceWithFSType\""), Enum("File", "None", "ReadWriteOnceWithFSType")]
-    [JsonPropertyName("fsGroupPolicy"), Field(5)]
+    [JsonPropertyName("fsGroupPolicy"), Field(5, Zero = Zero.Kept)]
     public string? FsGroupPolicy { get; init; }
 
     [JsonPropertyName("tokenRequests"), Field(6, List = "atomic")]

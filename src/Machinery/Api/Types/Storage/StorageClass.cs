@@ -29,7 +29,7 @@ public sealed record StorageClass : ApiRecord, IKubeObject
 
     [Doc("Given to the volumes made.")]
     [Default("\"Delete\""), Enum("Delete", "Recycle", "Retain")]
-    [JsonPropertyName("reclaimPolicy"), Field(4)]
+    [JsonPropertyName("reclaimPolicy"), Field(4, Zero = Zero.Kept)]
     public string? ReclaimPolicy { get; init; }
 
     [Doc("Given to the volumes made.")]
@@ -42,7 +42,7 @@ public sealed record StorageClass : ApiRecord, IKubeObject
 
     [Doc("When volumes are made and bound.")]
     [Default("\"Immediate\""), Enum("Immediate", "WaitForFirstConsumer")]
-    [JsonPropertyName("volumeBindingMode"), Field(7)]
+    [JsonPropertyName("volumeBindingMode"), Field(7, Zero = Zero.Kept)]
     public string? VolumeBindingMode { get; init; }
 
     [JsonPropertyName("allowedTopologies"), Field(8, List = "atomic")]

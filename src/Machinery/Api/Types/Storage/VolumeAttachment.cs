@@ -19,7 +19,7 @@ public sealed record VolumeAttachment : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public VolumeAttachmentSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -32,7 +32,7 @@ public sealed record VolumeAttachmentSpec : ApiRecord
     [JsonPropertyName("attacher"), Field(1, Required = true)]
     public string Attacher { get => field ?? ""; init; }
 
-    [JsonPropertyName("source"), Field(2, Required = true)]
+    [JsonPropertyName("source"), Field(2, Required = true, Zero = Zero.Implied)]
     public VolumeAttachmentSource? Source { get; init; }
 
     [JsonPropertyName("nodeName"), Field(3, Required = true)]
@@ -75,7 +75,7 @@ public sealed record VolumeAttachmentList : ApiRecord, IKubeList<VolumeAttachmen
 [ApiType("io.k8s.api.storage.v1.VolumeAttachmentSource")]
 public sealed record VolumeAttachmentSource : ApiRecord
 {
-    [JsonPropertyName("persistentVolumeName"), Field(1)]
+    [JsonPropertyName("persistentVolumeName"), Field(1, Zero = Zero.Kept)]
     public string? PersistentVolumeName { get; init; }
 
     [JsonPropertyName("inlineVolumeSpec"), Field(2)]
