@@ -86,7 +86,7 @@ public static class RequestParts
     {
         var creating = new CreationPermission(admission, authorizer);
         var get = new GetVerb(s.Caches);
-        var list = new ListVerb(s.Caches);
+        var list = new ListVerb(s.Caches, s.Compactor);
         return new ResourceDispatcher
         {
             Get = get,

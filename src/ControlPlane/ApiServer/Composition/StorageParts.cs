@@ -17,8 +17,7 @@ public sealed class StorageParts : IDisposable
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
         Leases = new LeasePool(Client, time);
-        Fields = new FieldTracking(time);
-        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time) { Fields = Fields };
+        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time);
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, time, log);
     }
@@ -35,7 +34,7 @@ public sealed class StorageParts : IDisposable
 
     public LeasePool Leases { get; }
 
-    public FieldTracking Fields { get; }
+    public FieldTracking Fields => Registry.Fields;
 
     public ObjectRegistry Registry { get; }
 

@@ -80,7 +80,8 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
             return new JsonObject { ["description"] = "A value that can have more than one type." };
         if (Find(name) is not { } node) return new JsonObject { ["type"] = "object" };
         if (node.Type != SchemaType.Object) return Primitive(node);
-        var definition = ObjectOf(node);
+        // Version 2 cannot allow unknown members beside known ones.
+        var definition = node.PreservesUnknown && !v3 ? new JsonObject { ["type"] = "object" } : ObjectOf(node);
         if (Kinds(name, node) is { Count: > 0 } kinds) definition["x-kubernetes-group-version-kind"] = kinds;
         return definition;
     }

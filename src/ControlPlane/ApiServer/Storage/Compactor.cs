@@ -21,12 +21,17 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
     /// <summary>The store's revision at that time: the next compaction keeps everything since.</summary>
     private long _nextRevision;
 
+    private readonly CompactionPace _pace = new(interval);
+
+    /// <summary>Revisions before this one are older than an interval, and compacted by this server or another. Caches may still have
+    /// them.</summary>
+    public long Expired => _pace.Expired;
+
     /// <summary>Runs until cancelled; returns at once if the interval is 0.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (interval <= TimeSpan.Zero)
             return;
-        var pace = new CompactionPace(interval);
         using var timer = new PeriodicTimer(interval < SizeCheckInterval ? interval : SizeCheckInterval, time);
         try
         {
@@ -34,7 +39,7 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
             {
                 try
                 {
-                    if (pace.IsDue(time.GetUtcNow(), await client.SizeAsync(cancellationToken)))
+                    if (_pace.IsDue(time.GetUtcNow(), await client.SizeAsync(cancellationToken)))
                         await CompactAsync(cancellationToken);
                 }
                 catch (RpcException e)
@@ -53,6 +58,7 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
     private async Task CompactAsync(CancellationToken cancellationToken)
     {
         long now = await client.CurrentRevisionAsync(cancellationToken);
+        _pace.Reached(now);
         byte[] value = Encoding.UTF8.GetBytes(now.ToString(CultureInfo.InvariantCulture));
         WriteResult update = await client.PutAsync(Key, _keyRevision, value, 0, cancellationToken);
         long revision = _nextRevision;
@@ -72,6 +78,20 @@ internal sealed class CompactionPace(TimeSpan interval)
     private const int PartOfQuota = 8;
     private DateTimeOffset _last = DateTimeOffset.MinValue;
     private long _smallest;
+    private (DateTimeOffset Time, long Revision) _mark;
+    private long _expired;
+
+    /// <summary>A revision that the store had at least one interval ago, however often it was compacted since. Thread-safe.</summary>
+    public long Expired => Volatile.Read(ref _expired);
+
+    /// <summary>Records the revision of the store when a compaction is due.</summary>
+    public void Reached(long revision)
+    {
+        if (_last - _mark.Time < interval)
+            return;
+        Volatile.Write(ref _expired, _mark.Revision);
+        _mark = (_last, revision);
+    }
 
     /// <summary>Must be called every few seconds. If it returns true, the caller compacts.</summary>
     public bool IsDue(DateTimeOffset now, StoreSize size)

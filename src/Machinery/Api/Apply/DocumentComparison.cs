@@ -8,6 +8,8 @@ namespace MiniKube.Machinery.Api.Apply;
 /// makes a path only for a difference, since most of an object is the same before and after.</summary>
 internal sealed class DocumentComparison
 {
+    private static readonly JsonObject Empty = [];
+
     private readonly List<string> _path = [];
 
     private DocumentComparison()
@@ -39,9 +41,14 @@ internal sealed class DocumentComparison
 
         foreach (var (name, value) in after ?? [])
         {
-            if (before?.ContainsKey(name) != true && !IsSkipped(name, level)) Member(name, null, value, shape, level);
+            if (before?.ContainsKey(name) == true || IsSkipped(name, level)) continue;
+            Member(name, before is not null && value is JsonObject && IsImplied(name, shape, level) ? Empty : null, value, shape, level);
         }
     }
+
+    /// <summary>Whether the member is there, if only empty, wherever the object around it is.</summary>
+    private static bool IsImplied(string name, Shape shape, Level level) => shape.Node is { IsStructural: false } node
+        && ((level == Level.Root && name is "spec" or "status") || node.Find(name)?.Zero == Zero.Implied);
 
     private static bool IsSkipped(string name, Level level) => level switch
     {
@@ -55,23 +62,23 @@ internal sealed class DocumentComparison
         _path.Add(PathSteps.Field(name));
         var member = shape.Member(name);
         if (level == Level.Root && name == "metadata") Members(before as JsonObject, after as JsonObject, member, Level.Metadata);
-        else Compare(before, after, member, shape.IsRecord);
+        else Compare(before, after, member);
         _path.RemoveAt(_path.Count - 1);
     }
 
-    private void Compare(JsonNode? before, JsonNode? after, Shape shape, bool isNamed)
+    private void Compare(JsonNode? before, JsonNode? after, Shape shape)
     {
         if (before is null && after is null) return;
         var hollow = IsHollow(before) && IsHollow(after);
         if (!hollow && shape.IsMapping && before is (null or JsonObject) && after is (null or JsonObject))
         {
             Members(before as JsonObject, after as JsonObject, shape, Level.Below);
-            Itself(before, after, isRecordField: isNamed && shape.IsRecord);
+            Itself(before, after, isAlwaysThere: false);
         }
         else if (!hollow && shape.MergesElements && before is (null or JsonArray) && after is (null or JsonArray))
         {
             Elements(before as JsonArray, after as JsonArray, shape);
-            Itself(before, after, isRecordField: shape.IsRequired);
+            Itself(before, after, isAlwaysThere: shape.IsRequired);
         }
         else
         {
@@ -79,11 +86,11 @@ internal sealed class DocumentComparison
         }
     }
 
-    // A map or list that comes into being is a field of its own; a record, or a list that is always there, is only the sum of its parts.
-    private void Itself(JsonNode? before, JsonNode? after, bool isRecordField)
+    // An object or list that is added is a field of its own; a list that is always there is only the sum of its elements.
+    private void Itself(JsonNode? before, JsonNode? after, bool isAlwaysThere)
     {
         if (after is null) Removed.Add(Path);
-        else if (before is null && !isRecordField) Added.Add(Path);
+        else if (before is null && !isAlwaysThere) Added.Add(Path);
     }
 
     private void Elements(JsonArray? before, JsonArray? after, Shape shape)
@@ -102,7 +109,7 @@ internal sealed class DocumentComparison
         if (shape.IsSet || before?.Count > 1 || after?.Count > 1)
             Leaf(before is null, after is null, SameElements(before, after));
         else
-            Compare(before?[0], after?[0], shape.Element, isNamed: false);
+            Compare(before?[0], after?[0], shape.Element);
         _path.RemoveAt(_path.Count - 1);
     }
 

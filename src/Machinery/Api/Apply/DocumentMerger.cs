@@ -33,7 +33,8 @@ internal static class DocumentMerger
         return result;
     }
 
-    // Both orders are kept where they agree; where they do not, the configuration's wins.
+    // Both orders are kept where they agree. An element that the configuration has later than the live list is moved back to there.
+    // Kubernetes does the same, and another order of containers would be another template.
     private static JsonArray Lists(JsonArray live, JsonArray config, Shape shape)
     {
         var wanted = new Dictionary<string, int>(StringComparer.Ordinal);
@@ -44,22 +45,25 @@ internal static class DocumentMerger
             if (shape.StepTo(element) is { } step) known[step] = element;
         }
 
+        var shared = new Queue<int>(wanted.Where(w => known.ContainsKey(w.Key)).Select(w => w.Value).Order());
         var result = new JsonArray();
         var next = 0;
         foreach (var element in live)
         {
             if (shape.StepTo(element) is not { } step || !wanted.TryGetValue(step, out var at)) result.Add(element?.DeepClone());
-            else while (next <= at) Take(next++);
+            else if (shared.TryPeek(out var first) && first == at) TakeUpTo(shared.Dequeue());
         }
 
-        while (next < config.Count) Take(next++);
+        TakeUpTo(config.Count - 1);
         return result;
 
-        void Take(int i)
+        void TakeUpTo(int last)
         {
-            var step = shape.StepTo(config[i]);
-            var before = step is null ? null : known.GetValueOrDefault(step);
-            result.Add(Value(before, config[i], shape.Element));
+            for (; next <= last; next++)
+            {
+                var before = shape.StepTo(config[next]) is { } step ? known.GetValueOrDefault(step) : null;
+                result.Add(Value(before, config[next], shape.Element));
+            }
         }
     }
 }

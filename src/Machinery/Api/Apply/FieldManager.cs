@@ -31,20 +31,38 @@ public static class FieldManager
 {
     private const string BeforeFirstApply = "before-first-apply";
 
-    /// <summary>Records a create, update or patch. Call with the object as it will be stored (after defaulting and admission).</summary>
+    /// <summary>Records a create, update or patch.</summary>
     /// <param name="live">The stored object; an empty one on create. Only read.</param>
     /// <param name="updated">Gets its <c>managedFields</c> written.</param>
-    public static void TrackUpdate(JsonObject live, JsonObject updated, FieldWrite write)
+    public static void TrackUpdate(JsonObject live, JsonObject updated, FieldWrite write) =>
+        Store(updated, AfterUpdate(live, updated, write));
+
+    /// <summary>The <c>managedFields</c> after a create, update or patch, for <see cref="Store"/>. Both documents are only read.</summary>
+    /// <param name="updated">With its defaults, but without what admission and the server add: the writer does not own that.</param>
+    public static JsonArray AfterUpdate(JsonObject live, JsonObject updated, FieldWrite write)
     {
         var managed = Managed(live, updated);
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
         var comparison = DocumentComparison.Of(live, updated, write.Schema);
-        var changed = WithoutReset(comparison.Changed, write);
-        managed.ForOthers(self, set => set.Except(comparison.Changed).Except(comparison.Removed));
-        var own = (managed[self] ?? new FieldSet()).Except(comparison.Removed).Union(changed);
+        var (changed, removed) = (WithoutReset(comparison.Changed, write), WithoutReset(comparison.Removed, write));
+        managed.ForOthers(self, set => set.Except(changed).Except(removed));
+        var own = (managed[self] ?? new FieldSet()).Except(removed).Union(changed);
         managed.Put(self, own, changed.IsEmpty ? null : Stamp(write));
-        Store(updated, managed);
+        return managed.ToJson();
     }
+
+    /// <summary>Replaces the <c>managedFields</c> of a document.</summary>
+    public static void Store(JsonObject document, JsonArray entries)
+    {
+        if (document["metadata"] is not JsonObject meta) document["metadata"] = meta = [];
+        meta.Remove("managedFields");
+        if (entries.Count > 0) meta["managedFields"] = entries;
+    }
+
+    /// <summary>Whether the documents differ in nothing but the times of their <c>managedFields</c>.</summary>
+    public static bool DiffersOnlyInTimes(JsonObject live, JsonObject applied) => SameDocument(live, applied)
+        && ManagedFields.TryRead(live["metadata"]?["managedFields"]) is { } before
+        && ManagedFields.TryRead(applied["metadata"]?["managedFields"])?.SameAs(before) == true;
 
     /// <summary>Merges an applied configuration into the live object.</summary>
     /// <param name="live">The stored object, or null if the apply creates it. Only read.</param>
@@ -68,9 +86,10 @@ public static class FieldManager
         var merged = DocumentMerger.Merge(live ?? [], config, write.Schema);
         if (last is not null) Prune(merged, last, managed, write.Schema);
         Settle(live ?? [], merged, managed, self, write, force);
+        if (write.Manager == ClientSideApply.Manager) ClientSideApply.Record(merged, config);
         if (live is not null && managed.SameAs(before) && SameDocument(live, merged)) return (JsonObject)live.DeepClone();
         managed.Put(self, wanted, Stamp(write));
-        Store(merged, managed);
+        Store(merged, managed.ToJson());
         return merged;
     }
 
@@ -115,9 +134,12 @@ public static class FieldManager
     private static void Settle(JsonObject live, JsonObject merged, ManagedFields managed, Manager self, FieldWrite write, bool force)
     {
         var comparison = DocumentComparison.Of(live, merged, write.Schema);
-        var changed = comparison.Changed;
+        var changed = WithoutReset(comparison.Changed, write);
+        var disputed = force || write.Manager != ClientSideApply.Manager
+            ? changed
+            : changed.Except(ClientSideApply.UnchangedFields(live, write));
         var conflicts = managed.Managers.Where(m => m != self)
-            .Select(m => (Manager: m, Set: managed[m]!.Intersect(changed))).Where(c => !c.Set.IsEmpty).ToList();
+            .Select(m => (Manager: m, Set: managed[m]!.Intersect(disputed))).Where(c => !c.Set.IsEmpty).ToList();
         if (conflicts.Count > 0 && !force) throw ApplyConflicts.Error(conflicts);
         managed.ForOthers(self, set => set.Except(changed).Except(comparison.Removed));
     }
@@ -134,11 +156,4 @@ public static class FieldManager
         write.ResetFields is null ? set : set.ExceptBelow(write.ResetFields);
 
     private static string Stamp(FieldWrite write) => new Time(write.Now).ToString();
-
-    private static void Store(JsonObject document, ManagedFields managed)
-    {
-        if (document["metadata"] is not JsonObject meta) document["metadata"] = meta = [];
-        meta.Remove("managedFields");
-        if (!managed.IsEmpty) meta["managedFields"] = managed.ToJson();
-    }
 }

@@ -35,7 +35,7 @@ public sealed record ObjectMeta : ApiRecord
     [JsonPropertyName("generation"), Field(7, Zero = Zero.Omitted)]
     public long? Generation { get; init; }
 
-    [Doc("When the object was created.")]
+    [Doc("CreationTimestamp is a timestamp of when the object was created.")]
     [JsonPropertyName("creationTimestamp"), Field(8)]
     public Time? CreationTimestamp { get; init; }
 

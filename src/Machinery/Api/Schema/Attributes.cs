@@ -73,7 +73,7 @@ public enum Zero
     /// <summary>Zero and absence differ.</summary>
     Kept,
 
-    /// <summary>Zero and absence are the same, and the member is written. For objects only.</summary>
+    /// <summary>Zero and absence are the same, and the member is written. For objects, lists and integers.</summary>
     Implied,
 }
 

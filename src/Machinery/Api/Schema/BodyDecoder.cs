@@ -40,6 +40,29 @@ public static class BodyDecoder
         }
     }
 
+    /// <summary>The same for the configuration of an apply. Nobody can own an unknown field, so it is refused whatever the
+    /// validation.</summary>
+    /// <exception cref="StatusException">400, as for a body.</exception>
+    public static JsonObject DecodeApplied(ReadOnlySpan<byte> yaml, SchemaNode schema, FieldValidation validation,
+        Action<string>? warn = null)
+    {
+        const string Unknown = "unknown field \"";
+        var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
+        List<string> repeated = [];
+        var json = FromYaml(yaml, kind, repeated);
+        if (repeated.Count > 0 && validation == FieldValidation.Strict)
+            throw ApiErrors.BadRequest(
+                $"error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  {string.Join("\n  ", repeated)}");
+        List<string> problems = [];
+        var config = Decode(json, isYaml: false, schema, FieldValidation.Warn, problems.Add);
+        if (problems.Find(p => p.StartsWith(Unknown, StringComparison.Ordinal)) is { } unknown)
+            throw ApiErrors.BadRequest(
+                $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
+                + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
+        if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
+        return config;
+    }
+
     /// <summary><c>?fieldValidation=</c>; absent means Warn.</summary>
     /// <exception cref="StatusException">422 for any other value.</exception>
     public static FieldValidation ParseFieldValidation(string? text, GroupKind options) => text switch
@@ -118,11 +141,11 @@ public static class BodyDecoder
         return (version, kind);
     }
 
-    private static byte[] FromYaml(ReadOnlySpan<byte> body, ApiKindAttribute kind)
+    private static byte[] FromYaml(ReadOnlySpan<byte> body, ApiKindAttribute kind, List<string>? repeated = null)
     {
         try
         {
-            return YamlDocuments.ToJson(body);
+            return YamlDocuments.ToJson(body, repeated);
         }
         catch (DecodeException e)
         {

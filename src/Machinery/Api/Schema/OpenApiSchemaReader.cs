@@ -49,10 +49,10 @@ public static class OpenApiSchemaReader
             Name = "apiVersion",
             Node = SchemaRegistry.For<string>(),
             Required = isEmbedded,
-            Doc = "Group and version of the kind, as group/version; the core group has none.",
+            Doc = "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
         },
         new() { Name = "kind", Node = SchemaRegistry.For<string>(), Required = isEmbedded, Doc = "The kind, in CamelCase." },
-        new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = "Standard metadata of the object." },
+        new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = "Standard object's metadata." },
     ];
 
     /// <summary>Metadata is a record; what the schema demands of names in it comes on top.</summary>

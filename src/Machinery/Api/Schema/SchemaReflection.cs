@@ -112,9 +112,9 @@ internal static class SchemaReflection
     private static string? DocOfEveryKind(PropertyInfo property) =>
         property.DeclaringType?.GetCustomAttribute<ApiKindAttribute>() is null ? null : property.Name switch
         {
-            "ApiVersion" => "Group and version of the kind, as group/version; the core group has none.",
+            "ApiVersion" => "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
             "Kind" => "The kind, in CamelCase.",
-            "Metadata" => "Standard metadata of the object.",
+            "Metadata" => "Standard object's metadata.",
             "Items" => "The objects.",
             _ => null,
         };

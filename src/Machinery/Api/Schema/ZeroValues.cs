@@ -31,7 +31,7 @@ public static class ZeroValues
         foreach (var field in schema.ImpliedFields)
         {
             if (obj[field.Name] is not null) continue;
-            obj[field.Name] = new JsonObject();
+            obj[field.Name] = DecodeScalars.Zero(field.Node);
             changed = true;
         }
 

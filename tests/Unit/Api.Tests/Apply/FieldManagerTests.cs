@@ -141,6 +141,51 @@ public class FieldManagerTests
     }
 
     [Theory]
+    [InlineData("1 2 3", "3 1", "2 3 1")]
+    [InlineData("1 2 3", "2 1", "2 3 1")]
+    [InlineData("b c a", "a b", "c a b")]
+    [InlineData("1 2 3", "0 1 4", "0 1 2 3 4")]
+    public void Lists_are_merged_in_the_order_of_Kubernetes(string live, string applied, string expected)
+    {
+        var merged = FieldManager.Apply(Containers(live), Containers(applied), By("me"), force: true);
+        Assert.Equal(expected, string.Join(' ', merged["spec"]!["template"]!["spec"]!["containers"]!.AsArray().Select(c => c!["name"])));
+
+        static JsonObject Containers(string names) => Json($$"""
+            {"spec":{"template":{"spec":{"containers":[{{string.Join(',', names.Split(' ').Select(n => $"{{\"name\":\"{n}\"}}"))}}]} } } }
+            """);
+    }
+
+    [Theory]
+    [InlineData("kubectl", 3, false)]
+    [InlineData("kubectl", 4, true)]
+    [InlineData("other", 3, true)]
+    public void Kubectl_takes_over_what_it_has_applied_on_the_client_side(string manager, int liveReplicas, bool conflicts)
+    {
+        const string Key = "kubectl.kubernetes.io/last-applied-configuration";
+        var live = Json(Web);
+        live["spec"]!["replicas"] = liveReplicas;
+        live["metadata"]!["annotations"] = new JsonObject { [Key] = Web };
+        FieldManager.TrackUpdate([], live, By("kubectl-client-side-apply"));
+        var config = Json("""{"spec":{"replicas":5},"apiVersion":"apps/v1"}""");
+
+        if (conflicts)
+            Assert.True(Assert.Throws<StatusException>(() => FieldManager.Apply(live, config, By(manager), force: false)).IsConflict);
+        else
+            Assert.Equal("""{"apiVersion":"apps/v1","spec":{"replicas":5}}""" + "\n",
+                (string?)FieldManager.Apply(live, config, By(manager), force: false)["metadata"]!["annotations"]![Key]);
+    }
+
+    [Theory]
+    [InlineData("spec: {size: 1}", FieldValidation.Ignore, "(/web; apps/v1, Kind=Deployment): .spec.size: field not declared in schema")]
+    [InlineData("spec:\n  replicas: 1\n  replicas: 2", FieldValidation.Strict, "line 4: key \"replicas\" already set in map")]
+    public void A_configuration_with_unknown_or_repeated_fields_is_refused(string spec, FieldValidation validation, string message)
+    {
+        var yaml = System.Text.Encoding.UTF8.GetBytes($"metadata: {{name: web}}\n{spec}");
+        Assert.EndsWith(message, Assert.Throws<StatusException>(() => BodyDecoder.DecodeApplied(yaml, Deployments, validation)).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Theory]
     [InlineData("mine", "kubectl/v1.32 (linux)", "mine")]
     [InlineData("", "kubectl/v1.32 (linux)", "kubectl")]
     [InlineData(null, null, "unknown")]

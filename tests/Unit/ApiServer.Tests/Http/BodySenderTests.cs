@@ -60,7 +60,7 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature
     public Task AWatchThatIsNotReadEndsToo()
     {
         RequestContext context = Requests.Context(new InMemoryObjects(), "", "configmaps", "watch");
-        var watch = new WatchStream(new ApiRequest(_http, default, context, []), ObjectForm.Full);
+        var watch = new WatchStream(new ApiRequest(_http, default, context, []), default);
 
         return AssertCutOffAsync(watch.WriteAsync(new WatchItem(WatchItemType.Added, Large, 1)).AsTask());
     }

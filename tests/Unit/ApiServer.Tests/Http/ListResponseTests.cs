@@ -65,7 +65,8 @@ public class ListResponseTests
         await body.CopyToAsync(plain);
         JsonObject list = ProtobufBody.Decode(plain.ToArray(), SchemaRegistry.For<ConfigMapList>());
         Assert.Equal(("ConfigMapList", "5"), ((string?)list["kind"], (string?)list["metadata"]!["resourceVersion"]));
-        Assert.Equal(Enumerable.Range(0, Items).Select(i => $"c{i}"), list["items"]!.AsArray().Select(i => (string)i!["metadata"]!["name"]!));
+        Assert.Equal(Enumerable.Range(0, Items).Select(i => $"c{i}"),
+            list["items"]!.AsArray().Select(i => (string)i!["metadata"]!["name"]!));
     }
 
     private static async Task AnswerAsync(Pieces sent, int items, string accept, string query, string encoding)

@@ -18,7 +18,8 @@ public sealed class ClaimStatusTests
     [InlineData("", Report, "status.devices[0]: Invalid value: \"example.com/p/gpu-0\": must be an allocated device in the claim")]
     [InlineData("", Reserved, "status.reservedFor: Forbidden: may not be specified when `allocated` is not set")]
     [InlineData(Allocation, """ "allocation":{} """, "status.allocation: Invalid value: {}: field is immutable")]
-    [InlineData(Allocation, $$"""{{Allocation}},"reservedFor":[{"resource":"pods","name":"p"}]""", "status.reservedFor[0].uid: Required value")]
+    [InlineData(Allocation, $$"""{{Allocation}},"reservedFor":[{"resource":"pods","name":"p"}]""",
+        "status.reservedFor[0].uid: Required value")]
     [InlineData("", $$""" "allocation":{"devices":{"results":[{"request":"r","adminAccess":true,{{Gpu}}}]} } """,
         "status.allocation.devices.results[0].adminAccess: Forbidden: admin access to devices requires a request for it")]
     public async Task A_status_has_to_fit_the_allocation(string before, string after, string expected) => Assert.Equal(expected,

@@ -15,6 +15,16 @@ public class CompactionPaceTests
         Assert.Equal(2, turns);
     }
 
+    [Fact]
+    public void Revisions_expire_after_an_interval_however_fast_the_store_grows()
+    {
+        var pace = new CompactionPace(Interval);
+        for (int second = 0; second <= 700; second += 5)
+            if (pace.IsDue(Requests.Now.AddSeconds(second), new StoreSize(1000L * second, 1000)))
+                pace.Reached(revision: second);
+        Assert.Equal(300, pace.Expired);
+    }
+
     [Theory]
     [InlineData(0)]
     [InlineData(600)]

@@ -32,7 +32,24 @@ public sealed class ResourceDispatcher
     public required HandledSubresource Handled { get; init; }
 
     /// <exception cref="StatusException">405: the resource does not support the verb; and the errors of the verb.</exception>
-    public Task DispatchAsync(ApiRequest request, WriteQuery? write)
+    public Task DispatchAsync(ApiRequest request, WriteQuery? write) =>
+        write is null ? RouteAsync(request, null) : WriteAsync(request, write);
+
+    /// <summary>A refusal has the warnings too: an unknown field is often its cause.</summary>
+    private async Task WriteAsync(ApiRequest request, WriteQuery? write)
+    {
+        try
+        {
+            await RouteAsync(request, write);
+        }
+        catch (StatusException) when (!request.Http.Response.HasStarted)
+        {
+            ObjectResponse.AddWarnings(request.Http, request.Context);
+            throw;
+        }
+    }
+
+    private Task RouteAsync(ApiRequest request, WriteQuery? write)
     {
         if (request.Context.Subresource.Length > 0)
             return DispatchSubresourceAsync(request, write);

@@ -103,5 +103,6 @@ public static class ListResponse
     /// <param name="WriteItem">Gets the JSON of an object, and whether it is the first.</param>
     /// <param name="ItemBytes">The length of all items; an estimate unless <paramref name="IsExact"/>.</param>
     private sealed record Parts(
-        ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, byte[], bool> WriteItem, ReadOnlyMemory<byte> End, long ItemBytes, bool IsExact);
+        ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, byte[], bool> WriteItem, ReadOnlyMemory<byte> End, long ItemBytes,
+            bool IsExact);
 }

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>GET of a collection.</summary>
-public sealed class ListVerb(CacheSet caches)
+public sealed class ListVerb(CacheSet caches, Compactor compactor)
 {
     private const string ContinueExpired =
         "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue "
@@ -57,6 +57,8 @@ public sealed class ListVerb(CacheSet caches)
         }
         try
         {
+            if (token.Revision < compactor.Expired)
+                throw ApiErrors.Expired(ContinueExpired);
             return await ExactAsync(cache, filter, token.Revision, token.Start, query.PageSize, cancellationToken);
         }
         catch (StatusException e) when (e.IsExpired)

@@ -33,6 +33,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
             KeepsVersion = true,
+            Through = request.Context.Subresource,
             Change = old => ValueTask.FromResult(Scaled(request, old!, paths, change)),
         };
         // For the strategy this is an update of the whole object in which only the replicas differ.
@@ -54,8 +55,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         string type = ObjectBody.MediaType(request);
         if (type == PatchMediaTypes.ApplyYaml)
         {
-            var config =
-                new ApiObject(BodyDecoder.Decode(request.Body, isYaml: true, Schema, query.Validation, request.Context.AddWarning));
+            var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
             return _ => config;
         }
         PatchBody patch = PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);

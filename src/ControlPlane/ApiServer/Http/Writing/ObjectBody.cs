@@ -30,6 +30,14 @@ public static class ObjectBody
         return (parameters < 0 ? type : type[..parameters]).Trim().ToLowerInvariant();
     }
 
+    /// <exception cref="StatusException">400: the object has no name.</exception>
+    public static void RequireName(ApiRequest request, ApiObject obj)
+    {
+        if (obj.Metadata.Name.Length == 0)
+            throw ApiErrors.BadRequest(
+                $"the name of the object ({request.Context.Name} based on URL) was undeterminable: name must be provided");
+    }
+
     /// <summary>Checks that name and namespace of the object match the URL, and fills them in if they are absent.</summary>
     /// <exception cref="StatusException">400: they differ.</exception>
     public static void CheckIdentity(ApiRequest request, ApiObject obj, bool named)

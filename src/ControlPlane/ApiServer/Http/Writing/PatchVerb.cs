@@ -44,6 +44,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     {
         string before = old.Metadata.ResourceVersion;
         var patched = new ApiObject(BodyDecoder.Decode(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning));
+        ObjectBody.RequireName(request, patched);
         ObjectBody.CheckIdentity(request, patched, named: true);
         if (patched.Metadata.ResourceVersion.Length == 0)
             patched.Metadata.ResourceVersion = before;
@@ -53,7 +54,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private UpdateRequest Apply(ApiRequest request, WriteQuery query)
     {
         SchemaNode schema = request.Resource.Schema;
-        var config = new ApiObject(BodyDecoder.Decode(request.Body, isYaml: true, schema, query.Validation, request.Context.AddWarning));
+        var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, schema, query.Validation, request.Context.AddWarning));
         ObjectBody.CheckIdentity(request, config, named: true);
         string wanted = config.Metadata.ResourceVersion;
         FieldWrite write = fields.Write(request.Context);

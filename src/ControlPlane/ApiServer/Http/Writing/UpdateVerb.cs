@@ -27,6 +27,7 @@ public sealed class UpdateVerb(ObjectRegistry registry, IAdmissionGate admission
     private static ApiObject Read(ApiRequest request, WriteQuery query)
     {
         ApiObject body = ObjectBody.Read(request, request.Resource.Schema, query.Validation);
+        ObjectBody.RequireName(request, body);
         ObjectBody.CheckIdentity(request, body, named: true);
         return body;
     }

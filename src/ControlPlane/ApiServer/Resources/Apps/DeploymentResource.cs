@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -25,6 +26,20 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
     private static readonly RollingUpdateDeployment QuarterAtATime = new() { MaxUnavailable = "25%", MaxSurge = "25%" };
 
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.As<Deployment>().Spec?.Template, Spec);
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
+
+    /// <summary>Annotations are copied to the replica set, so a change of them is a new generation too.</summary>
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForUpdate(c, obj, old);
+        if (!JsonNode.DeepEquals(obj.Document["metadata"]?["annotations"], old.Document["metadata"]?["annotations"]))
+            obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
+    }
 
     /// <summary>Writes to status do not change labels.</summary>
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)

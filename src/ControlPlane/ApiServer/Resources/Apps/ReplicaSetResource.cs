@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -22,6 +24,12 @@ public static class ReplicaSetResource
 public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
 {
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.As<ReplicaSet>().Spec?.Template, Spec);
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
 
     public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
 

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -5,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -31,10 +33,18 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 
     public override bool TracksGeneration => true;
 
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.As<StatefulSet>().Spec?.Template, Spec);
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
+
     protected override StatefulSet Default(StatefulSet obj)
     {
         if (obj.Spec is not { } spec)
             return obj;
+        if (spec.VolumeClaimTemplates.Map(Default) is var claims && !ReferenceEquals(claims, spec.VolumeClaimTemplates))
+            obj = obj with { Spec = spec = spec with { VolumeClaimTemplates = claims } };
         PodTemplateSpec? template = PodDefaults.OfTemplate(spec.Template);
         StatefulSetUpdateStrategy strategy = Default(spec.UpdateStrategy ?? new StatefulSetUpdateStrategy());
         return ReferenceEquals(template, spec.Template) && ReferenceEquals(strategy, spec.UpdateStrategy)
@@ -61,10 +71,13 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, spec.RevisionHistoryLimit, errors);
         WorkloadRules.SelectorAndTemplate(spec.Selector, AsInPods(spec), "statefulset", errors);
         WorkloadRules.RunsForever(spec.Template, "StatefulSet", errors);
+        errors.IfSet(Spec.Child("serviceName"), spec.ServiceName, NameRules.Dns1123Label);
         errors.NonNegative(Spec.Child("ordinals").Child("start"), spec.Ordinals?.Start);
         for (int i = 0; i < (spec.VolumeClaimTemplates?.Count ?? 0); i++)
             ClaimRules.Check(spec.VolumeClaimTemplates![i].Spec ?? new PersistentVolumeClaimSpec(),
                 Spec.Child("volumeClaimTemplates").Index(i).Child("spec"), errors);
+        errors.Each(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates,
+            (at, claim) => errors.RequireText(at.Child("metadata").Child("name"), claim.Name));
         FieldPath rolling = Spec.Child("updateStrategy").Child("rollingUpdate");
         if (spec.UpdateStrategy is { Type: "OnDelete", RollingUpdate: not null } strategy)
             errors.Invalid(rolling, JsonEquality.ToNode(strategy.RollingUpdate), "only allowed for updateStrategy 'RollingUpdate'");
@@ -108,6 +121,12 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         IEnumerable<Volume> others = (pod.Volumes ?? []).Where(v => !claims.Any(c => c.Name == v.Name));
         return set.Template with { Spec = pod with { Volumes = [.. others, .. claims], Hostname = null, Subdomain = null } };
     }
+
+    /// <summary>Templates are immutable, so they get what a client may or may not send when it writes the set back.</summary>
+    private static PersistentVolumeClaim Default(PersistentVolumeClaim claim) => ClaimRules.WithPhase(
+        claim is { ApiVersion: "v1", Kind: "PersistentVolumeClaim" }
+            ? claim
+            : claim with { ApiVersion = "v1", Kind = "PersistentVolumeClaim" });
 
     private static StatefulSetUpdateStrategy Default(StatefulSetUpdateStrategy strategy)
     {

@@ -23,6 +23,8 @@ internal static class JobDefaults
             spec = spec with { BackoffLimit = spec.BackoffLimitPerIndex is null ? Backoff : int.MaxValue };
         if (string.IsNullOrEmpty(spec.CompletionMode))
             spec = spec with { CompletionMode = "NonIndexed" };
+        if (spec.ManualSelector is null)
+            spec = spec with { ManualSelector = false };
         if (spec.Suspend is null)
             spec = spec with { Suspend = false };
         return string.IsNullOrEmpty(spec.PodReplacementPolicy)

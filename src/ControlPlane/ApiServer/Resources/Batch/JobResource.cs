@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
@@ -32,7 +33,7 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
         obj.As<Job>().Spec is { CompletionMode: "Indexed", Completions: > 100_000, Parallelism: > 10_000 }
             ? ["In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail"]
-            : [];
+            : PodWarnings.Of(obj.As<Job>().Spec?.Template, Spec);
 
     protected override Job PrepareForCreate(RequestContext c, Job obj) =>
         obj.Spec is { ManualSelector: not true } ? Default(JobSelector.Generate(obj)) : obj;
@@ -69,6 +70,10 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
         errors.SameJson(Spec.Child("selector"), now.Selector, was.Selector);
         errors.Same(Spec.Child("completionMode"), now.CompletionMode, was.CompletionMode);
         errors.SameJson(Spec.Child("podFailurePolicy"), now.PodFailurePolicy, was.PodFailurePolicy);
+        errors.SameJson(Spec.Child("successPolicy"), now.SuccessPolicy, was.SuccessPolicy);
+        errors.Same(Spec.Child("managedBy"), now.ManagedBy, was.ManagedBy);
+        if (now.BackoffLimitPerIndex != was.BackoffLimitPerIndex)
+            errors.Invalid(Spec.Child("backoffLimitPerIndex"), now.BackoffLimitPerIndex, FieldErrors.Immutable);
         bool mayMove = was.Suspend == true && old.Status?.StartTime is null;
         if (!JsonEquality.Same(now.Template, mayMove ? JobRules.WithPlacement(was.Template, now.Template) : was.Template))
             errors.Invalid(Spec.Child("template"), JsonEquality.ToNode(now.Template), FieldErrors.Immutable);

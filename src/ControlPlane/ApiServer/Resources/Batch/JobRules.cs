@@ -24,7 +24,7 @@ internal static class JobRules
         errors.NonNegative(path.Child("maxFailedIndexes"), spec.MaxFailedIndexes);
         Indexed(spec, path, errors);
         Template(spec, path.Child("template"), errors);
-        FailurePolicy(spec, path.Child("podFailurePolicy").Child("rules"), errors);
+        JobPolicyRules.Check(spec, path, errors);
     }
 
     public static void CheckSelector(Job job, FieldPath path, FieldErrors errors)
@@ -69,6 +69,10 @@ internal static class JobRules
         }
         else if (spec.BackoffLimitPerIndex is not null)
             errors.Invalid(path.Child("backoffLimitPerIndex"), spec.BackoffLimitPerIndex, "requires indexed completion mode");
+        if (spec.MaxFailedIndexes is not null && spec.CompletionMode != "Indexed")
+            errors.Invalid(path.Child("maxFailedIndexes"), spec.MaxFailedIndexes, "requires indexed completion mode");
+        else if (spec.MaxFailedIndexes > spec.Completions)
+            errors.Invalid(path.Child("maxFailedIndexes"), spec.MaxFailedIndexes, "must be less than or equal to completions");
         if (spec.MaxFailedIndexes is not null && spec.BackoffLimitPerIndex is null)
             errors.Required(path.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified");
     }
@@ -78,28 +82,8 @@ internal static class JobRules
         PodSpecRules.Template(spec.Template, path, errors);
         if (spec.Template?.Spec?.RestartPolicy == "Always")
             errors.Required(path.Child("spec").Child("restartPolicy"), "valid values: \"OnFailure\", \"Never\"");
-        if (spec.PodFailurePolicy is not null && spec.Template?.Spec?.RestartPolicy is { } policy && policy != "Never")
+        if (spec.PodFailurePolicy is not null && spec.Template?.Spec?.RestartPolicy is "OnFailure" and var policy)
             errors.Invalid(path.Child("spec").Child("restartPolicy"), policy,
                 "only \"Never\" is supported when podFailurePolicy is specified");
-    }
-
-    private static void FailurePolicy(JobSpec spec, FieldPath path, FieldErrors errors)
-    {
-        IReadOnlyList<PodFailurePolicyRule> rules = spec.PodFailurePolicy?.Rules ?? [];
-        for (int i = 0; i < rules.Count; i++)
-        {
-            PodFailurePolicyRule rule = rules[i];
-            FieldPath at = path.Index(i);
-            if (rule.Action == "FailIndex" && spec.BackoffLimitPerIndex is null)
-                errors.Invalid(at.Child("action"), rule.Action, "requires the backoffLimitPerIndex to be set");
-            bool conditions = rule.OnPodConditions is { Count: > 0 };
-            if (rule.OnExitCodes is null && !conditions)
-                errors.Invalid(at, "", "specifying one of OnExitCodes and OnPodConditions is required");
-            if (rule.OnExitCodes is not null && conditions)
-                errors.Invalid(at, "", "specifying both OnExitCodes and OnPodConditions is not supported");
-            if (rule.OnExitCodes is { Operator: "In" } codes && codes.Values.Contains(0))
-                errors.Invalid(at.Child("onExitCodes").Child("values").Index(codes.Values.ToList().IndexOf(0)), 0,
-                    "must not be 0 for the In operator");
-        }
     }
 }

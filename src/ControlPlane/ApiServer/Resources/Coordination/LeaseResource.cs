@@ -25,7 +25,5 @@ public sealed class LeaseStrategy : TypedStrategy<Lease>
         if (obj.Spec?.LeaseDurationSeconds <= 0)
             errors.Invalid(Spec.Child("leaseDurationSeconds"), obj.Spec.LeaseDurationSeconds, "must be greater than 0");
         errors.NonNegative(Spec.Child("leaseTransitions"), obj.Spec?.LeaseTransitions);
-        if (obj.Spec?.HolderIdentity is "")
-            errors.Invalid(Spec.Child("holderIdentity"), "", "must not be empty");
     }
 }

@@ -11,6 +11,11 @@ public static class ClaimRules
 {
     private static readonly string[] Modes = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 
+    /// <summary>A claim without a phase is pending.</summary>
+    public static PersistentVolumeClaim WithPhase(PersistentVolumeClaim claim) => string.IsNullOrEmpty(claim.Status?.Phase)
+        ? claim with { Status = (claim.Status ?? new PersistentVolumeClaimStatus()) with { Phase = "Pending" } }
+        : claim;
+
     public static void Check(PersistentVolumeClaimSpec spec, FieldPath path, FieldErrors errors)
     {
         if (spec.AccessModes is null or { Count: 0 })

@@ -33,6 +33,8 @@ public sealed class EndpointsStrategy : TypedStrategy<Endpoints>
             AddressRules.Endpoint(subset.Addresses![i].Ip, path.Child("addresses").Index(i).Child("ip"), errors);
         for (int i = 0; i < (subset.NotReadyAddresses?.Count ?? 0); i++)
             AddressRules.Endpoint(subset.NotReadyAddresses![i].Ip, path.Child("notReadyAddresses").Index(i).Child("ip"), errors);
+        errors.Each(path.Child("addresses"), subset.Addresses,
+            (at, address) => errors.IfSet(at.Child("nodeName"), address.NodeName, NameRules.Dns1123Subdomain));
         IReadOnlyList<EndpointPort> ports = subset.Ports ?? [];
         for (int i = 0; i < ports.Count; i++)
         {

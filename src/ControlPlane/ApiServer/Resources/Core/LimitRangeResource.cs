@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -34,6 +35,7 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
         {
             LimitRangeItem item = obj.Spec!.Limits[i];
             FieldPath at = Spec.Child("limits").Index(i);
+            errors.IfSet(at.Child("type"), item.Type, NameRules.QualifiedName);
             if (!types.Add(item.Type))
                 errors.Duplicate(at.Child("type"), item.Type);
             if (item.Type == "Pod" && item.Default is { Count: > 0 })
@@ -78,6 +80,10 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
         Ordered(limit, max, "default value", "max value", limit, path.Child("default").Key(name), errors);
         if (ratio is { } r && r < new Quantity("1"))
             errors.Invalid(path.Child("maxLimitRequestRatio").Key(name), r, $"ratio {r} is less than 1");
+        if (ratio is { } most && min is { MilliValue: > 0 } low && max is { } high
+            && (double)high.MilliValue / low.MilliValue is var widest && most.MilliValue / 1000.0 > widest)
+            errors.Invalid(path.Child("maxLimitRequestRatio").Key(name), most,
+                FormattableString.Invariant($"ratio {most} is greater than max/min = {widest:F6}"));
     }
 
     private static Quantity? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name, FieldPath path, FieldErrors errors)

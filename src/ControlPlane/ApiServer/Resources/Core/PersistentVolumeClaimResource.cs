@@ -19,10 +19,19 @@ public static class PersistentVolumeClaimResource
 /// <summary>A bound persistent volume claim can only be expanded.</summary>
 public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<PersistentVolumeClaim>
 {
-    protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) =>
-        string.IsNullOrEmpty(obj.Status?.Phase)
-            ? obj with { Status = (obj.Status ?? new PersistentVolumeClaimStatus()) with { Phase = "Pending" } }
-            : obj;
+    protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
+    {
+        // dataSource is the older form of dataSourceRef, for sources in the same namespace.
+        { DataSource: { } source, DataSourceRef: null } spec => obj with
+        {
+            Spec = spec with { DataSourceRef = new() { ApiGroup = source.ApiGroup, Kind = source.Kind, Name = source.Name } },
+        },
+        { DataSource: null, DataSourceRef: { Namespace: null or "" } source } spec => obj with
+        {
+            Spec = spec with { DataSource = new() { ApiGroup = source.ApiGroup, Kind = source.Kind, Name = source.Name } },
+        },
+        _ => obj,
+    });
 
     protected override void Validate(RequestContext c, PersistentVolumeClaim obj, FieldErrors errors) =>
         ClaimRules.Check(obj.Spec ?? new PersistentVolumeClaimSpec(), Spec, errors);

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Quantities;
@@ -65,6 +66,8 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         if (!JsonEquality.Same(VolumeSourceNames.Only(obj.Spec), VolumeSourceNames.Only(old.Spec)))
             errors.Forbidden(Spec.Child("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation");
         errors.Same(Spec.Child("volumeMode"), obj.Spec?.VolumeMode, old.Spec?.VolumeMode);
+        if (old.Spec?.NodeAffinity is { } affinity)
+            errors.SameJson(FieldPath.Of("nodeAffinity"), obj.Spec?.NodeAffinity, affinity);
     }
 
     private static void Source(PersistentVolumeSpec spec, FieldErrors errors)

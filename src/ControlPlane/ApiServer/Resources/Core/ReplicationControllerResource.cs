@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -25,6 +27,12 @@ public static class ReplicationControllerResource
 public sealed class ReplicationControllerStrategy : DefaultingStrategy<ReplicationController>
 {
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.As<ReplicationController>().Spec?.Template, Spec);
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
 
     public override bool OrphansByDefault => true;
 

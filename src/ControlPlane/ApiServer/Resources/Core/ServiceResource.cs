@@ -33,6 +33,11 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
 
     public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
 
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        obj.As<Service>().Spec is { Type: not "ExternalName", ExternalName.Length: > 0 }
+            ? ["spec.externalName is ignored when spec.type is not \"ExternalName\""]
+            : [];
+
     public override async ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken)
     {
         Service service = obj.As<Service>();

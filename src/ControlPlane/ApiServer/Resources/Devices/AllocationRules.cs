@@ -25,8 +25,10 @@ internal static class AllocationRules
         var status = claim.Status ?? new ResourceClaimStatus();
         var (consumers, reservedFor) = (status.ReservedFor ?? [], Status.Child("reservedFor"));
         errors.Each(reservedFor, consumers, MostConsumers, (_, _) => { }, c => c.Uid);
-        if (consumers.Count > 0 && status.Allocation is null) errors.Forbidden(reservedFor, "may not be specified when `allocated` is not set");
-        else if (claim.Metadata?.DeletionTimestamp is not null && consumers.ExceptBy((old?.ReservedFor ?? []).Select(c => c.Uid), c => c.Uid).Any())
+        if (consumers.Count > 0 && status.Allocation is null)
+            errors.Forbidden(reservedFor, "may not be specified when `allocated` is not set");
+        else if (claim.Metadata?.DeletionTimestamp is not null
+            && consumers.ExceptBy((old?.ReservedFor ?? []).Select(c => c.Uid), c => c.Uid).Any())
             errors.Forbidden(reservedFor, "new entries may not be added while `deallocationRequested` or `deletionTimestamp` are set");
 
         var allocated = Allocated(status);
@@ -93,7 +95,8 @@ internal static class AllocationRules
         DeviceRules.DriverData(path.Child("data"), report.Data, errors);
         if (report.NetworkData is not { } network) return;
         var at = path.Child("networkData");
-        if (network.InterfaceName?.Length > LongestInterfaceName) errors.Add(FieldError.TooLong(at.Child("interfaceName"), LongestInterfaceName));
+        if (network.InterfaceName?.Length > LongestInterfaceName)
+            errors.Add(FieldError.TooLong(at.Child("interfaceName"), LongestInterfaceName));
         if (network.HardwareAddress?.Length > LongestHardwareAddress)
             errors.Add(FieldError.TooLong(at.Child("hardwareAddress"), LongestHardwareAddress));
         errors.Each(at.Child("ips"), network.Ips, MostAddresses, (item, ip) => errors.Rule(item, ip, NameRules.Cidr(ip)), ip => ip);

@@ -17,7 +17,9 @@ internal static class DeviceClaimRules
     public static ResourceClaimSpec? Default(ResourceClaimSpec? spec)
     {
         var requests = (spec?.Devices?.Requests).Map(Default);
-        return ReferenceEquals(requests, spec?.Devices?.Requests) ? spec : spec! with { Devices = spec.Devices! with { Requests = requests } };
+        return ReferenceEquals(requests, spec?.Devices?.Requests)
+            ? spec
+            : spec! with { Devices = spec.Devices! with { Requests = requests } };
     }
 
     public static void Check(FieldPath spec, DeviceClaim? claim, FieldErrors errors)
@@ -66,7 +68,8 @@ internal static class DeviceClaimRules
         var ns = await c.Objects.GetFreshAsync(c.Objects.Resource("", "namespaces"), "", c.Namespace, cancellationToken);
         if (ns?.Metadata.Labels.GetValueOrDefault(AdminAccessLabel) == "true") return null;
         throw ApiErrors.Invalid(new(c.Resource.Group, c.Resource.Kind), c.Name,
-            [FieldError.Forbidden(wanted, $"admin access to devices requires the `{AdminAccessLabel}: true` label on the containing namespace")]);
+            [FieldError.Forbidden(wanted,
+                $"admin access to devices requires the `{AdminAccessLabel}: true` label on the containing namespace")]);
     }
 
     private static DeviceRequest Default(DeviceRequest request)
@@ -100,7 +103,8 @@ internal static class DeviceClaimRules
         DeviceRules.Selectors(path.Child("selectors"), demand.Selectors, errors);
         if (demand is { AllocationMode: "All", Count: not (null or 0) })
             errors.Invalid(path.Child("count"), demand.Count, "must not be specified when allocationMode is 'All'");
-        if (demand is { AllocationMode: "ExactCount", Count: <= 0 }) errors.Invalid(path.Child("count"), demand.Count, "must be greater than zero");
+        if (demand is { AllocationMode: "ExactCount", Count: <= 0 })
+            errors.Invalid(path.Child("count"), demand.Count, "must be greater than zero");
         DeviceRules.Tolerations(path.Child("tolerations"), demand.Tolerations, errors);
     }
 

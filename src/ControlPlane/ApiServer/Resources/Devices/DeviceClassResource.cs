@@ -35,7 +35,8 @@ public sealed class DeviceClassStrategy : TypedStrategy<DeviceClass>
         if (!JsonEquality.Same(new DeviceClassSpec { Selectors = spec.Selectors }, new DeviceClassSpec { Selectors = old.Selectors }))
             DeviceRules.Selectors(Spec.Child("selectors"), spec.Selectors, errors);
         if (!JsonEquality.Same(new DeviceClassSpec { Config = spec.Config }, new DeviceClassSpec { Config = old.Config }))
-            errors.Each(Spec.Child("config"), spec.Config, DeviceRules.MostItems, (at, c) => DeviceRules.Configuration(at, c.Opaque, errors));
+            errors.Each(Spec.Child("config"), spec.Config, DeviceRules.MostItems,
+                (at, c) => DeviceRules.Configuration(at, c.Opaque, errors));
         if (spec.ExtendedResourceName is { } name
             && (!PodResources.IsExtended(name) || NameRules.QualifiedName($"requests.{name}") is not null))
             errors.Invalid(Spec.Child("extendedResourceName"), name, "must be a valid extended resource name");

@@ -45,7 +45,8 @@ internal static class SliceRules
     private static void Pool(FieldPath path, ResourcePool pool, FieldErrors errors)
     {
         DeviceRules.Pool(path.Child("name"), pool.Name, errors);
-        if (pool.ResourceSliceCount <= 0) errors.Invalid(path.Child("resourceSliceCount"), pool.ResourceSliceCount, "must be greater than zero");
+        if (pool.ResourceSliceCount <= 0)
+            errors.Invalid(path.Child("resourceSliceCount"), pool.ResourceSliceCount, "must be greater than zero");
         if (pool.Generation < 0) errors.Invalid(path.Child("generation"), pool.Generation, "must be greater than or equal to zero");
     }
 
@@ -119,7 +120,8 @@ internal static class SliceRules
 
     private static void Attribute(FieldPath path, DeviceAttribute attribute, FieldErrors errors)
     {
-        var count = new object?[] { attribute.IntValue, attribute.BoolValue, attribute.StringValue, attribute.VersionValue }.Count(v => v is not null);
+        var count = new object?[] { attribute.IntValue, attribute.BoolValue, attribute.StringValue, attribute.VersionValue }
+            .Count(v => v is not null);
         if (attribute is not { IntValues: null, BoolValues: null, StringValues: null, VersionValues: null })
             errors.Forbidden(path, "the feature DRAListTypeAttributes is not supported");
         else if (count == 0) errors.Required(path, "exactly one value must be specified");
@@ -135,7 +137,8 @@ internal static class SliceRules
         if (policy is null) return;
         if (!isShared) errors.Forbidden(path, "allowMultipleAllocations must be true");
         if (policy is { ValidValues.Count: > 0, ValidRange: not null })
-            errors.Forbidden(path, "exactly one policy can be specified, cannot specify \"validValues\" and \"validRange\" at the same time");
+            errors.Forbidden(path,
+                "exactly one policy can be specified, cannot specify \"validValues\" and \"validRange\" at the same time");
         if (policy.ValidValues?.Count > MostValidValues)
             errors.Add(FieldError.TooMany(path.Child("validValues"), policy.ValidValues.Count, MostValidValues));
         if (policy.Default is not { } amount)
@@ -150,7 +153,8 @@ internal static class SliceRules
         }
     }
 
-    private static void Counters(FieldPath path, string member, string set, IReadOnlyDictionary<string, Counter>? counters, FieldErrors errors)
+    private static void Counters(FieldPath path, string member, string set, IReadOnlyDictionary<string, Counter>? counters,
+        FieldErrors errors)
     {
         errors.IfSet(path.Child(member), set, NameRules.Dns1123Label);
         var at = path.Child("counters");

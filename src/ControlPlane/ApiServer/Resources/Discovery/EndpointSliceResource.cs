@@ -57,10 +57,10 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             else
                 AddressRules.Endpoint(address, addresses.Index(i), errors);
         }
-        if (!string.IsNullOrEmpty(endpoint.NodeName))
-            errors.Rule(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain(endpoint.NodeName));
-        if (!string.IsNullOrEmpty(endpoint.Hostname))
-            errors.Rule(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label(endpoint.Hostname));
+        errors.IfSet(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
+        errors.IfSet(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);
+        errors.Each(path.Child("hints").Child("forZones"), endpoint.Hints?.ForZones,
+            (at, zone) => errors.IfSet(at.Child("name"), zone.Name, NameRules.LabelValue));
     }
 
     private static void Ports(IReadOnlyList<EndpointPort> ports, FieldPath path, FieldErrors errors)
@@ -73,6 +73,7 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             string name = ports[i].Name ?? "";
             if (name.Length > 0)
                 errors.Rule(path.Index(i).Child("name"), name, NameRules.Dns1123Label(name));
+            errors.IfPresent(path.Index(i).Child("appProtocol"), ports[i].AppProtocol, NameRules.QualifiedName);
             if (!names.Add(name))
                 errors.Duplicate(path.Index(i).Child("name"), name);
         }

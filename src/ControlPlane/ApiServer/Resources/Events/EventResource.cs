@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Events;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Events;
@@ -21,7 +22,7 @@ public static class EventResource
 /// <summary>Events of the newer group require a reporter, an action and a reason.</summary>
 public sealed class EventStrategy : TypedStrategy<Event>
 {
-    private const int MaxReporter = 128;
+    private const int MaxShortText = 128;
     private const int MaxNote = 1024;
 
     public override bool AllowCreateOnUpdate => true;
@@ -36,11 +37,12 @@ public sealed class EventStrategy : TypedStrategy<Event>
     protected override void Validate(RequestContext c, Event obj, FieldErrors errors)
     {
         errors.RequireText(FieldPath.Of("reportingController"), obj.ReportingController);
-        errors.RequireText(FieldPath.Of("reportingInstance"), obj.ReportingInstance);
-        if (obj.ReportingInstance?.Length > MaxReporter)
-            errors.Invalid(FieldPath.Of("reportingInstance"), "", $"can have at most {MaxReporter} characters");
-        errors.RequireText(FieldPath.Of("action"), obj.Action);
-        errors.RequireText(FieldPath.Of("reason"), obj.Reason);
+        errors.IfSet(FieldPath.Of("reportingController"), obj.ReportingController, NameRules.QualifiedName);
+        ShortText("reportingInstance", obj.ReportingInstance, errors);
+        ShortText("action", obj.Action, errors);
+        ShortText("reason", obj.Reason, errors);
+        if (obj.Series?.Count < 2)
+            errors.Invalid(FieldPath.Of("series", "count"), "", "should be at least 2");
         if (obj.Note?.Length > MaxNote)
             errors.Invalid(FieldPath.Of("note"), "", $"can have at most {MaxNote} characters");
         if (obj.Type is not ("Normal" or "Warning"))
@@ -53,5 +55,15 @@ public sealed class EventStrategy : TypedStrategy<Event>
         errors.Same(FieldPath.Of("reason"), obj.Reason, old.Reason);
         errors.Same(FieldPath.Of("reportingController"), obj.ReportingController, old.ReportingController);
         errors.Same(FieldPath.Of("type"), obj.Type, old.Type);
+        errors.Same(FieldPath.Of("message"), obj.Note, old.Note);
+        errors.Same(FieldPath.Of("action"), obj.Action, old.Action);
+        errors.Same(FieldPath.Of("reportingInstance"), obj.ReportingInstance, old.ReportingInstance);
+    }
+
+    private static void ShortText(string name, string? text, FieldErrors errors)
+    {
+        errors.RequireText(FieldPath.Of(name), text);
+        if (text?.Length > MaxShortText)
+            errors.Invalid(FieldPath.Of(name), "", $"can have at most {MaxShortText} characters");
     }
 }

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Networking;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Networking;
@@ -23,7 +24,12 @@ public sealed class IngressClassStrategy : TypedStrategy<IngressClass>
     protected override void Validate(RequestContext c, IngressClass obj, FieldErrors errors)
     {
         errors.RequireText(Spec.Child("controller"), obj.Spec?.Controller);
+        errors.IfSet(Spec.Child("controller"), obj.Spec?.Controller,
+            name => name.Split('/', 2) is [{ Length: > 0 } domain, { Length: > 0 }]
+                ? NameRules.Dns1123Subdomain(domain)
+                : "must be a domain-prefixed path (such as \"acme.io/foo\")");
         FieldPath at = Spec.Child("parameters");
+        errors.IfPresent(at.Child("apiGroup"), obj.Spec?.Parameters?.ApiGroup, NameRules.Dns1123Subdomain);
         if (obj.Spec?.Parameters is { Scope: "Namespace", Namespace: null or "" })
             errors.Required(at.Child("namespace"), "`parameters.scope` is set to 'Namespace'");
         if (obj.Spec?.Parameters is { Scope: "Cluster", Namespace.Length: > 0 })

@@ -30,7 +30,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
     {
         IngressSpec spec = obj.Spec ?? new IngressSpec();
         if (spec.Rules is null or { Count: 0 } && spec.DefaultBackend is null)
-            errors.Invalid(Spec, "", "either `defaultBackend` or `rules` must be specified");
+            errors.Invalid(Spec, null, "either `defaultBackend` or `rules` must be specified");
         if (spec.DefaultBackend is { } fallback)
             Backend(fallback, Spec.Child("defaultBackend"), errors);
         for (int i = 0; i < (spec.Rules?.Count ?? 0); i++)
@@ -38,8 +38,9 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         for (int i = 0; i < (spec.Tls?.Count ?? 0); i++)
             for (int j = 0; j < (spec.Tls![i].Hosts?.Count ?? 0); j++)
                 Host(spec.Tls[i].Hosts![j], Spec.Child("tls").Index(i).Child("hosts").Index(j), errors);
-        if (!string.IsNullOrEmpty(spec.IngressClassName))
-            errors.Rule(Spec.Child("ingressClassName"), spec.IngressClassName, NameRules.Dns1123Subdomain(spec.IngressClassName));
+        errors.Each(Spec.Child("tls"), spec.Tls,
+            (at, tls) => errors.IfSet(at.Child("secretName"), tls.SecretName, NameRules.Dns1123Subdomain));
+        errors.IfPresent(Spec.Child("ingressClassName"), spec.IngressClassName, NameRules.Dns1123Subdomain);
     }
 
     private static void Rule(IngressRule rule, FieldPath path, FieldErrors errors)
@@ -61,6 +62,8 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
     private static void Path(HTTPIngressPath entry, FieldPath path, FieldErrors errors)
     {
         string text = entry.Path ?? "";
+        if (entry.PathType is null)
+            errors.Required(path.Child("pathType"), "pathType must be specified");
         if (entry.PathType is "Exact" or "Prefix")
         {
             if (!text.StartsWith('/'))
@@ -80,12 +83,13 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         if (backend is { Resource: not null, Service: not null })
             errors.Invalid(path, "", "cannot set both resource and service backends");
         else if (backend is { Resource: null, Service: null })
-            errors.Required(path, "must specify a service or resource backend");
+            errors.Invalid(path, "", "resource or service backend is required");
+        errors.IfPresent(path.Child("resource").Child("apiGroup"), backend.Resource?.ApiGroup, NameRules.Dns1123Subdomain);
         if (backend.Service is not { } service)
             return;
         FieldPath at = path.Child("service");
         if (service.Name.Length > 0)
-            errors.Rule(at.Child("name"), service.Name, NameRules.Dns1035Label(service.Name));
+            errors.Rule(at.Child("name"), service.Name, NameRules.Dns1123Label(service.Name));
         bool hasName = !string.IsNullOrEmpty(service.Port?.Name);
         bool hasNumber = service.Port?.Number is not null and not 0;
         if (hasName && hasNumber)
@@ -95,7 +99,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         else if (hasNumber)
             errors.Port(at.Child("port").Child("number"), service.Port!.Number!.Value);
         else
-            errors.Required(at, "port name or number is required");
+            errors.Required(path, "port name or number is required");
     }
 
     private static void Host(string host, FieldPath path, FieldErrors errors)

@@ -68,9 +68,11 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         if (port.EndPort is not { } end)
             return;
         if (port.Port is not { Text: null } first)
-            errors.Required(path.Child("port"), "must be specified when `endPort` is set and must not be a named port");
+            errors.Invalid(path.Child("endPort"), end,
+                $"may not be specified when `port` is {(port.Port is null ? "not specified" : "non-numeric")}");
         else if (end < first.Int)
             errors.Invalid(path.Child("endPort"), end, "must be greater than or equal to `port`");
+        errors.Port(path.Child("endPort"), end);
     }
 
     private static void Peer(NetworkPolicyPeer peer, FieldPath path, FieldErrors errors)
@@ -87,7 +89,7 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         Cidr(block.Cidr, at.Child("cidr"), errors);
         Limit(block.Except?.Count, MaxExceptions, at.Child("except"), errors);
         for (int i = 0; i < (block.Except?.Count ?? 0); i++)
-            Cidr(block.Except![i], at.Child("except").Index(i), errors);
+            errors.Rule(at.Child("except").Index(i), block.Except![i], NameRules.Cidr(block.Except[i]));
     }
 
     private static void Limit(int? count, int limit, FieldPath path, FieldErrors errors)

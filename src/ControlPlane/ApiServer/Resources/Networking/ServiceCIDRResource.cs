@@ -20,8 +20,6 @@ public static class ServiceCIDRResource
 /// <summary>Ranges of service addresses.</summary>
 public sealed class ServiceCIDRStrategy : TypedStrategy<ServiceCIDR>
 {
-    public override bool TracksGeneration => true;
-
     protected override void Validate(RequestContext c, ServiceCIDR obj, FieldErrors errors)
     {
         FieldPath at = Spec.Child("cidrs");

@@ -20,6 +20,10 @@ public sealed class PodDisruptionBudgetStrategy : TypedStrategy<PodDisruptionBud
 {
     public override bool TracksGeneration => true;
 
+    public override bool AllowUnconditionalUpdate => false;
+
+    public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
+
     protected override void Validate(RequestContext c, PodDisruptionBudget obj, FieldErrors errors)
     {
         PodDisruptionBudgetSpec spec = obj.Spec ?? new PodDisruptionBudgetSpec();

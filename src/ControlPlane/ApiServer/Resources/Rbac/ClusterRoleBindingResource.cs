@@ -32,7 +32,7 @@ public sealed class ClusterRoleBindingStrategy : DefaultingStrategy<ClusterRoleB
     protected override void Validate(RequestContext c, ClusterRoleBinding obj, FieldErrors errors)
     {
         RoleRules.Reference(obj.RoleRef, Kinds, errors);
-        RoleRules.Subjects(obj.Subjects, errors);
+        RoleRules.Subjects(obj.Subjects, isNamespaced: false, errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, ClusterRoleBinding obj, ClusterRoleBinding old, FieldErrors errors)

@@ -32,7 +32,7 @@ public sealed class RoleBindingStrategy : DefaultingStrategy<RoleBinding>
     protected override void Validate(RequestContext c, RoleBinding obj, FieldErrors errors)
     {
         RoleRules.Reference(obj.RoleRef, Kinds, errors);
-        RoleRules.Subjects(obj.Subjects, errors);
+        RoleRules.Subjects(obj.Subjects, isNamespaced: true, errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, RoleBinding obj, RoleBinding old, FieldErrors errors)

@@ -16,10 +16,10 @@ internal static class RoleRules
             Check(rules![i], isNamespaced, FieldPath.Of("rules").Index(i), errors);
     }
 
-    public static void Subjects(IReadOnlyList<Subject>? subjects, FieldErrors errors)
+    public static void Subjects(IReadOnlyList<Subject>? subjects, bool isNamespaced, FieldErrors errors)
     {
         for (int i = 0; i < (subjects?.Count ?? 0); i++)
-            Check(subjects![i], FieldPath.Of("subjects").Index(i), errors);
+            Check(subjects![i], isNamespaced, FieldPath.Of("subjects").Index(i), errors);
     }
 
     /// <param name="kinds">The kinds of roles that may be bound.</param>
@@ -30,7 +30,7 @@ internal static class RoleRules
             return;
         if (!string.IsNullOrEmpty(role.ApiGroup) && role.ApiGroup != Group)
             errors.NotSupported(at.Child("apiGroup"), role.ApiGroup, Group);
-        if (role.Kind.Length > 0 && !kinds.Contains(role.Kind, StringComparer.Ordinal))
+        if (!kinds.Contains(role.Kind, StringComparer.Ordinal))
             errors.NotSupported(at.Child("kind"), role.Kind, kinds);
         if (NameRules.PathSegment(role.Name) is { } complaint)
             errors.Invalid(at.Child("name"), role.Name, complaint);
@@ -66,7 +66,7 @@ internal static class RoleRules
             errors.Required(path.Child("resources"), "resource rules must supply at least one resource");
     }
 
-    private static void Check(Subject subject, FieldPath path, FieldErrors errors)
+    private static void Check(Subject subject, bool isNamespaced, FieldPath path, FieldErrors errors)
     {
         switch (subject.Kind)
         {
@@ -75,7 +75,8 @@ internal static class RoleRules
                     errors.Rule(path.Child("name"), subject.Name, NameRules.Dns1123Subdomain(subject.Name));
                 if (!string.IsNullOrEmpty(subject.ApiGroup))
                     errors.NotSupported(path.Child("apiGroup"), subject.ApiGroup, "");
-                errors.RequireText(path.Child("namespace"), subject.Namespace);
+                if (!isNamespaced)
+                    errors.RequireText(path.Child("namespace"), subject.Namespace);
                 break;
             case "User" or "Group":
                 if (subject.ApiGroup != Group)

@@ -59,8 +59,6 @@ internal static class ServiceCarryOver
             spec = spec with { ExternalTrafficPolicy = null };
         if (spec.Type != "LoadBalancer" && spec.AllocateLoadBalancerNodePorts == old.AllocateLoadBalancerNodePorts)
             spec = spec with { AllocateLoadBalancerNodePorts = null };
-        if (spec.Type != "ExternalName" && old.Type == "ExternalName" && spec.ExternalName == old.ExternalName)
-            spec = spec with { ExternalName = null };
         return spec;
     }
 

@@ -85,6 +85,7 @@ internal static class ServiceRules
             FieldPath at = path.Index(i);
             Name(port, ports.Count, names, at.Child("name"), errors);
             errors.Port(at.Child("port"), port.Port);
+            errors.IfPresent(at.Child("appProtocol"), port.AppProtocol, NameRules.QualifiedName);
             if (port.TargetPort is { } target)
                 ProbeRules.Port(target, at.Child("targetPort"), errors);
             if (!seen.Add((port.Protocol, port.Port)))
@@ -123,8 +124,9 @@ internal static class ServiceRules
             errors.Forbidden(path.Child("allocateLoadBalancerNodePorts"), "may only be used when `type` is 'LoadBalancer'");
         if (!string.IsNullOrEmpty(spec.LoadBalancerClass) && spec.Type != "LoadBalancer")
             errors.Forbidden(path.Child("loadBalancerClass"), "may only be used when `type` is 'LoadBalancer'");
-        for (int i = 0; i < (spec.LoadBalancerSourceRanges?.Count ?? 0); i++)
-            errors.Rule(path.Child("loadBalancerSourceRanges").Index(i), spec.LoadBalancerSourceRanges![i],
-                NameRules.Cidr(spec.LoadBalancerSourceRanges[i].Trim()));
+        FieldPath ranges = path.Child("LoadBalancerSourceRanges"); // spelled as in Kubernetes' messages
+        if (spec.LoadBalancerSourceRanges?.Count > 0 && spec.Type != "LoadBalancer")
+            errors.Forbidden(ranges, "may only be used when `type` is 'LoadBalancer'");
+        errors.Each(ranges, spec.LoadBalancerSourceRanges, (at, range) => errors.Rule(at, range, NameRules.Cidr(range.Trim())));
     }
 }

@@ -20,6 +20,9 @@ public static class CSIDriverResource
 public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
 {
     private const int MaxName = 63;
+    private const int ShortestTokenSeconds = 600;
+
+    public override bool AllowUnconditionalUpdate => false;
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {
@@ -27,7 +30,15 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
             errors.Add(FieldError.TooLong(FieldPath.Of("metadata", "name"), MaxName));
         for (int i = 0; i < (obj.Spec?.VolumeLifecycleModes?.Count ?? 0); i++)
             if (obj.Spec!.VolumeLifecycleModes![i] is not ("Persistent" or "Ephemeral"))
-                errors.NotSupported(Spec.Child("volumeLifecycleModes"), obj.Spec.VolumeLifecycleModes[i], "Ephemeral", "Persistent");
+                errors.NotSupported(Spec.Child("volumeLifecycleModes"), obj.Spec.VolumeLifecycleModes[i], "Persistent", "Ephemeral");
+        var audiences = new HashSet<string>(StringComparer.Ordinal);
+        errors.Each(Spec.Child("tokenRequests"), obj.Spec?.TokenRequests, (at, request) =>
+        {
+            if (!audiences.Add(request.Audience))
+                errors.Duplicate(at.Child("audience"), request.Audience);
+            if (request.ExpirationSeconds < ShortestTokenSeconds)
+                errors.Invalid(at.Child("expirationSeconds"), request.ExpirationSeconds, "may not specify a duration less than 10 minutes");
+        });
     }
 
     protected override void ValidateUpdate(RequestContext c, CSIDriver obj, CSIDriver old, FieldErrors errors)

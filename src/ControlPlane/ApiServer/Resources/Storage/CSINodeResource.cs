@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
@@ -17,11 +18,19 @@ public static class CSINodeResource
 /// <summary>A CSI node lists each driver once.</summary>
 public sealed class CSINodeStrategy : TypedStrategy<CSINode>
 {
+    public override bool AllowUnconditionalUpdate => false;
+
     protected override void Validate(RequestContext c, CSINode obj, FieldErrors errors)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
-        for (int i = 0; i < (obj.Spec?.Drivers.Count ?? 0); i++)
-            if (!names.Add(obj.Spec!.Drivers[i].Name))
-                errors.Duplicate(Spec.Child("drivers").Index(i).Child("name"), obj.Spec.Drivers[i].Name);
+        errors.Each(Spec.Child("drivers"), obj.Spec?.Drivers, (at, driver) =>
+        {
+            errors.IfSet(at.Child("name"), driver.Name, name => NameRules.Dns1123Subdomain(name.ToLowerInvariant()));
+            if (!names.Add(driver.Name))
+                errors.Duplicate(at.Child("name"), driver.Name);
+            errors.NonNegative(at.Child("allocatable").Child("count"), driver.Allocatable?.Count);
+            foreach (string key in driver.TopologyKeys ?? [])
+                errors.Rule(at, key, NameRules.QualifiedName(key));
+        });
     }
 }

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
@@ -18,8 +19,13 @@ public static class CSIStorageCapacityResource
 /// <summary>Topology and class of a storage capacity are immutable.</summary>
 public sealed class CSIStorageCapacityStrategy : TypedStrategy<CSIStorageCapacity>
 {
-    protected override void Validate(RequestContext c, CSIStorageCapacity obj, FieldErrors errors) =>
+    public override bool AllowUnconditionalUpdate => false;
+
+    protected override void Validate(RequestContext c, CSIStorageCapacity obj, FieldErrors errors)
+    {
         SelectorRules.Check(obj.NodeTopology, FieldPath.Of("nodeTopology"), errors);
+        errors.IfPresent(FieldPath.Of("storageClassName"), obj.StorageClassName, NameRules.Dns1123Subdomain);
+    }
 
     protected override void ValidateUpdate(RequestContext c, CSIStorageCapacity obj, CSIStorageCapacity old, FieldErrors errors)
     {

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
@@ -23,7 +24,10 @@ public sealed class VolumeAttachmentStrategy : TypedStrategy<VolumeAttachment>
 
     protected override void Validate(RequestContext c, VolumeAttachment obj, FieldErrors errors)
     {
+        errors.IfSet(Spec.Child("attacher"), obj.Spec?.Attacher, name => NameRules.Dns1123Subdomain(name.ToLowerInvariant()));
+        errors.IfSet(Spec.Child("nodeName"), obj.Spec?.NodeName, NameRules.Dns1123Subdomain);
         FieldPath at = Spec.Child("source");
+        errors.IfSet(at.Child("persistentVolumeName"), obj.Spec?.Source?.PersistentVolumeName, NameRules.Dns1123Subdomain);
         if (obj.Spec?.Source is { InlineVolumeSpec: null } source)
             errors.RequireText(at, source.PersistentVolumeName, "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
         if (obj.Spec?.Source is { InlineVolumeSpec: not null, PersistentVolumeName.Length: > 0 })

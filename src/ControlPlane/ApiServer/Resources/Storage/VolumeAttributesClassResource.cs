@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Storage;
@@ -18,10 +19,18 @@ public static class VolumeAttributesClassResource
 /// <summary>Driver and parameters of a volume attributes class are immutable.</summary>
 public sealed class VolumeAttributesClassStrategy : TypedStrategy<VolumeAttributesClass>
 {
+    protected override void Validate(RequestContext c, VolumeAttributesClass obj, FieldErrors errors)
+    {
+        errors.IfSet(FieldPath.Of("driverName"), obj.DriverName, name => NameRules.QualifiedName(name.ToLowerInvariant()));
+        if (obj.Parameters is null or { Count: 0 })
+            errors.Required(FieldPath.Of("parameters"), "must contain at least one key/value pair");
+    }
+
     protected override void ValidateUpdate(RequestContext c, VolumeAttributesClass obj, VolumeAttributesClass old, FieldErrors errors)
     {
-        errors.Same(FieldPath.Of("driverName"), obj.DriverName, old.DriverName);
-        if (!JsonEquality.Same(obj with { Metadata = null }, old with { Metadata = null }))
+        if (obj.DriverName != old.DriverName)
+            errors.Forbidden(FieldPath.Of("driverName"), "updates to driverName are forbidden.");
+        if (!JsonEquality.Same(old with { Parameters = obj.Parameters }, old))
             errors.Forbidden(FieldPath.Of("parameters"), "updates to parameters are forbidden.");
     }
 }

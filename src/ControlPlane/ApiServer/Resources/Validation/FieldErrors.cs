@@ -74,6 +74,13 @@ public sealed class FieldErrors : List<FieldError>
             Rule(path, value, rule(value));
     }
 
+    /// <summary>Applies the rule to a text unless it is absent, for members where an empty text is a value.</summary>
+    public void IfPresent(FieldPath path, string? value, Func<string, string?> rule)
+    {
+        if (value is not null)
+            Rule(path, value, rule(value));
+    }
+
     /// <summary>Adds an error if the JSON values differ.</summary>
     public void SameJson<T>(FieldPath path, T now, T before)
         where T : class?

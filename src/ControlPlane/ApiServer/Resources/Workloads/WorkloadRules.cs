@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
@@ -45,6 +47,16 @@ public static class WorkloadRules
         errors.NonNegative(Spec.Child("revisionHistoryLimit"), revisionHistoryLimit);
     }
 
+    /// <summary>The numbers in the status of these kinds count pods or generations.</summary>
+    public static FieldErrors StatusCounts(ApiObject obj)
+    {
+        var errors = new FieldErrors();
+        foreach ((string name, JsonNode? value) in obj.Document["status"] as JsonObject ?? [])
+            if (value is JsonValue count && count.GetValueKind() == JsonValueKind.Number && count.ToJsonString() is ['-', ..])
+                errors.Invalid(FieldPath.Of("status", name), count, "must be greater than or equal to 0");
+        return errors;
+    }
+
     /// <summary>A number of pods or a percentage of them, neither negative.</summary>
     public static void NumberOrPercent(IntOrString? value, FieldPath path, FieldErrors errors)
     {
@@ -67,11 +79,5 @@ public static class WorkloadRules
 
     private static bool IsPercent(string text) => text.Length is > 1 and < 8 && text[^1] == '%' && text[..^1].All(char.IsAsciiDigit);
 
-    private static JsonObject Labels(PodTemplateSpec template)
-    {
-        JsonObject labels = [];
-        foreach ((string key, string value) in template.Metadata?.Labels ?? new Dictionary<string, string>())
-            labels[key] = value;
-        return labels;
-    }
+    private static JsonNode? Labels(PodTemplateSpec template) => JsonEquality.ToNode(template.Metadata)?["labels"];
 }

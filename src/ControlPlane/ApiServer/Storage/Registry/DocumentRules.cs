@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -36,8 +37,7 @@ public static class DocumentRules
     public static void ValidateCreate(RequestContext c, ApiObject obj)
     {
         List<FieldError> errors = Common(c, obj);
-        errors.AddRange(SchemaValidator.Validate(obj.Document, c.Resource.Schema));
-        errors.AddRange(c.Resource.Strategy.Validate(c, obj));
+        errors.AddRange(Join(c, SchemaValidator.Validate(obj.Document, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
         Warn(c, obj);
     }
@@ -49,15 +49,29 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
-            errors.AddRange(SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema));
-            errors.AddRange(strategy.ValidateUpdate(c, obj, old));
+            errors.AddRange(
+                Join(c, SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema),
+                    strategy.ValidateUpdate(c, obj, old)));
         }
         else
         {
             errors.AddRange(strategy.ValidateSubresourceUpdate(c, c.Subresource, obj, old));
         }
         Throw(c, obj, errors);
-        Warn(c, obj);
+        if (!strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
+            Warn(c, obj);
+    }
+
+    /// <summary>What the rules of a built-in kind say about a field replaces the general message of its schema.</summary>
+    private static IEnumerable<FieldError> Join(RequestContext c, IReadOnlyList<FieldError> ofSchema, IEnumerable<FieldError> ofKind)
+    {
+        if (ofSchema.Count == 0 || c.Resource.Schema.IsStructural)
+            return ofSchema.Concat(ofKind);
+        FieldError[] specific = [.. ofKind];
+        HashSet<string> explained = [.. specific
+            .Where(e => e.Detail != FieldErrors.Immutable && (e.Type != FieldErrorType.NotSupported || e.Value is ""))
+            .Select(e => e.Path.ToString())];
+        return ofSchema.Where(e => !explained.Contains(e.Path.ToString())).Concat(specific);
     }
 
     private static List<FieldError> Common(RequestContext c, ApiObject obj) =>

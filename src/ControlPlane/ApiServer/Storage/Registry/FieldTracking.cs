@@ -6,15 +6,17 @@ using MiniKube.Machinery.Api.Apply;
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 /// <summary>Maintains managedFields according to the rules of server-side apply.</summary>
-public sealed class FieldTracking(TimeProvider time) : IFieldManagement
+public sealed class FieldTracking(TimeProvider time)
 {
     private static readonly JsonObject Nothing = [];
     private static readonly FieldSet StatusOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:status":{}}"""));
     private static readonly FieldSet SpecOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:spec":{}}"""));
 
-    public void OnCreate(RequestContext c, ApiObject obj) => FieldManager.TrackUpdate(Nothing, obj.Edit(), Write(c));
-
-    public void OnUpdate(RequestContext c, ApiObject obj, ApiObject old) => FieldManager.TrackUpdate(old.Document, obj.Edit(), Write(c));
+    /// <summary>The managedFields of an object that a write other than apply has made.</summary>
+    /// <param name="old">Null on create.</param>
+    /// <param name="through">The subresource to record instead of that of the request.</param>
+    public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old, string? through = null) =>
+        FieldManager.AfterUpdate(old?.Document ?? Nothing, obj.Document, Write(c) with { Subresource = through ?? c.Subresource });
 
     /// <summary>Describes the write of a request for field ownership.</summary>
     public FieldWrite Write(RequestContext c) => new()

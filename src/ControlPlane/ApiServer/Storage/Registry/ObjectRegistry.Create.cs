@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
@@ -16,6 +18,8 @@ public sealed partial class ObjectRegistry
         bool generated = obj.Metadata.Name.Length == 0 && obj.Metadata.GenerateName.Length > 0;
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
+        DocumentRules.Default(c.Resource, obj);
+        JsonArray? owners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);
         bool? written = false;
@@ -25,8 +29,8 @@ public sealed partial class ObjectRegistry
             c.Resource.Strategy.PrepareForCreate(c, obj);
             DocumentRules.ValidateCreate(c, obj);
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
-            if (!managesFields)
-                Fields.OnCreate(c, obj);
+            if (owners is not null)
+                FieldManager.Store(obj.Edit(), owners);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;

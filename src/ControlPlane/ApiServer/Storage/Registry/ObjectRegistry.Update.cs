@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -23,6 +25,9 @@ public sealed partial class ObjectRegistry
         ApiObject obj = await request.Change(old.Copy());
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
+        DocumentRules.Default(c.Resource, obj);
+        bool tracks = !request.ManagesFields && !request.Raw;
+        JsonArray? owners = tracks && c.Subresource.Length == 0 ? Fields.Owners(c, obj, old, request.Through) : null;
         await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
         IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;
@@ -33,8 +38,10 @@ public sealed partial class ObjectRegistry
             Prepare(c, request, obj, old);
             DocumentRules.ValidateUpdate(c, obj, old);
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
-            if (!request.ManagesFields && !request.Raw)
-                Fields.OnUpdate(c, obj, old);
+            if (tracks) // the writer of a subresource owns only what the strategy has kept of its change
+                FieldManager.Store(obj.Edit(), owners ?? Fields.Owners(c, obj, old));
+            else if (request.ManagesFields && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
+                obj = old.Copy();
             written = null; // unknown until the store responds
             Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
             written = made.IsWritten;
@@ -135,12 +142,11 @@ public sealed partial class ObjectRegistry
         return written ? Attempt<UpdateResult>.Written(result) : Attempt<UpdateResult>.Overtaken;
     }
 
-    /// <summary>Defaults and mutating admission. Defaults apply again to what admission has added.</summary>
+    /// <summary>Mutating admission. Defaults apply again to what admission has added.</summary>
     private static async ValueTask MutateAsync(
         RequestContext c, AdmissionOperation operation, ApiObject obj, ApiObject? old, IAdmissionGate admission,
         CancellationToken cancellationToken)
     {
-        DocumentRules.Default(c.Resource, obj);
         int changes = obj.Changes;
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
         if (obj.Changes != changes)

@@ -17,8 +17,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     /// <summary>Writes with a lease wait for each other, so without a quorum the wait for a lease must end.</summary>
     private static readonly TimeSpan LeaseLimit = TimeSpan.FromSeconds(5);
 
-    /// <summary>Maintains managedFields; nothing does until the composition sets it.</summary>
-    public IFieldManagement Fields { get; init; } = NoFieldManagement.Instance;
+    public FieldTracking Fields { get; } = new(time);
 
     /// <summary>The object as the store has it now, or null.</summary>
     public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken)

@@ -85,11 +85,12 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
         }
     }
 
+    /// <summary>Through the status, where a change of annotations does not start a new generation.</summary>
     private Task<Deployment> AnnotateAsync(Deployment deployment, string revision, CancellationToken cancellationToken)
     {
         var patch = Encoding.UTF8.GetBytes(
             $$$$"""{"metadata":{"uid":"{{{{deployment.Uid}}}}","annotations":{"{{{{RevisionAnnotations.Revision}}}}":"{{{{revision}}}}"}}}""");
-        return _deployments.PatchAsync(deployment.Namespace, deployment.Name, PatchKind.Merge, patch, null, cancellationToken);
+        return _deployments.PatchAsync(deployment.Namespace, deployment.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 
     private Task WriteStatusAsync(Deployment deployment, DeploymentStatus status, CancellationToken cancellationToken) =>

@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 /// <summary>One YAML document on its way to JSON. What has an anchor is written apart and pasted in, there and at each of its aliases, so
 /// that all growth passes one place.</summary>
 [SuppressMessage("Design", "CA1001", Justification = "Each writer is disposed by the call that opens it.")]
-internal sealed class YamlConversion(IParser parser)
+internal sealed class YamlConversion(IParser parser, List<string>? repeated)
 {
     private static readonly JsonWriterOptions Writing = new()
     {
@@ -97,7 +97,8 @@ internal sealed class YamlConversion(IParser parser)
                 continue;
             }
 
-            own.Add(key.Value);
+            if (!own.Add(key.Value) && repeated?.Count < StrictDecoder.MaxProblems)
+                repeated.Add($"line {key.Start.Line}: key \"{key.Value}\" already set in map");
             _writer.WritePropertyName(key.Value);
             height = Math.Max(height, Value(depth));
         }

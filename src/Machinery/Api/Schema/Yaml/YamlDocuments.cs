@@ -11,11 +11,13 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 public static class YamlDocuments
 {
     /// <summary>The first document as JSON; <c>null</c> for an empty stream.</summary>
+    /// <param name="repeated">Receives a message for each key that a mapping has more than once. The JSON repeats it too.</param>
     /// <exception cref="DecodeException">The text is not YAML, has no JSON form, or exceeds a limit.</exception>
-    public static byte[] ToJson(ReadOnlySpan<byte> utf8)
+    public static byte[] ToJson(ReadOnlySpan<byte> utf8, List<string>? repeated = null)
     {
         if (!Utf8.IsValid(utf8)) throw Fault("invalid UTF-8");
-        return Read(System.Text.Encoding.UTF8.GetString(utf8), mostDocuments: 1) is [var first, ..] ? first : "null"u8.ToArray();
+        var text = System.Text.Encoding.UTF8.GetString(utf8);
+        return Read(text, mostDocuments: 1, repeated) is [var first, ..] ? first : "null"u8.ToArray();
     }
 
     /// <summary>Every non-empty document of a file, in order, as JSON objects or values.</summary>
@@ -35,7 +37,7 @@ public static class YamlDocuments
     internal static DecodeException Fault(string what, long? line = null) =>
         new($"error converting YAML to JSON: yaml: {(line is null ? "" : $"line {line}: ")}{what}", isSyntax: true);
 
-    private static List<byte[]> Read(string text, int mostDocuments)
+    private static List<byte[]> Read(string text, int mostDocuments, List<string>? repeated = null)
     {
         try
         {
@@ -44,7 +46,7 @@ public static class YamlDocuments
             parser.Consume<StreamStart>();
             while (documents.Count < mostDocuments && parser.TryConsume<DocumentStart>(out _))
             {
-                documents.Add(new YamlConversion(parser).Run());
+                documents.Add(new YamlConversion(parser, repeated).Run());
                 parser.Consume<DocumentEnd>();
             }
 

@@ -24,7 +24,7 @@ public sealed record ControllerRevision : ApiRecord, IKubeObject
     public JsonElement? Data { get; init; }
 
     [Doc("Number of the snapshot.")]
-    [JsonPropertyName("revision"), Field(3, Required = true)]
+    [JsonPropertyName("revision"), Field(3, Required = true, Zero = Zero.Implied)]
     public long Revision { get; init; }
 }
 

@@ -28,7 +28,7 @@ public sealed record LimitRange : ApiRecord, IKubeObject
 public sealed record LimitRangeSpec : ApiRecord
 {
     [Doc("One item per type of object.")]
-    [JsonPropertyName("limits"), Field(1, Required = true, List = "atomic")]
+    [JsonPropertyName("limits"), Field(1, Required = true, List = "atomic", Zero = Zero.Implied)]
     public IReadOnlyList<LimitRangeItem> Limits { get => field ?? []; init; }
 }
 

@@ -67,7 +67,7 @@ public sealed record ResourcePool : ApiRecord
     public string Name { get => field ?? ""; init; }
 
     [Doc("Increases with each change of the pool. Only slices of the highest generation count.")]
-    [JsonPropertyName("generation"), Field(2, Required = true)]
+    [JsonPropertyName("generation"), Field(2, Required = true, Zero = Zero.Implied)]
     public long Generation { get; init; }
 
     [Doc("The number of slices of this generation.")]

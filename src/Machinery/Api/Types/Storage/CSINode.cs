@@ -27,7 +27,8 @@ public sealed record CSINodeSpec : ApiRecord
 {
     [Doc("The drivers that have registered themselves. Clients send null for none.")]
     [Default("[]")]
-    [JsonPropertyName("drivers"), Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    [JsonPropertyName("drivers"),
+        Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"], Zero = Zero.Implied)]
     public IReadOnlyList<CSINodeDriver> Drivers { get => field ?? []; init; }
 }
 
