@@ -144,13 +144,12 @@ public static class FieldManager
         managed.ForOthers(self, set => set.Except(changed).Except(comparison.Removed));
     }
 
-    private static bool SameDocument(JsonObject live, JsonObject merged)
-    {
-        var (a, b) = ((JsonObject)live.DeepClone(), (JsonObject)merged.DeepClone());
-        (a["metadata"] as JsonObject)?.Remove("managedFields");
-        (b["metadata"] as JsonObject)?.Remove("managedFields");
-        return JsonNode.DeepEquals(a, b);
-    }
+    private static bool SameDocument(JsonObject live, JsonObject merged) => SameExcept("metadata", live, merged)
+        && SameExcept("managedFields", live["metadata"] as JsonObject ?? [], merged["metadata"] as JsonObject ?? []);
+
+    private static bool SameExcept(string name, JsonObject a, JsonObject b) =>
+        a.Count(m => m.Key != name) == b.Count(m => m.Key != name)
+        && a.All(m => m.Key == name || (b.TryGetPropertyValue(m.Key, out var other) && JsonNode.DeepEquals(m.Value, other)));
 
     private static FieldSet WithoutReset(FieldSet set, FieldWrite write) =>
         write.ResetFields is null ? set : set.ExceptBelow(write.ResetFields);

@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -10,22 +10,30 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 /// <summary>Reads a protobuf message against a schema into the document that the JSON form of the same object would give. Fields are found
 /// by the numbers of the schema; unknown numbers are skipped. Go writes zero values in protobuf that it leaves out in JSON;
 /// they are dropped.</summary>
-public static class ProtobufReader
+public sealed class ProtobufReader
 {
-    /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
-    public static JsonObject Read(byte[] message, SchemaNode schema)
+    private int _depth;
+
+    private ProtobufReader()
     {
-        // Schemas of definitions are recursive.
-        if (!RuntimeHelpers.TryEnsureSufficientExecutionStack())
+    }
+
+    /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
+    public static JsonObject Read(byte[] message, SchemaNode schema) => new ProtobufReader().ReadObject(message, schema);
+
+    private JsonObject ReadObject(byte[] message, SchemaNode schema)
+    {
+        if (++_depth > ApiLimits.ObjectDepth) // schemas of definitions are recursive
             throw new DecodeException("exceeded max depth");
         JsonObject obj = [];
         ReadInto(obj, message, schema, inside: 0);
+        _depth--;
         return obj;
     }
 
     /// <param name="inside">The number of the embedded message that these are the bytes of; its members stand in the object itself. 0 for
     /// the message, and the numbers one after the other for a message within an embedded one.</param>
-    private static void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
+    private void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
     {
         var input = new CodedInputStream(message);
         for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
@@ -40,7 +48,7 @@ public static class ProtobufReader
         }
     }
 
-    private static void ReadField(CodedInputStream input, uint tag, SchemaField field, JsonObject obj)
+    private void ReadField(CodedInputStream input, uint tag, SchemaField field, JsonObject obj)
     {
         switch (field.Node.Type)
         {
@@ -61,7 +69,7 @@ public static class ProtobufReader
         }
     }
 
-    private static void ReadElements(CodedInputStream input, uint tag, SchemaNode element, JsonArray list)
+    private void ReadElements(CodedInputStream input, uint tag, SchemaNode element, JsonArray list)
     {
         bool packed = element.Type is SchemaType.Integer or SchemaType.Boolean
             && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited;
@@ -75,7 +83,7 @@ public static class ProtobufReader
             list.Add(ReadValue(values, element));
     }
 
-    private static void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
+    private void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
     {
         var input = new CodedInputStream(entry);
         string key = "";
@@ -100,7 +108,7 @@ public static class ProtobufReader
         return list;
     }
 
-    private static JsonNode? ReadValue(CodedInputStream input, SchemaNode node) => node.Type switch
+    private JsonNode? ReadValue(CodedInputStream input, SchemaNode node) => node.Type switch
     {
         SchemaType.String => input.ReadString(),
         SchemaType.Integer => input.ReadInt64(),
@@ -113,7 +121,7 @@ public static class ProtobufReader
         SchemaType.MicroTime => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
         SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray(), node),
         _ when node.AllowsOtherValues => ReadSchemaOrValue(input.ReadBytes().ToByteArray(), node),
-        _ => Read(input.ReadBytes().ToByteArray(), node),
+        _ => ReadObject(input.ReadBytes().ToByteArray(), node),
     };
 
     /// <summary>A message whose first field is a string.</summary>
@@ -141,7 +149,7 @@ public static class ProtobufReader
     }
 
     /// <summary>A flag (1) and a schema (2), or a schema (1) and a list of schemas (2).</summary>
-    private static JsonNode ReadSchemaOrValue(byte[] message, SchemaNode node)
+    private JsonNode ReadSchemaOrValue(byte[] message, SchemaNode node)
     {
         var input = new CodedInputStream(message);
         bool hasFlag = node.ApiName == UntypedValues.SchemaOrBool;
@@ -152,9 +160,9 @@ public static class ProtobufReader
             if (hasFlag && isFirst)
                 value = JsonValue.Create(input.ReadBool());
             else if (!isFirst && value is JsonArray list)
-                list.Add(Read(input.ReadBytes().ToByteArray(), node));
+                list.Add(ReadObject(input.ReadBytes().ToByteArray(), node));
             else
-                value = Read(input.ReadBytes().ToByteArray(), node);
+                value = ReadObject(input.ReadBytes().ToByteArray(), node);
         }
         return value;
     }

@@ -104,5 +104,5 @@ public static class ListResponse
     /// <param name="ItemBytes">The length of all items; an estimate unless <paramref name="IsExact"/>.</param>
     private sealed record Parts(
         ReadOnlyMemory<byte> Head, Action<IBufferWriter<byte>, byte[], bool> WriteItem, ReadOnlyMemory<byte> End, long ItemBytes,
-            bool IsExact);
+        bool IsExact);
 }

@@ -41,6 +41,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format)
             return;
         }
         StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
+        served = request.Projection?.Of(served) ?? served;
         if (_protobuf is not null)
         {
             await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));
