@@ -15,7 +15,6 @@ public sealed class OwnershipTests
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();
         await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
-        await server.CreateConfigMapAsync("namespace-exists");
 
         await SendAsync(HttpMethod.Post, $"{Namespace}/services?fieldManager=one",
             """{"metadata":{"name":"s"},"spec":{"ports":[{"port":80}]}}""");

@@ -15,6 +15,9 @@ public sealed partial class ApiObject
     private static readonly string[] ChangeableMetadata = ["labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp",
         "generation"];
 
+    /// <summary>The members of the status, for rules that apply to several kinds. Callers must not modify them.</summary>
+    public IEnumerable<KeyValuePair<string, JsonNode?>> StatusMembers => Document[Status] as JsonObject ?? [];
+
     public void SetStatus(JsonObject status)
     {
         if (!JsonNode.DeepEquals(Document[Status], status))

@@ -90,7 +90,7 @@ public sealed class ProtobufResponseTests
     private static JsonNode? Sample(SchemaNode node, string[] above) => node.Type switch
     {
         SchemaType.Object when above.Contains(node.GoName) => null,
-        SchemaType.Object => new JsonObject(node.Fields
+        SchemaType.Object => new JsonObject(node.Fields.Where(f => f.Number > 0 || node.Kind is null)
             .Select(f => KeyValuePair.Create(f.Name, Sample(f.Node, [.. above, node.GoName]))).Where(m => m.Value is not null)),
         SchemaType.Map => Sample(node.Element!, above) is { } value ? new JsonObject { ["key"] = value } : null,
         SchemaType.List => Sample(node.Element!, above) is { } item ? new JsonArray(item) : null,

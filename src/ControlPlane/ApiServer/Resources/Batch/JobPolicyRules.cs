@@ -96,8 +96,7 @@ internal static class JobPolicyRules
         {
             string[] ends = interval.Split('-');
             if (ends.Length > 2)
-                return $"the fragment \"{interval}\" violates the requirement that an index interval "
-                    + "can have at most two parts separated by '-'";
+                return $"the fragment \"{interval}\" violates the requirement that an index interval can have at most two parts separated by '-'";
             foreach ((int position, string end) in ends.Index())
             {
                 if (!int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out int index))

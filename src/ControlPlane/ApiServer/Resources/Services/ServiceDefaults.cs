@@ -26,7 +26,7 @@ internal static class ServiceDefaults
             spec = spec with { SessionAffinityConfig = null };
         if (string.IsNullOrEmpty(spec.ExternalTrafficPolicy) && ServiceTypes.IsReachableFromOutside(spec))
             spec = spec with { ExternalTrafficPolicy = "Cluster" };
-        if (string.IsNullOrEmpty(spec.InternalTrafficPolicy) && ServiceTypes.NeedsClusterIp(spec))
+        if (spec.InternalTrafficPolicy is null && ServiceTypes.NeedsClusterIp(spec))
             spec = spec with { InternalTrafficPolicy = "Cluster" };
         if (spec is { Type: "LoadBalancer", AllocateLoadBalancerNodePorts: null })
             spec = spec with { AllocateLoadBalancerNodePorts = true };

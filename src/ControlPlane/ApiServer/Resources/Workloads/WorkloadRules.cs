@@ -51,7 +51,7 @@ public static class WorkloadRules
     public static FieldErrors StatusCounts(ApiObject obj)
     {
         var errors = new FieldErrors();
-        foreach ((string name, JsonNode? value) in obj.Document["status"] as JsonObject ?? [])
+        foreach ((string name, JsonNode? value) in obj.StatusMembers)
             if (value is JsonValue count && count.GetValueKind() == JsonValueKind.Number && count.ToJsonString() is ['-', ..])
                 errors.Invalid(FieldPath.Of("status", name), count, "must be greater than or equal to 0");
         return errors;

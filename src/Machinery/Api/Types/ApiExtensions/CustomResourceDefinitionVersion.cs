@@ -37,7 +37,7 @@ public sealed record CustomResourceDefinitionVersion : ApiRecord
     public bool? Deprecated { get; init; }
 
     [Doc("The text of that warning, if the default does not suit.")]
-    [JsonPropertyName("deprecationWarning"), Field(8)]
+    [JsonPropertyName("deprecationWarning"), Field(8, Zero = Zero.Kept)]
     public string? DeprecationWarning { get; init; }
 
     [Doc("Fields that field selectors can use, at most 8.")]
