@@ -204,7 +204,12 @@ internal sealed class InMemoryApi : HttpMessageHandler
     private JsonObject Write(ApiPath path, JsonObject old, JsonObject wanted)
     {
         var next = (JsonObject)old.DeepClone();
-        if (path.Subresource == "status") next["status"] = wanted["status"]?.DeepClone();
+        if (path.Subresource == "status")
+        {
+            next["status"] = wanted["status"]?.DeepClone();
+            if (path.Kind.Plural == "deployments" && wanted["metadata"]?["annotations"] is { } annotations)
+                Object(next, "metadata")["annotations"] = annotations.DeepClone();
+        }
         else
         {
             next = (JsonObject)wanted.DeepClone();
