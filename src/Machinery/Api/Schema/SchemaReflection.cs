@@ -60,13 +60,15 @@ internal static class SchemaReflection
     {
         var field = property.GetCustomAttribute<FieldAttribute>() ?? new FieldAttribute();
         var strategy = field.Strategy?.Split(',') ?? [];
+        var node = NodeOf(property, field);
         return new SchemaField
         {
             Name = property.GetCustomAttribute<JsonPropertyNameAttribute>()!.Name,
-            Node = NodeOf(property, field),
+            Node = node,
             Number = field.Number,
             Inside = field.Inside,
             Required = field.Required,
+            Zero = field.Zero == Zero.ByType ? ZeroOf(node.Type, field.Required) : field.Zero,
             MergeKey = field.MergeKey,
             PatchMerges = strategy.Contains("merge"),
             PatchReplaces = strategy.Contains("replace"),
@@ -75,6 +77,13 @@ internal static class SchemaReflection
             Doc = property.GetCustomAttribute<DocAttribute>()?.Text ?? DocOfEveryKind(property),
         };
     }
+
+    private static Zero ZeroOf(SchemaType type, bool required) => (type, required) switch
+    {
+        (SchemaType.String or SchemaType.List or SchemaType.Map, false) => Zero.Omitted,
+        (SchemaType.String, true) => Zero.ByType,
+        _ => Zero.Kept,
+    };
 
     /// <summary>The member's type, with what the member says about its values.</summary>
     private static SchemaNode NodeOf(PropertyInfo property, FieldAttribute field)
@@ -103,9 +112,9 @@ internal static class SchemaReflection
     private static string? DocOfEveryKind(PropertyInfo property) =>
         property.DeclaringType?.GetCustomAttribute<ApiKindAttribute>() is null ? null : property.Name switch
         {
-            "ApiVersion" => "Group and version of the kind, as group/version; the core group has none.",
+            "ApiVersion" => "APIVersion defines the group and version of the kind, as group/version; the core group has none.",
             "Kind" => "The kind, in CamelCase.",
-            "Metadata" => "Standard metadata of the object.",
+            "Metadata" => "Standard object's metadata.",
             "Items" => "The objects.",
             _ => null,
         };

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -33,6 +34,14 @@ public sealed class ProtobufBodyTests
             SchemaRegistry.For<Deployment>());
 
         Assert.Equal("""{"replicas":0}""", obj["spec"]!.ToJsonString());
+    }
+
+    [Fact]
+    public void DepthIsLimited()
+    {
+        const int Not = 28;
+        byte[] nested = Enumerable.Range(0, 100).Aggregate(Array.Empty<byte>(), (inner, _) => Message(o => Bytes(o, Not, inner)));
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(nested, SchemaRegistry.For<JSONSchemaProps>()));
     }
 
     [Theory]

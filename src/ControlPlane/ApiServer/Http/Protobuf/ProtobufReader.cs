@@ -1,40 +1,39 @@
-using System.Collections.Frozen;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 
 /// <summary>Reads a protobuf message against a schema into the document that the JSON form of the same object would give. Fields are found
-/// by the numbers of the schema; unknown numbers are skipped. Go writes zero values of required members, which JSON clients leave
-/// out: empty strings, nulls and zero times are dropped here too.</summary>
-public static class ProtobufReader
+/// by the numbers of the schema; unknown numbers are skipped. Go writes zero values in protobuf that it leaves out in JSON;
+/// they are dropped.</summary>
+public sealed class ProtobufReader
 {
-    /// <summary>
-    /// Members that Go always writes in protobuf, zero or not, and never in JSON when zero. A zero in any other member was set explicitly.
-    /// </summary>
-    private static readonly FrozenSet<string> ZeroIsAbsent = FrozenSet.Create(
-        StringComparer.Ordinal,
-        "generation", "hostIPC", "hostNetwork", "hostPID", "stdin", "stdinOnce", "tty", "paused", "publishNotReadyAddresses", "readOnly",
-        "unschedulable",
-        "minReadySeconds", "nodePort", "healthCheckNodePort", "hostPort", "initialDelaySeconds", "timeoutSeconds", "periodSeconds",
-        "successThreshold",
-        "failureThreshold", "observedGeneration", "count", "active", "succeeded", "failed", "availableReplicas", "readyReplicas",
-        "updatedReplicas",
-        "unavailableReplicas", "fullyLabeledReplicas", "currentReplicas", "weight");
+    private int _depth;
+
+    private ProtobufReader()
+    {
+    }
 
     /// <exception cref="InvalidProtocolBufferException">The bytes are not such a message.</exception>
-    public static JsonObject Read(byte[] message, SchemaNode schema)
+    public static JsonObject Read(byte[] message, SchemaNode schema) => new ProtobufReader().ReadObject(message, schema);
+
+    private JsonObject ReadObject(byte[] message, SchemaNode schema)
     {
+        if (++_depth > ApiLimits.ObjectDepth) // schemas of definitions are recursive
+            throw new DecodeException("exceeded max depth");
         JsonObject obj = [];
         ReadInto(obj, message, schema, inside: 0);
+        _depth--;
         return obj;
     }
 
     /// <param name="inside">The number of the embedded message that these are the bytes of; its members stand in the object itself. 0 for
     /// the message, and the numbers one after the other for a message within an embedded one.</param>
-    private static void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
+    private void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
     {
         var input = new CodedInputStream(message);
         for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
@@ -49,7 +48,7 @@ public static class ProtobufReader
         }
     }
 
-    private static void ReadField(CodedInputStream input, uint tag, SchemaField field, JsonObject obj)
+    private void ReadField(CodedInputStream input, uint tag, SchemaField field, JsonObject obj)
     {
         switch (field.Node.Type)
         {
@@ -64,13 +63,13 @@ public static class ProtobufReader
                 ReadEntry(input.ReadBytes().ToByteArray(), field.Node.Element!, map);
                 break;
             default:
-                if (ReadValue(input, field.Node) is { } value && !IsOmitted(value, field))
+                if (ReadValue(input, field.Node) is { } value && !ZeroValues.IsOmitted(value, field))
                     obj[field.Name] = value;
                 break;
         }
     }
 
-    private static void ReadElements(CodedInputStream input, uint tag, SchemaNode element, JsonArray list)
+    private void ReadElements(CodedInputStream input, uint tag, SchemaNode element, JsonArray list)
     {
         bool packed = element.Type is SchemaType.Integer or SchemaType.Boolean
             && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited;
@@ -84,7 +83,7 @@ public static class ProtobufReader
             list.Add(ReadValue(values, element));
     }
 
-    private static void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
+    private void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
     {
         var input = new CodedInputStream(entry);
         string key = "";
@@ -109,7 +108,7 @@ public static class ProtobufReader
         return list;
     }
 
-    private static JsonNode? ReadValue(CodedInputStream input, SchemaNode node) => node.Type switch
+    private JsonNode? ReadValue(CodedInputStream input, SchemaNode node) => node.Type switch
     {
         SchemaType.String => input.ReadString(),
         SchemaType.Integer => input.ReadInt64(),
@@ -120,8 +119,9 @@ public static class ProtobufReader
         SchemaType.IntOrString => ReadIntOrString(input.ReadBytes().ToByteArray()),
         SchemaType.Time => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss'Z'"),
         SchemaType.MicroTime => ReadTime(input.ReadBytes().ToByteArray(), "yyyy-MM-dd'T'HH:mm:ss.ffffff'Z'"),
-        SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray()),
-        _ => Read(input.ReadBytes().ToByteArray(), node),
+        SchemaType.Any => ReadRaw(input.ReadBytes().ToByteArray(), node),
+        _ when node.AllowsOtherValues => ReadSchemaOrValue(input.ReadBytes().ToByteArray(), node),
+        _ => ReadObject(input.ReadBytes().ToByteArray(), node),
     };
 
     /// <summary>A message whose first field is a string.</summary>
@@ -131,8 +131,10 @@ public static class ProtobufReader
         return input.ReadTag() != 0 ? input.ReadString() : null;
     }
 
-    private static JsonNode? ReadRaw(byte[] message)
+    private static JsonNode? ReadRaw(byte[] message, SchemaNode node)
     {
+        if (node.ApiName == UntypedValues.SubresourceStatus)
+            return new JsonObject();
         var input = new CodedInputStream(message);
         if (input.ReadTag() == 0)
             return null;
@@ -144,6 +146,25 @@ public static class ProtobufReader
         {
             throw new DecodeException($"embedded JSON: {e.Message}");
         }
+    }
+
+    /// <summary>A flag (1) and a schema (2), or a schema (1) and a list of schemas (2).</summary>
+    private JsonNode ReadSchemaOrValue(byte[] message, SchemaNode node)
+    {
+        var input = new CodedInputStream(message);
+        bool hasFlag = node.ApiName == UntypedValues.SchemaOrBool;
+        JsonNode value = hasFlag ? JsonValue.Create(false) : new JsonArray();
+        for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
+        {
+            bool isFirst = WireFormat.GetTagFieldNumber(tag) == 1;
+            if (hasFlag && isFirst)
+                value = JsonValue.Create(input.ReadBool());
+            else if (!isFirst && value is JsonArray list)
+                list.Add(ReadObject(input.ReadBytes().ToByteArray(), node));
+            else
+                value = ReadObject(input.ReadBytes().ToByteArray(), node);
+        }
+        return value;
     }
 
     private static JsonValue ReadIntOrString(byte[] message)
@@ -184,16 +205,6 @@ public static class ProtobufReader
         if (seconds is < -62135596799 or > 253402300799) // the zero time of Go, or no date at all
             return null;
         return DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanos / 100).UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
-    }
-
-    private static bool IsOmitted(JsonNode value, SchemaField field)
-    {
-        if (value is not JsonValue v)
-            return false;
-        if (v.TryGetValue(out string? text))
-            return text.Length == 0 && !field.Required;
-        bool zero = (v.TryGetValue(out bool flag) && !flag) || (v.TryGetValue(out long number) && number == 0);
-        return zero && ZeroIsAbsent.Contains(field.Name);
     }
 
     private static SchemaField? ByNumber(SchemaNode schema, int number, int inside)
