@@ -23,7 +23,7 @@ public sealed class AuditTests
             await server.SendAsync(HttpMethod.Patch, $"{Maps}/a", """{"data":{"k":"second"}}"""u8.ToArray(),
                 "application/merge-patch+json");
             await server.WatchAsync($"{Maps}?watch=true").FirstAsync();
-            await server.GetAsync($"{Maps}/b");
+            await server.SendAsync(HttpMethod.Get, $"{Maps}/b", accept: "application/vnd.kubernetes.protobuf");
         }
 
         JsonNode[] events = [.. (await File.ReadAllLinesAsync(folder["audit.log"])).Select(line => JsonNode.Parse(line)!)];
