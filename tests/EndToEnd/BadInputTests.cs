@@ -7,7 +7,7 @@ namespace MiniKube.EndToEnd.Tests;
 [Collection(ClusterCollection.Name)]
 public sealed class BadInputTests(LocalClusterFixture cluster)
 {
-    private const string Server = ClusterNetwork.ServerUrl;
+    private static readonly string Server = NodeNetwork.Local.ServerUrl;
 
     private static string AdminFlags =>
         $"--cacert {LocalClusterFixture.Paths.Root}/pki/ca.crt --cert {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.crt --key {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.key";
@@ -138,7 +138,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
     public async Task Request_cut_off_half_way_harms_nobody()
     {
         await cluster.ShellAsync(
-            $"printf 'POST /api/v1/namespaces/default/configmaps HTTP/1.1\\r\\nHost: x\\r\\nContent-Length: 1000\\r\\n\\r\\n{{\"kind\"' | timeout 60 openssl s_client -quiet -no_ign_eof -connect {ClusterNetwork.Machine}:{ClusterNetwork.ApiServerPort(1)} -cert {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.crt -key {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.key 2>/dev/null");
+            $"printf 'POST /api/v1/namespaces/default/configmaps HTTP/1.1\\r\\nHost: x\\r\\nContent-Length: 1000\\r\\n\\r\\n{{\"kind\"' | timeout 60 openssl s_client -quiet -no_ign_eof -connect {NodeNetwork.Local.ControlPlane}:{ClusterNetwork.ApiServerPort(1)} -cert {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.crt -key {LocalClusterFixture.Paths.Root}/pki/apiserver-kubelet-client.key 2>/dev/null");
         (await cluster.KubectlAsync("get --raw /readyz")).MustSucceed().MustSay("ok");
     }
 

@@ -1,38 +1,64 @@
+using System.Globalization;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
 
 /// <summary>
-/// The cluster in containers is built and started with one command, runs the example, and tolerates killed and crashed containers.
+/// The cluster in containers is built and started with one command, runs the example, is broken and repaired through its console, and
+/// tolerates killed containers and crashed processes.
 /// </summary>
 public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<ComposeFixture>
 {
     [Fact]
     public async Task Example_is_deployed_reached_and_survives_killed_containers()
     {
-        await ComposeFixture.ReadyAsync();
+        var token = await ComposeFixture.ReadyAsync();
+        var size = (await compose.ShellAsync("docker image inspect -f '{{.Size}}' mk:local")).MustSucceed();
+        Assert.InRange(long.Parse(size.Output, CultureInfo.InvariantCulture), 1, 250_000_000);
         var nodes = (await compose.KubectlAsync("get nodes --no-headers")).MustSucceed();
         Assert.Equal(3, nodes.Output.Split('\n').Count(l => l.Contains(" Ready ", StringComparison.Ordinal)));
         (await compose.KubectlAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/web.yaml")).MustSucceed();
         (await compose.KubectlAsync("rollout status deployment/web --timeout=300s")).MustSucceed();
         await AnswersAsync();
 
+        await NodesAreKeptOutAsync();
+        await ConsoleBreaksAndRepairsAsync(token);
+
+        // A process that crashes is restarted, but not a container that the user killed.
         (await compose.ComposeAsync("kill store-1 apiserver-1")).MustSucceed();
+        (await compose.ExecAsync("scheduler-1", "sh -c 'kill -9 $(pidof mk-scheduler)'")).MustSucceed();
         await RollOutAsync("after-kills");
         await AnswersAsync();
+        (await compose.ExecAsync("console", "mk status")).MustSay("docker compose start store-1");
 
-        // The engine restarts containers that crash, but not those that the user killed.
-        (await compose.ComposeAsync("exec -T scheduler-1 sh -c 'kill -9 $(pidof mk-scheduler)'")).MustSucceed();
-        await Shell.UntilAsync("the scheduler started again", async () =>
-        {
-            var state = await compose.StateAsync("scheduler-1");
-            return (state == "1 running", state);
-        });
-        Assert.Equal("0 exited", await compose.StateAsync("store-1"));
-
-        (await compose.ComposeAsync("up -d")).MustSucceed();
+        (await compose.ComposeAsync("start store-1 apiserver-1")).MustSucceed();
         await compose.HealthyAsync();
         (await compose.KubectlAsync("get deployment web")).MustSucceed();
+    }
+
+    private async Task NodesAreKeptOutAsync()
+    {
+        var keys = (await compose.ExecAsync("node-1", "find /var/lib/mk -maxdepth 3 -name '*.key' -o -maxdepth 3 -name admin.conf")).MustSucceed();
+        Assert.Equal("/var/lib/mk/pki/kubelet-node-1.key", keys.Output.Trim());
+        var connection = await compose.ExecAsync("node-1", $"bash -c ': </dev/tcp/{ComposeFixture.ControlPlaneAddress}/{ComposeFixture.ConsolePort}'");
+        Assert.Contains("Connection refused", connection.Error, StringComparison.Ordinal);
+    }
+
+    /// <summary>Sends what the page sends. <see cref="ConsoleTests"/> has the page itself.</summary>
+    private async Task ConsoleBreaksAndRepairsAsync(string token)
+    {
+        Task<ToolResult> RequestAsync(string path, string rest = "") =>
+            compose.ShellAsync($"curl -sN -m 300 '{ComposeFixture.ConsoleUrl}{path}token={token}' {rest}");
+        async Task PressAsync(string verb, string name) =>
+            (await RequestAsync("/run?", $$"""-d '{"verb": "{{verb}}", "names": ["{{name}}"]}'""")).MustSay("\"exitCode\":0");
+
+        (await compose.ShellAsync($"curl -s -m 60 {ComposeFixture.ConsoleUrl}/updates")).MustSay("The token is not valid");
+        (await RequestAsync("/updates?", "| grep -m1 '\"verbs\"'"))
+            .MustSay("\"shell\":\"docker compose exec console \"").MustSay("\"from\":\"kubelet-node-1\",\"to\":\"haproxy\"");
+        (await RequestAsync("/log?name=kubelet-node-2&after=-1&")).MustSay("mk-kubelet");
+        foreach (var verb in new[] { "fill-disk", "slow-disk", "cut", "kill" }) await PressAsync(verb, "store-3");
+        (await compose.ExecAsync("store-3", "sh -c 'pidof mk-store || df /var/lib/mk/store-3'")).MustSay("100%");
+        foreach (var verb in new[] { "heal", "start" }) await PressAsync(verb, "store-3");
     }
 
     private static string Curl(int node) => $"curl -s -m 5 http://{ComposeFixture.NodeAddress(node)}:30080/";

@@ -54,7 +54,7 @@ public sealed class OutageTests(LocalClusterFixture cluster)
         (await cluster.MkAsync($"start kubelet-node-{node}")).MustSucceed();
         await Shell.UntilAsync("the kubelet answers again", async () =>
         {
-            var health = await cluster.ShellAsync($"curl -s -m 5 http://{ClusterNetwork.NodeIp(node)}:10248/healthz");
+            var health = await cluster.ShellAsync($"curl -s -m 5 http://{NodeNetwork.Local.NodeIp(node)}:10248/healthz");
             return (health.Output == "ok", health.Output);
         });
         Assert.Equal(kept, await RunningAsync(node));

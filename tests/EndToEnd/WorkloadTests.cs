@@ -14,7 +14,7 @@ public sealed class WorkloadTests(LocalClusterFixture cluster)
     {
         await cluster.EnsureHealthyAsync();
         var nodes = (await cluster.KubectlAsync("get nodes -o wide")).MustSucceed();
-        foreach (var n in new[] { 1, 2, 3 }) nodes.MustSay($"node-{n}").MustSay(ClusterNetwork.NodeIp(n));
+        foreach (var n in new[] { 1, 2, 3 }) nodes.MustSay($"node-{n}").MustSay(NodeNetwork.Local.NodeIp(n));
         Assert.DoesNotContain("NotReady", nodes.Output, StringComparison.Ordinal);
         nodes.MustSay("containerd://");
         (await cluster.KubectlAsync("describe node node-1")).MustSucceed().MustSay("KubeletReady").MustSay("Allocatable:");

@@ -1,3 +1,4 @@
+using System.Net;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Addons.Console;
@@ -8,7 +9,10 @@ public sealed record ConsoleOptions
     [Flag("kubeconfig", "Path to the kubeconfig file of the API server's client.")]
     public string Kubeconfig { get; init; } = "";
 
-    [Flag("port", "The port to listen on. The address is always 127.0.0.1.")]
+    [Flag("bind-address", "The address to listen on. Whatever it is, browsers must use 127.0.0.1 or localhost, and the same port.")]
+    public string BindAddress { get; init; } = "127.0.0.1";
+
+    [Flag("port", "The port to listen on.")]
     public int Port { get; init; } = 8080;
 
     [Flag("token-file", "The file to write the token to that the address of the page must contain. There is a new one at each start.")]
@@ -34,6 +38,7 @@ public sealed record ConsoleOptions
             ("kubeconfig", Kubeconfig), ("token-file", TokenFile), ("mk", Mk), ("state", State), ("logs-dir", LogsDir),
         })
             if (value.Length == 0) return $"--{name} is required";
+        if (!IPAddress.TryParse(BindAddress, out _)) return "--bind-address must be an IP address";
         return Port is > 0 and <= ushort.MaxValue ? null : $"--port must be between 1 and {ushort.MaxValue}";
     }
 }

@@ -23,8 +23,8 @@ internal static class ConsoleProcess
         var objects = new ObjectFeed(client, pages, logs, TimeProvider.System);
         using var commands = new ProcessCommands(options, cluster, log);
         var handler = new RequestHandler(new Access(token, options.Port), pages, commands, new ProcessLogs(options.LogsDir, cluster), log);
-        await using var server = await HealthServer.StartAsync(new HealthServerOptions { Port = options.Port, Tls = false },
-            handler.HandleAsync, logs, cancellationToken);
+        var listener = new HealthServerOptions { Address = options.BindAddress, Port = options.Port, Tls = false };
+        await using var server = await HealthServer.StartAsync(listener, handler.HandleAsync, logs, cancellationToken);
         // Not before the port is taken: `mk console` must not send the token to another server.
         PemFiles.WritePrivate(options.TokenFile, token);
         await new LoopGroup()

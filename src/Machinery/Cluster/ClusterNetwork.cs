@@ -1,11 +1,8 @@
 namespace MiniKube.Machinery.Cluster;
 
-/// <summary>The addresses of a local cluster. The control plane and the load balancer listen on the machine's end of a virtual Ethernet
-/// pair; the other end is connected to a bridge, and so is each node, which is a network namespace.</summary>
+/// <summary>The addresses and ports that are the same in every cluster. The others are those of its <see cref="NodeNetwork"/>.</summary>
 public static class ClusterNetwork
 {
-    public const string Machine = "10.89.0.1";
-
     public const string PodCidr = "10.244.0.0/16";
 
     public const string ServiceCidr = "10.96.0.0/16";
@@ -16,19 +13,11 @@ public static class ClusterNetwork
 
     public const string ClusterDomain = "cluster.local";
 
-    /// <summary>Addresses for Services of type LoadBalancer. They are on the network of the nodes, after the addresses of fifty
-    /// nodes.</summary>
-    public const string LoadBalancerCidr = "10.89.0.64/26";
-
     public const int LoadBalancerPort = 6443;
-
-    public const string ServerUrl = "https://10.89.0.1:6443";
 
     public static string NodeName(int n) => $"node-{n}";
 
     public static string NodeNamespace(int n) => $"mk-node-{n}";
-
-    public static string NodeIp(int n) => $"10.89.0.{10 + n}";
 
     public static int StoreClientPort(int n) => 2379 + (10 * (n - 1));
 

@@ -51,6 +51,11 @@ public sealed record ClusterPaths(string Root)
 
     public string PkiFile(string name) => Path.Combine(Pki, name);
 
+    /// <summary>The state folder of a container. Those of nodes have their own, which the console has mounted; all others share this one.
+    /// </summary>
+    public ClusterPaths Of(string container) =>
+        Path.Combine(Root, "containers", container) is var own && Directory.Exists(own) ? this with { Root = own } : this;
+
     /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, else <see cref="DefaultRoot"/>, as an absolute path.</summary>
     public static ClusterPaths From(string? option) =>
         new(Path.GetFullPath(option ?? Environment.GetEnvironmentVariable("MK_STATE") ?? DefaultRoot));

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -29,9 +30,20 @@ public sealed record ClusterSpec
     /// <summary>The memory that each node reports, as a Kubernetes quantity.</summary>
     public string NodeMemory { get; init; } = "4Gi";
 
+    /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
+    public string? ContainerNetwork { get; init; }
+
+    [JsonIgnore]
+    public bool HasContainers => ContainerNetwork is not null;
+
+    [JsonIgnore]
+    public NodeNetwork Network => ContainerNetwork is null ? NodeNetwork.Local : new NodeNetwork(ContainerNetwork);
+
     /// <exception cref="ClusterException">A number is out of range.</exception>
     public void Validate()
     {
+        if (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _))
+            throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
         if (Stores is not (1 or 3 or 5))
             throw new ClusterException(
                 $"the number of stores must be 1, 3 or 5, not {Stores}: an even number tolerates no more failures than one member fewer");
@@ -48,8 +60,12 @@ public sealed record ClusterSpec
     public static ClusterSpec? Load(ClusterPaths paths) =>
         File.Exists(paths.SpecFile) ? JsonSerializer.Deserialize(File.ReadAllText(paths.SpecFile), ClusterJson.Default.ClusterSpec) : null;
 
-    internal void Save(ClusterPaths paths) =>
-        File.WriteAllText(paths.SpecFile, JsonSerializer.Serialize(this, ClusterJson.Default.ClusterSpec) + "\n");
+    /// <summary>Other programs may read it at any time.</summary>
+    internal void Save(ClusterPaths paths)
+    {
+        File.WriteAllText(paths.SpecFile + ".tmp", JsonSerializer.Serialize(this, ClusterJson.Default.ClusterSpec) + "\n");
+        File.Move(paths.SpecFile + ".tmp", paths.SpecFile, overwrite: true);
+    }
 
     private static void Require(string what, int number, int most, int least = 1)
     {

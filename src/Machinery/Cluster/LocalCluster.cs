@@ -11,9 +11,9 @@ namespace MiniKube.Machinery.Cluster;
 /// <returns>How many pods were removed.</returns>
 public delegate Task<int> PodRemover(string runtimeSocket, CancellationToken cancellationToken);
 
-/// <summary>A cluster on this machine. Plan it with a <see cref="ClusterSpec"/>, start it, observe it, break it, stop it. Everything it is
-/// made of lies in one state folder, so any program can open a running cluster. Nothing stays resident on its behalf in this
-/// process.</summary>
+/// <summary>A cluster on this machine, with or without containers. Plan it with a <see cref="ClusterSpec"/>, start it, observe it, break
+/// it, stop it. Everything it is made of lies in one state folder, so any program can open a running cluster. Nothing stays resident on its
+/// behalf in this process.</summary>
 public sealed class LocalCluster
 {
     private static readonly TimeSpan LeaderLimit = TimeSpan.FromSeconds(2);
@@ -37,6 +37,9 @@ public sealed class LocalCluster
 
     /// <summary>Cut connections, full disks and slow disks.</summary>
     public ClusterFaults Faults { get; }
+
+    /// <summary>Empty unless the cluster is that of <c>docker compose</c>.</summary>
+    internal IEnumerable<ClusterContainer> Containers => Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
 
     /// <summary>Opens the cluster that was started from a state folder.</summary>
     /// <exception cref="ClusterException">There is none.</exception>

@@ -5,6 +5,10 @@ namespace MiniKube.EndToEnd.Tests.Machine;
 /// are created only once.</summary>
 public sealed class ComposeFixture : IAsyncLifetime
 {
+    public const string ConsolePort = "18080";
+    public const string ConsoleUrl = $"http://127.0.0.1:{ConsolePort}";
+    public const string ControlPlaneAddress = $"{Network}.1";
+
     private const string Folder = "/var/lib/mk-compose-docker";
     private const string Socket = $"unix://{Folder}/docker.sock";
     private const string Network = "172.30.77";
@@ -17,6 +21,7 @@ public sealed class ComposeFixture : IAsyncLifetime
     {
         ["COMPOSE_PROJECT_NAME"] = "mk-e2e",
         ["MK_PORT"] = "16443",
+        ["MK_CONSOLE_PORT"] = ConsolePort,
         ["MK_NET"] = Network,
         ["KUBECONFIG"] = $"{LocalClusterFixture.Root}/.mk/admin.conf",
     };
@@ -47,33 +52,36 @@ public sealed class ComposeFixture : IAsyncLifetime
     }
 
     /// <summary>Waits until <c>up</c> prints how to use the cluster.</summary>
-    public static Task ReadyAsync() => Shell.UntilAsync("a cluster that says it is ready", async () =>
+    /// <returns>The token in the address of the console.</returns>
+    public static async Task<string> ReadyAsync()
     {
-        var said = File.Exists(UpLog) ? await File.ReadAllTextAsync(UpLog) : "";
-        Assert.DoesNotContain(Ended, said, StringComparison.Ordinal);
-        return (said.Contains("export KUBECONFIG=$PWD/.mk/admin.conf", StringComparison.Ordinal), said[Math.Max(0, said.Length - 4000)..]);
-    }, Shell.BuildTimeout);
+        const string Address = $"{ConsoleUrl}/#token=";
+        var said = "";
+        await Shell.UntilAsync("a cluster that says it is ready", async () =>
+        {
+            said = File.Exists(UpLog) ? await File.ReadAllTextAsync(UpLog) : "";
+            Assert.DoesNotContain(Ended, said, StringComparison.Ordinal);
+            return (said.Contains(Address, StringComparison.Ordinal), said[Math.Max(0, said.Length - 4000)..]);
+        }, Shell.BuildTimeout);
+        Assert.Contains("export KUBECONFIG=$PWD/.mk/admin.conf", said, StringComparison.Ordinal);
+        return said.Split(Address)[1][..32];
+    }
 
     public Task<ToolResult> ComposeAsync(string arguments) => ShellAsync(Compose(arguments));
 
-    /// <summary>How often the engine has restarted the container of a service, and the container's state.</summary>
-    public async Task<string> StateAsync(string service) =>
-        (await ShellAsync(
-            $"docker ps -aq --filter label=com.docker.compose.project=mk-e2e --filter label=com.docker.compose.service={service} | xargs docker inspect -f '{{{{.RestartCount}}}} {{{{.State.Status}}}}'")).Output.Trim();
+    /// <summary>Like <c>docker compose exec</c>, which takes a second longer.</summary>
+    public Task<ToolResult> ExecAsync(string service, string command) => ShellAsync(
+        $"docker exec $(docker ps -q -f label=com.docker.compose.project=mk-e2e -f label=com.docker.compose.service={service}) {command}");
 
     public Task<ToolResult> KubectlAsync(string arguments) => ShellAsync("kubectl " + arguments);
 
     public Task<ToolResult> ShellAsync(string script, TimeSpan? timeout = null) => Shell.RunAsync(script, _environment, timeout);
 
-    /// <summary>Waits until all containers with a health check are healthy, and no other than those for the setup has ended.</summary>
-    public Task HealthyAsync() => Shell.UntilAsync("every container healthy", async () =>
+    /// <summary>Waits until all processes are healthy.</summary>
+    public Task HealthyAsync() => Shell.UntilAsync("every process healthy", async () =>
     {
-        var states = await ShellAsync("docker ps -a --filter label=com.docker.compose.project=mk-e2e --format '{{.Names}} {{.Status}}'");
-        var bad = states.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Where(l => l.Contains("starting", StringComparison.Ordinal) || l.Contains("unhealthy", StringComparison.Ordinal)
-                || (l.Contains("Exited", StringComparison.Ordinal) && !l.Contains("pki", StringComparison.Ordinal)
-                    && !l.Contains("ready", StringComparison.Ordinal)));
-        return (states.Output.Length > 0 && !bad.Any(), states.Output + states.Error);
+        var status = await ExecAsync("console", "mk status");
+        return (status.ExitCode == 0, status.Output + status.Error);
     });
 
     /// <summary>Uses <c>docker compose</c>, or <c>docker-compose</c> if only that is installed.</summary>

@@ -16,7 +16,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
     public static LocalCluster Cluster => LocalCluster.Open(Paths, TimeProvider.System);
 
     /// <summary>The NodePort of the example at a node.</summary>
-    public static string ExampleUrl(int node) => $"http://{ClusterNetwork.NodeIp(node)}:30080/";
+    public static string ExampleUrl(int node) => $"http://{NodeNetwork.Local.NodeIp(node)}:30080/";
 
     public async Task InitializeAsync()
     {

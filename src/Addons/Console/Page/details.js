@@ -52,16 +52,17 @@ export class Details {
     sync(this.facts, facts(process, this.history), f => f[0], ([name]) => h('div', {}, h('dt', {}, name), h('dd')), (e, f) => setText(e.lastChild, f[1]));
     sync(this.charts, charts(process, this.history), c => c.title, c => h('figure', {}, h('figcaption', {}, c.title), chart()), (e, c) => draw(e.lastChild, c.values));
     const others = view.processes.filter(p => p.name !== this.name).map(p => p.name);
-    sync(this.commands, view.verbs.filter(v => COMMANDS[v]?.when(process)), v => `${v} ${this.name}`, v => this.createCommand(v, others));
+    sync(this.commands, view.verbs.filter(v => COMMANDS[v]?.when(process)), v => `${v} ${this.name}`, v => this.createCommand(v, others, view.shell));
   }
 
-  createCommand(verb, others) {
+  /** The shell is what a user types before `mk`. */
+  createCommand(verb, others, shell) {
     const { text, hasOther } = COMMANDS[verb];
     const name = this.name;
-    const code = h('code', {}, `mk ${verb} ${name}`);
+    const code = h('code', {}, `${shell}mk ${verb} ${name}`);
     const choice = hasOther && h('select', {
       'aria-label': 'Cut it off from',
-      onchange: () => setText(code, `mk ${verb} ${name}${choice.value && ` --from ${choice.value}`}`),
+      onchange: () => setText(code, `${shell}mk ${verb} ${name}${choice.value && ` --from ${choice.value}`}`),
     }, h('option', { value: '' }, 'everything'), ...others.map(o => h('option', {}, o)));
     const button = h('button', {
       type: 'button', class: 'command', 'data-verb': verb, onclick: async () => {

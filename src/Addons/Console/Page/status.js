@@ -16,7 +16,7 @@ export class Status {
     set(this.root, 'data-state', outages.length ? 'outage' : view.problems.length ? 'degraded' : 'ok');
     const state = outages.length ? 'Something does not work' : view.problems.length ? 'Everything works, with less reserve' : 'Everything works';
     setText(this.headline, isPast ? `${state} (as of ${clock(view.time)})` : state);
-    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view.time));
+    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view));
   }
 
   disconnected(isFinal) {
@@ -37,19 +37,19 @@ export class Status {
     return item;
   }
 
-  update(item, problem, now) {
+  update(item, problem, { time: now, shell }) {
     const { title, since, fails, works, code, button } = item.parts;
     setText(title, problem.title);
     setText(since, `since ${clock(problem.since)}, for ${span((Date.parse(now) - Date.parse(problem.since)) / 1000)}`);
     setText(fails, problem.fails);
     setText(works, problem.works);
-    setText(code, problem.repair);
+    setText(code, shell + problem.repair);
     set(item, 'data-outage', problem.outage);
     button.hidden = !problem.repair;
   }
 
   async repair({ code, button }) {
-    const [, verb, ...names] = code.textContent.split(' ');
+    const [, verb, ...names] = code.textContent.slice(code.textContent.indexOf('mk ')).split(' ');
     button.disabled = true;
     await this.run(verb, names);
     button.disabled = false;

@@ -15,7 +15,7 @@ public static class ProcessCommands
         yield return Kill(time);
         yield return Build("start", "Start processes that are not running", time, async (process, _, cancellationToken) =>
             await process.StartAsync(cancellationToken)
-                ? $"started, pid {process.ReadRecord()!.Pid.ToString(CultureInfo.InvariantCulture)}"
+                ? $"started, pid {(process.Find()?.Pid ?? process.ReadRecord()!.Pid).ToString(CultureInfo.InvariantCulture)}"
                 : "already running");
         yield return Build("stop", "Stop processes with SIGTERM, and SIGKILL after 10 seconds; they are not restarted", time,
             async (process, _, cancellationToken) =>

@@ -33,7 +33,7 @@ public static class WatchCommand
             {
                 await new ClusterObserver(cluster, time).RunAsync(async (view, stop) =>
                 {
-                    var text = format is null ? screen.Next(view) : ViewDocument.Of(view, verbs) + "\n";
+                    var text = format is null ? screen.Next(view) : ViewDocument.Of(view, verbs, cluster.Spec.HasContainers) + "\n";
                     await standardOutput.WriteAsync(Encoding.UTF8.GetBytes(text), stop);
                 }, cancellationToken);
             }

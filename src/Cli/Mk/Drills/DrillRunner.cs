@@ -20,7 +20,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     {
         await output.WriteLineAsync(DrillText.Introduction(drill));
         await RequireHealthyAsync(cancellationToken);
-        var service = await new DrillWorkload(client, time).EnsureAsync(cancellationToken);
+        var service = await new DrillWorkload(client, time).EnsureAsync(cluster.Spec.Network, cancellationToken);
         var before = await PodAudit.ReadAsync(client, cancellationToken);
         var startedAt = time.GetUtcNow();
         var timeline = new Timeline(time, e => output.WriteLine(DrillText.Line(e)));

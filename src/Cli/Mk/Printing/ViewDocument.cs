@@ -12,10 +12,12 @@ internal static class ViewDocument
     private static readonly string[] Verbs = ["kill", "pause", "resume", "stop", "start", "cut", "fill-disk", "slow-disk", "heal"];
 
     /// <param name="commands">The names of all commands.</param>
+    /// <param name="hasContainers">Whether the cluster is that of <c>docker compose</c>, where <c>mk</c> runs in a container.</param>
     /// <returns>One line without its end.</returns>
-    public static string Of(ClusterView view, IReadOnlySet<string> commands) => new JsonObject
+    public static string Of(ClusterView view, IReadOnlySet<string> commands, bool hasContainers) => new JsonObject
     {
         ["time"] = view.Time,
+        ["shell"] = hasContainers ? "docker compose exec console " : "",
         ["verbs"] = Array(Verbs.Where(commands.Contains), v => v),
         ["processes"] = Array(view.Processes, Process),
         ["connections"] = Array(view.Connections, c => new JsonObject { ["from"] = c.From, ["to"] = c.To, ["count"] = c.Count }),

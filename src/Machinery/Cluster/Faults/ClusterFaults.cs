@@ -71,7 +71,7 @@ public sealed class ClusterFaults
     {
         var process = RequireStore(name);
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
-        DiskThrottle.Slow(name, process.Find()?.Pid, DataFolder(name));
+        await DiskThrottle.SlowAsync(process, DiskOf(name).Folder, cancellationToken).ConfigureAwait(false);
         Add(new Fault(FaultKind.SlowDisk, name));
     }
 
@@ -89,7 +89,9 @@ public sealed class ClusterFaults
         var healed = before.Where(f => name is null || (process is null ? f.Affects(name) : f.AffectedName(process) is not null)).ToList();
         List<Fault> rest = [.. before.Except(healed)];
         await _cuts.ReplaceAsync(Cuts(before), Cuts(rest), cancellationToken).ConfigureAwait(false);
-        foreach (var fault in healed.Where(f => f.Kind == FaultKind.SlowDisk)) DiskThrottle.Remove(fault.Target);
+        foreach (var fault in healed.Where(f => f.Kind == FaultKind.SlowDisk))
+            await DiskThrottle.RemoveAsync(_cluster.Process(fault.Target), DiskOf(fault.Target).Folder,
+                cancellationToken).ConfigureAwait(false);
         var full = healed.Where(f => f.Kind == FaultKind.FullDisk).ToList();
         // All disks get space before the first member is restarted, because the members need a quorum.
         foreach (var fault in full) DiskOf(fault.Target).Free();
@@ -102,13 +104,16 @@ public sealed class ClusterFaults
 
     private static List<Fault> Cuts(IEnumerable<Fault> faults) => [.. faults.Where(f => f.Kind == FaultKind.Cut)];
 
-    private SmallDisk DiskOf(string name) => new(DataFolder(name), DataFolder(name) + ".disk");
+    private SmallDisk DiskOf(string name) => SmallDisk.Of(_cluster.Process(name), _cluster.Paths);
 
-    private string DataFolder(string name) => Path.Combine(_cluster.Paths.Root, name);
-
-    private ClusterProcess RequireStore(string name) => _cluster.Process(name) is { Spec.Kind: ProcessKind.Store } process
-        ? process
-        : throw new ClusterException($"{name} has no disk of its own; only members of the store have");
+    private ClusterProcess RequireStore(string name)
+    {
+        var process = _cluster.Process(name);
+        if (process.Spec.Kind != ProcessKind.Store)
+            throw new ClusterException($"{name} has no disk of its own; only members of the store have");
+        process.Container?.RequirePid();
+        return process;
+    }
 
     /// <summary>
     /// Stops the process for the work. Unless it had been stopped on purpose, it is then started, and given time to become healthy. If the
@@ -116,7 +121,7 @@ public sealed class ClusterFaults
     /// </summary>
     private async Task WhileStoppedAsync(ClusterProcess process, SmallDisk disk, Func<Task> work, CancellationToken cancellationToken)
     {
-        var wasStopped = process.IsStopped;
+        var wasStopped = process.IsStopped || process.Container is { Pid: null };
         try
         {
             await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Faults;
@@ -16,20 +17,25 @@ internal static class DiskThrottle
 
     private static string Hierarchy => IsOld ? OldRoot : Root;
 
+    private static string LimitFile => IsOld ? "blkio.throttle.write_iops_device" : "io.max";
+
     /// <exception cref="ClusterException">The machine cannot do this.</exception>
-    public static void Slow(string name, int? pid, string folder)
+    public static async Task SlowAsync(ClusterProcess process, string folder, CancellationToken cancellationToken)
     {
-        var disk = DiskOf(folder);
-        var group = GroupOf(name);
+        var limit = Limit(folder, WritesPerSecond);
+        if (process.Container is { } container)
+        {
+            await LimitContainerAsync(container.RequirePid(), limit, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        var group = GroupOf(process.Name);
         if (!IsOld) EnableIo(group);
         Directory.CreateDirectory(group);
-        var (file, limit) = IsOld
-            ? ("blkio.throttle.write_iops_device", $"{disk} {WritesPerSecond}")
-            : ("io.max", $"{disk} wiops={WritesPerSecond}");
-        if (!File.Exists(Path.Combine(group, file)))
-            throw new ClusterException($"the kernel of this machine cannot limit writes: {Path.Combine(group, file)} does not exist");
-        File.WriteAllText(Path.Combine(group, file), limit);
-        if (pid is { } running) Join(name, running);
+        var file = Path.Combine(group, LimitFile);
+        if (!File.Exists(file)) throw new ClusterException($"the kernel of this machine cannot limit writes: {file} does not exist");
+        await File.WriteAllTextAsync(file, limit, cancellationToken).ConfigureAwait(false);
+        if (process.Find() is { } running) Join(process.Name, running.Pid);
     }
 
     /// <summary>A process that is started again stays slow.</summary>
@@ -38,15 +44,27 @@ internal static class DiskThrottle
         if (Directory.Exists(GroupOf(name))) Move(pid.ToString(CultureInfo.InvariantCulture), GroupOf(name));
     }
 
-    public static void Remove(string name)
+    public static async Task RemoveAsync(ClusterProcess process, string folder, CancellationToken cancellationToken)
     {
-        var group = GroupOf(name);
+        if (process.Container?.Pid is { } container)
+            await LimitContainerAsync(container, Limit(folder, null), cancellationToken).ConfigureAwait(false);
+        var group = GroupOf(process.Name);
         if (!Directory.Exists(group)) return;
         foreach (var pid in File.ReadAllLines(Path.Combine(group, "cgroup.procs"))) Move(pid, Hierarchy);
         Directory.Delete(group);
     }
 
     private static string GroupOf(string name) => $"{Hierarchy}/mk/slow/{name}";
+
+    /// <param name="writes">Per second; null for no limit.</param>
+    private static string Limit(string folder, int? writes) =>
+        IsOld ? $"{DiskOf(folder)} {writes ?? 0}" : $"{DiskOf(folder)} wiops={(object?)writes ?? "max"}";
+
+    /// <summary>A container has a cgroup already, and sees it as the root. It is made writable in a copy of the container's mounts.</summary>
+    private static async Task LimitContainerAsync(int container, string limit, CancellationToken cancellationToken) =>
+        (await Tool.RunInAsync([$"--target={container}", "--mount", "--pid"],
+            ["unshare", "--mount", "sh", "-c", $"mount -o remount,bind,rw {Hierarchy} && echo {limit} >{Hierarchy}/{LimitFile}"], null,
+            cancellationToken).ConfigureAwait(false)).Require();
 
     /// <summary>Limits apply to whole disks, not to partitions.</summary>
     private static string DiskOf(string folder)

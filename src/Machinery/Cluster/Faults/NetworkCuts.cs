@@ -3,7 +3,8 @@ using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 
-/// <summary>Cuts connections with iptables, and whole nodes by disabling their port of the switch.</summary>
+/// <summary>Cuts connections with iptables, and whole nodes by disabling their port of the switch. The switch of containers belongs to
+/// Docker, so such a node drops all packets itself.</summary>
 internal sealed class NetworkCuts(LocalCluster cluster)
 {
     private static readonly string[] Removal =
@@ -12,12 +13,16 @@ internal sealed class NetworkCuts(LocalCluster cluster)
         $"-F {CutRules.Sent}", $"-F {CutRules.Received}", $"-X {CutRules.Sent}", $"-X {CutRules.Received}",
     ];
 
+    private static readonly string[] Isolation =
+        [$"PREROUTING -t raw -i {ClusterContainer.Device} -j DROP", $"POSTROUTING -t mangle -o {ClusterContainer.Device} -j DROP"];
+
     /// <exception cref="ClusterException">The cut is not possible.</exception>
     public void Require(Fault cut)
     {
         if (NodeNumber(cut.Target) > 0)
         {
             if (cut.From is not null) throw new ClusterException($"{cut.Target} can only be cut off from everything, without --from");
+            cluster.Containers.FirstOrDefault(c => c.Name == cut.Target)?.RequirePid();
             return;
         }
 
@@ -35,12 +40,29 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     public async Task ReplaceAsync(IReadOnlyList<Fault> before, IReadOnlyList<Fault> after, CancellationToken cancellationToken)
     {
         foreach (var fault in before.Concat(after).Where(f => NodeNumber(f.Target) > 0).Distinct())
-            await BridgeNetwork.ConnectAsync(NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
+            await ConnectAsync(NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
         var (old, now) = (ByNetwork(before), ByNetwork(after));
         foreach (var network in old.Select(g => g.Key).Union(now.Select(g => g.Key)))
         {
             await RemoveAsync(network, old[network].Count(), cancellationToken).ConfigureAwait(false);
             if (now.Contains(network)) await AddAsync(network, [.. now[network]], cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ConnectAsync(int node, bool isConnected, CancellationToken cancellationToken)
+    {
+        if (!cluster.Spec.HasContainers)
+        {
+            await BridgeNetwork.ConnectAsync(node, isConnected, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        var network = ClusterNetwork.NodeNamespace(node);
+        foreach (var rule in Isolation)
+        {
+            var exists = await InAsync(network, $"iptables -w -C {rule}", null, cancellationToken).ConfigureAwait(false) is { ExitCode: 0 };
+            if (exists != isConnected) continue;
+            (await InAsync(network, $"iptables -w {(exists ? "-D" : "-I")} {rule}", null, cancellationToken).ConfigureAwait(false))?.Require();
         }
     }
 
@@ -54,17 +76,20 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     private int NodeNumber(string name) =>
         Enumerable.Range(1, cluster.Spec.Nodes).FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
 
-    private static async Task AddAsync(string network, IReadOnlyList<ProcessCut> cuts, CancellationToken cancellationToken)
+    private async Task AddAsync(string network, IReadOnlyList<ProcessCut> cuts, CancellationToken cancellationToken)
     {
-        var rules = CutRules.Text(cuts, network.Length == 0 ? BridgeNetwork.MachineDevice : BridgeNetwork.NodeDevice);
-        (await InAsync(network, "iptables-restore -w --noflush", rules, cancellationToken).ConfigureAwait(false)).Require();
+        var device = cluster.Spec.HasContainers ? ClusterContainer.Device
+            : network.Length == 0 ? BridgeNetwork.MachineDevice
+            : BridgeNetwork.NodeDevice;
+        var rules = CutRules.Text(cuts, device);
+        (await InAsync(network, "iptables-restore -w --noflush", rules, cancellationToken).ConfigureAwait(false))?.Require();
     }
 
     /// <summary>
     /// Removes the rules, and has the kernel forget the marked connections. It recognizes them again by their next packet, without a mark.
     /// Each command fails if there is nothing to remove.
     /// </summary>
-    private static async Task RemoveAsync(string network, int cuts, CancellationToken cancellationToken)
+    private async Task RemoveAsync(string network, int cuts, CancellationToken cancellationToken)
     {
         if (cuts == 0) return;
         foreach (var rule in Removal) await InAsync(network, "iptables -w " + rule, null, cancellationToken).ConfigureAwait(false);
@@ -72,9 +97,16 @@ internal sealed class NetworkCuts(LocalCluster cluster)
             await InAsync(network, $"conntrack -D --mark {1u << bit}/{1u << bit}", null, cancellationToken).ConfigureAwait(false);
     }
 
-    private static Task<ToolResult> InAsync(string network, string command, string? input, CancellationToken cancellationToken)
+    /// <param name="network">Empty for that of the control plane, which is this program's.</param>
+    /// <returns>Null if the network has ended with its container.</returns>
+    private async Task<ToolResult?> InAsync(string network, string command, string? input, CancellationToken cancellationToken)
     {
-        var words = network.Length == 0 ? command.Split(' ') : ["nsenter", $"--net=/run/netns/{network}", .. command.Split(' ')];
-        return Tool.RunAsync(words[0], words[1..], input, cancellationToken: cancellationToken);
+        string[]? namespaces = network.Length == 0 ? []
+            : cluster.Processes.First(p => p.Spec.NetworkNamespace == network).Container is not { } node ? [$"--net=/run/netns/{network}"]
+            : node.Pid is { } pid ? [$"--target={pid}", "--net"]
+            : null;
+        return namespaces is null
+            ? null
+            : await Tool.RunInAsync(namespaces, command.Split(' '), input, cancellationToken).ConfigureAwait(false);
     }
 }

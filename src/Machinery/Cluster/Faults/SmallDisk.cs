@@ -8,26 +8,45 @@ namespace MiniKube.Machinery.Cluster.Faults;
 /// restart of the machine. The owner of the folder must not run while the disk is mounted or removed.
 /// </summary>
 /// <param name="image">The file; it exists as long as the data is in it.</param>
-internal sealed class SmallDisk(string folder, string image)
+/// <param name="container">A process of the container in which the disk is mounted; null to mount it where this program runs.</param>
+internal sealed class SmallDisk(string folder, string image, int? container)
 {
+    /// <summary>Mounts a file. A container has no device files for this until they are created.</summary>
+    private const string Mount = """
+        set -e
+        [ -e /dev/loop-control ] || mknod /dev/loop-control c 10 237
+        free=$(losetup --find); free=${free%% *}
+        [ -e "$free" ] || mknod "$free" b 7 "${free#/dev/loop}"
+        mount -o loop "$1" "$2"
+        """;
+
     /// <summary>More than a member of the store reserves for its recovery.</summary>
     private const long FreeBytes = 128 << 20;
 
-    private string Filler => Path.Combine(folder, "filler");
+    private readonly string _process = container is null ? "/proc/self" : $"/proc/{container}";
+
+    public string Folder => folder;
+
+    private string Filler => Mounted(folder, "filler");
 
     private string Copy => image + ".copy";
 
-    public bool IsMounted => File.ReadLines("/proc/self/mountinfo").Any(l => l.Split(' ')[4] == folder);
+    public bool IsMounted => File.ReadLines(_process + "/mountinfo").Any(l => l.Split(' ')[4] == folder);
 
     /// <summary>False if the contents of the folder are on the disk, and that is not mounted.</summary>
     public bool HasContents => !File.Exists(image) || IsMounted;
+
+    /// <summary>The disk for the data folder of a process.</summary>
+    public static SmallDisk Of(ClusterProcess process, ClusterPaths paths) =>
+        new(Path.Combine(paths.Root, process.Name), Path.Combine(paths.Root, process.Name + ".disk"),
+            process.Container is { IsHere: false } other ? other.Pid : null);
 
     /// <summary>Moves the contents of the folder to a new disk, unless they are on one.</summary>
     public async Task MountAsync(CancellationToken cancellationToken)
     {
         if (!File.Exists(image)) await CreateAsync(cancellationToken).ConfigureAwait(false);
         Directory.CreateDirectory(folder);
-        if (!IsMounted) await RunAsync("mount", ["-o", "loop", image, folder], cancellationToken).ConfigureAwait(false);
+        if (!IsMounted) await RunAsync("sh", ["-c", Mount, "mount", image, folder], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Fills the disk to the last byte.</summary>
@@ -90,10 +109,10 @@ internal sealed class SmallDisk(string folder, string image)
     private async Task CopyToAsync(string disk, CancellationToken cancellationToken)
     {
         Directory.CreateDirectory(Copy);
-        await RunAsync("mount", ["-o", "loop", disk, Copy], cancellationToken).ConfigureAwait(false);
+        await RunAsync("sh", ["-c", Mount, "mount", disk, Copy], cancellationToken).ConfigureAwait(false);
         try
         {
-            Directory.Delete(Path.Combine(Copy, "lost+found"));
+            Directory.Delete(Mounted(Copy, "lost+found"));
             await CopyAsync(folder, Copy, cancellationToken).ConfigureAwait(false);
         }
         finally
@@ -104,9 +123,13 @@ internal sealed class SmallDisk(string folder, string image)
         Directory.Delete(Copy);
     }
 
-    private static Task CopyAsync(string from, string to, CancellationToken cancellationToken) =>
+    /// <summary>The path of a file on a disk that may be mounted in a container only.</summary>
+    private string Mounted(string mountPoint, string name) => $"{_process}/root{mountPoint}/{name}";
+
+    private Task CopyAsync(string from, string to, CancellationToken cancellationToken) =>
         RunAsync("cp", ["-a", "--sparse=never", "-T", from, to], cancellationToken);
 
-    private static async Task<string> RunAsync(string program, string[] arguments, CancellationToken cancellationToken) =>
-        (await Tool.RunAsync(program, arguments, cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
+    private async Task<string> RunAsync(string program, string[] arguments, CancellationToken cancellationToken) =>
+        (await Tool.RunInAsync(container is null ? [] : [$"--target={container}", "--mount", "--pid"], [program, .. arguments], null,
+            cancellationToken).ConfigureAwait(false)).Require();
 }

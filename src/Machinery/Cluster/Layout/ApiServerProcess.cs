@@ -14,14 +14,14 @@ public static class ApiServerProcess
             Name = name,
             Kind = ProcessKind.ApiServer,
             FileName = paths.Binary("mk-apiserver"),
-            Address = $"https://{ClusterNetwork.Machine}:{port}",
-            HealthUrl = $"https://{ClusterNetwork.Machine}:{port}/readyz",
+            Address = $"https://{spec.Network.ControlPlane}:{port}",
+            HealthUrl = $"https://{spec.Network.ControlPlane}:{port}/readyz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Server,
             Arguments =
             [
-                $"--bind-address={ClusterNetwork.Machine}",
-                $"--advertise-address={ClusterNetwork.Machine}",
+                $"--bind-address={spec.Network.ControlPlane}",
+                $"--advertise-address={spec.Network.ControlPlane}",
                 $"--secure-port={port}",
                 $"--etcd-servers={ClusterNetwork.StoreEndpoints(spec.Stores)}",
                 $"--etcd-cafile={paths.PkiFile("etcd/ca.crt")}",
@@ -41,7 +41,7 @@ public static class ApiServerProcess
                 $"--service-account-signing-key-file={paths.PkiFile("sa.key")}",
                 $"--service-account-issuer=https://kubernetes.default.svc.{ClusterNetwork.ClusterDomain}",
                 $"--service-cluster-ip-range={ClusterNetwork.ServiceCidr}",
-                $"--control-plane-endpoint={ClusterNetwork.Machine}:{ClusterNetwork.LoadBalancerPort}",
+                $"--control-plane-endpoint={spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
                 "--authorization-mode=Node,RBAC",
             ],
         };

@@ -34,7 +34,7 @@ public static class CloudControllerManagerProcess
     /// <summary>The addresses and machines of the cloud. It is read again when it changes.</summary>
     public static string Config(ClusterSpec spec) => string.Create(CultureInfo.InvariantCulture, $"""
         # Written by `mk up`. A node that is not ready and not listed any more is deleted.
-        loadBalancerAddresses: [{ClusterNetwork.LoadBalancerCidr}]
+        loadBalancerAddresses: [{spec.Network.LoadBalancerCidr}]
         instances: [{string.Join(", ", Enumerable.Range(1, spec.Nodes).Select(n => $"{{name: {ClusterNetwork.NodeName(n)}}}"))}]
 
         """);

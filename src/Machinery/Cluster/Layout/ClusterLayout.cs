@@ -6,16 +6,22 @@ namespace MiniKube.Machinery.Cluster.Layout;
 public static class ClusterLayout
 {
     public static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec, ClusterPaths paths) =>
+        [.. Processes(spec, paths).Select(p => spec.HasContainers ? p with { Container = ContainerOf(p) } : p)];
+
+    /// <summary>A node is one container, and every other process has its own.</summary>
+    private static string ContainerOf(ProcessSpec process) => process.Node > 0 ? ClusterNetwork.NodeName(process.Node) : process.Name;
+
+    private static IEnumerable<ProcessSpec> Processes(ClusterSpec spec, ClusterPaths paths) =>
     [
         .. Range(spec.Stores).Select(n => StoreProcess.Of(n, spec, paths)),
         .. Range(spec.Nodes).Select(n => ContainerdProcess.Of(n, paths)),
         .. Range(spec.ApiServers).Select(n => ApiServerProcess.Of(n, spec, paths)),
-        LoadBalancerProcess.Of(paths),
+        LoadBalancerProcess.Of(spec, paths),
         .. Range(spec.ControllerManagers).Select(n => ControllerManagerProcess.Of(n, paths)),
         .. Range(spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, paths)),
         .. Range(spec.Schedulers).Select(n => SchedulerProcess.Of(n, paths)),
         .. Range(spec.Nodes).Select(n => KubeletProcess.Of(n, spec, paths)),
-        .. Range(spec.Nodes).Select(n => ProxyProcess.Of(n, paths)),
+        .. Range(spec.Nodes).Select(n => ProxyProcess.Of(n, spec, paths)),
         .. spec.ConsolePort == 0 ? [] : new[] { ConsoleProcess.Of(spec, paths) },
     ];
 

@@ -8,6 +8,9 @@ public static class KubeletProcess
     /// <summary>The name servers of systemd-resolved. It listens on a loopback address itself, which pods cannot reach.</summary>
     private const string SystemdNameServers = "/run/systemd/resolve/resolv.conf";
 
+    /// <summary>The same is true of Docker's name server, so <c>deploy/compose/node</c> writes this file.</summary>
+    private const string ContainerNameServers = "/run/mk/resolv.conf";
+
     /// <summary>All nodes share the disk of this machine. That it is nearly full of other things must not end pods, as a share of it would.
     /// </summary>
     private const string EvictionThresholds = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k";
@@ -23,15 +26,15 @@ public static class KubeletProcess
             Node = n,
             NetworkNamespace = ClusterNetwork.NodeNamespace(n),
             FileName = paths.Binary("mk-kubelet"),
-            Address = $"https://{ClusterNetwork.NodeIp(n)}:10250",
-            HealthUrl = $"http://{ClusterNetwork.NodeIp(n)}:10248/healthz",
+            Address = $"https://{spec.Network.NodeIp(n)}:10250",
+            HealthUrl = $"http://{spec.Network.NodeIp(n)}:10248/healthz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Agent,
             Arguments =
             [
                 $"--kubeconfig={paths.Kubeconfig("kubelet-" + node)}",
                 $"--hostname-override={node}",
-                $"--node-ip={ClusterNetwork.NodeIp(n)}",
+                $"--node-ip={spec.Network.NodeIp(n)}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root=/mk/{node}",
@@ -41,11 +44,14 @@ public static class KubeletProcess
                 $"--client-ca-file={paths.PkiFile("ca.crt")}",
                 "--rotate-certificates=true",
                 $"--eviction-hard={EvictionThresholds}",
-                $"--healthz-bind-address={ClusterNetwork.NodeIp(n)}",
+                $"--healthz-bind-address={spec.Network.NodeIp(n)}",
                 $"--cluster-dns={ClusterNetwork.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
-                $"--resolv-conf={(File.Exists(SystemdNameServers) ? SystemdNameServers : "/etc/resolv.conf")}",
+                $"--resolv-conf={NameServers(spec)}",
             ],
         };
     }
+
+    private static string NameServers(ClusterSpec spec) =>
+        spec.HasContainers ? ContainerNameServers : File.Exists(SystemdNameServers) ? SystemdNameServers : "/etc/resolv.conf";
 }

@@ -8,13 +8,13 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// handshake of the check must be complete within both <c>timeout connect</c> and <c>inter</c>.</summary>
 public static class LoadBalancerProcess
 {
-    public static ProcessSpec Of(ClusterPaths paths) => new()
+    public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
     {
         Name = "haproxy",
         Kind = ProcessKind.LoadBalancer,
         FileName = "haproxy",
-        Address = ClusterNetwork.ServerUrl,
-        HealthUrl = ClusterNetwork.ServerUrl + "/livez",
+        Address = spec.Network.ServerUrl,
+        HealthUrl = spec.Network.ServerUrl + "/livez",
         LogFile = paths.Log("haproxy"),
         Arguments = ["-db", "-f", ConfigFile(paths)],
     };
@@ -43,7 +43,7 @@ public static class LoadBalancerProcess
               retries 3
 
             frontend kubernetes
-              bind {ClusterNetwork.Machine}:{ClusterNetwork.LoadBalancerPort}
+              bind {spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}
               bind 127.0.0.1:{ClusterNetwork.LoadBalancerPort}
               stick-table type ip size 100k expire 1m store conn_cur
               tcp-request connection track-sc0 src
@@ -60,7 +60,7 @@ public static class LoadBalancerProcess
 
             """);
         for (var n = 1; n <= spec.ApiServers; n++)
-            text.Append($"  server apiserver-{n} {ClusterNetwork.Machine}:{ClusterNetwork.ApiServerPort(n)}\n");
+            text.Append($"  server apiserver-{n} {spec.Network.ControlPlane}:{ClusterNetwork.ApiServerPort(n)}\n");
         return text.ToString();
     }
 }

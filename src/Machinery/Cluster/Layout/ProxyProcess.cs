@@ -5,11 +5,11 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>The proxy of a node, with the flags of kube-proxy.</summary>
 public static class ProxyProcess
 {
-    public static ProcessSpec Of(int n, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var node = ClusterNetwork.NodeName(n);
         var name = $"proxy-{node}";
-        var address = $"{ClusterNetwork.NodeIp(n)}:10256";
+        var address = $"{spec.Network.NodeIp(n)}:10256";
         return new ProcessSpec
         {
             Name = name,
@@ -26,7 +26,7 @@ public static class ProxyProcess
                 $"--kubeconfig={paths.Kubeconfig("proxy-" + node)}",
                 $"--hostname-override={node}",
                 $"--cluster-cidr={ClusterNetwork.PodCidr}",
-                $"--load-balancer-cidrs={ClusterNetwork.LoadBalancerCidr}",
+                $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
                 $"--healthz-bind-address={address}",
                 "--metrics-bind-address=127.0.0.1:10249",
             ],

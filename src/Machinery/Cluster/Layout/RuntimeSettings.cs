@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>Settings of the .NET runtime that keep some sixteen processes small on one machine. The container image sets the same.
+/// <summary>Settings of the .NET runtime that keep some sixteen processes small on one machine.
 /// <para>Of the 90 to 115 MB of a process, 60 to 70 MB are pages of libraries that all processes share, and 15 to 20 MB are types and
 /// compiled code. By default the garbage collector first runs when new objects fill the last-level cache (25 MB here), which an idle
 /// process reaches within an hour. Methods that were called thirty times are by default compiled again with optimizations: this took two

@@ -29,7 +29,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
                 _ => "responds through the load balancer").ConfigureAwait(false);
             var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit.Token), limit.Token),
                 n => $"{n.Count} Ready").ConfigureAwait(false);
-            await BridgeNetwork.RouteAsync(PodCidrs(nodes), cancellationToken).ConfigureAwait(false);
+            await BridgeNetwork.RouteAsync(cluster.Spec.Network, PodCidrs(nodes), cancellationToken).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

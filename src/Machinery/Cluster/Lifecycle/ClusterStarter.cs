@@ -22,23 +22,23 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!Environment.IsPrivilegedProcess)
             throw new ClusterException("root privileges are required to create network namespaces and run containerd");
         var saved = ClusterSpec.Load(_paths);
+        if (saved is not null) RequireChangeable(saved);
+        var containers = new ContainerSetup(cluster, progress, time);
+        await containers.WaitAsync(cancellationToken).ConfigureAwait(false);
         if (saved is not null)
-        {
-            RequireChangeable(saved);
             await progress.StepAsync("faults", () => new LocalCluster(saved, _paths, time).Faults.HealAsync(null, cancellationToken),
                 healed => healed.Count == 0 ? null : $"{healed.Count} healed").ConfigureAwait(false);
-        }
-
-        await InstallPackagesAsync(cancellationToken).ConfigureAwait(false);
-        ClusterOwner.Claim(_paths);
+        if (_spec.HasContainers) containers.LinkNodes();
+        else await ClaimMachineAsync(cancellationToken).ConfigureAwait(false);
         _paths.CreateFolders();
         _spec.Save(_paths);
         var images = progress.StepAsync("images", () => BuildImagesAsync(cancellationToken),
             _ => "pause, busybox, the example's web server and the add-ons are available");
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
-        await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec.Nodes, cancellationToken),
-            Created("namespace")).ConfigureAwait(false);
+        if (!_spec.HasContainers)
+            await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec.Nodes, cancellationToken),
+                Created("namespace")).ConfigureAwait(false);
         await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         var (archives, addons) = await images.ConfigureAwait(false);
@@ -53,6 +53,10 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// <exception cref="ClusterException">The new plan cannot replace the saved one.</exception>
     internal void RequireChangeable(ClusterSpec saved)
     {
+        // The profile decides which containers there are, and the certificates contain their addresses.
+        if ((saved.HasContainers || _spec.HasContainers) && saved with { ConsolePort = _spec.ConsolePort } != _spec)
+            throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
+                + "to start over without the data, run `docker compose down -v` with the old profile first");
         if (saved.Stores != _spec.Stores)
             throw new ClusterException(
                 $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}; to start over without the data, run `mk down --wipe` first");
@@ -69,6 +73,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private static Func<int, string?> Created(string what) => n => n == 0 ? "nothing to do" : $"{Count(n, what)} created";
 
     private static string Count(int n, string what) => n == 1 ? $"1 {what}" : $"{n} {what}s";
+
+    private async Task ClaimMachineAsync(CancellationToken cancellationToken)
+    {
+        await InstallPackagesAsync(cancellationToken).ConfigureAwait(false);
+        ClusterOwner.Claim(_paths);
+    }
 
     private async Task InstallPackagesAsync(CancellationToken cancellationToken)
     {
@@ -119,10 +129,15 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!console.IsRunning) File.Delete(_paths.ConsoleToken);
     }
 
-    private async Task<int> StartProcessesAsync(CancellationToken cancellationToken)
+    /// <summary>Containers start their processes at the same time.</summary>
+    private async Task<int> StartProcessesAsync(CancellationToken cancellationToken) =>
+        (await Task.WhenAll(cluster.Processes.GroupBy(p => p.Spec.Container).Select(g => StartInOrderAsync(g, cancellationToken)))
+            .ConfigureAwait(false)).Sum();
+
+    private static async Task<int> StartInOrderAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken)
     {
         var started = 0;
-        foreach (var process in cluster.Processes)
+        foreach (var process in processes)
             if (await process.StartAsync(cancellationToken).ConfigureAwait(false)) started++;
         return started;
     }

@@ -37,7 +37,7 @@ internal static class BridgeNetwork
             [
                 $"link add {MachineDevice} type veth peer name up0 netns {BridgeNamespace}",
                 .. In(BridgeNamespace, $"link set up0 master {Bridge} up"),
-                $"addr add {ClusterNetwork.Machine}/24 dev {MachineDevice}",
+                $"addr add {NodeNetwork.Local.ControlPlane}/24 dev {MachineDevice}",
                 $"link set {MachineDevice} up",
             ];
             await CreateAsync(device, $"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
@@ -71,13 +71,14 @@ internal static class BridgeNetwork
             .Select(f => Path.GetFileName(f)!)
             .Where(n => n == BridgeNamespace || n.StartsWith("mk-node-", StringComparison.Ordinal))];
 
-    /// <summary>Routes traffic of the machine to the pods of each node, and to Services through the first node.</summary>
+    /// <summary>Routes traffic of the control plane to the pods of each node, and to Services through the first node.</summary>
     /// <param name="podCidrs">The pod CIDR of each node by the node's address.</param>
-    public static async Task RouteAsync(IReadOnlyDictionary<string, string> podCidrs, CancellationToken cancellationToken)
+    public static async Task RouteAsync(NodeNetwork network, IReadOnlyDictionary<string, string> podCidrs,
+        CancellationToken cancellationToken)
     {
         foreach (var (node, cidr) in podCidrs) await IpAsync($"route replace {cidr} via {node}", cancellationToken).ConfigureAwait(false);
         if (podCidrs.Count > 0)
-            await IpAsync($"route replace {ClusterNetwork.ServiceCidr} via {ClusterNetwork.NodeIp(1)}",
+            await IpAsync($"route replace {ClusterNetwork.ServiceCidr} via {network.NodeIp(1)}",
                 cancellationToken).ConfigureAwait(false);
     }
 
@@ -96,8 +97,8 @@ internal static class BridgeNetwork
         [
             $"netns add {ns}",
             .. In(BridgeNamespace, $"link add mkv-{n} type veth peer name eth0 netns {ns}", $"link set mkv-{n} master {Bridge} up"),
-            .. In(ns, "link set lo up", $"addr add {ClusterNetwork.NodeIp(n)}/24 dev eth0", "link set eth0 up"),
-            .. In(ns, $"route add default via {ClusterNetwork.Machine}"),
+            .. In(ns, "link set lo up", $"addr add {NodeNetwork.Local.NodeIp(n)}/24 dev eth0", "link set eth0 up"),
+            .. In(ns, $"route add default via {NodeNetwork.Local.ControlPlane}"),
         ];
         await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);
         (await Tool.RunAsync("nsenter", [$"--net=/run/netns/{ns}", "/bin/sh", "-c", Settings],

@@ -15,7 +15,7 @@ internal sealed class ConnectionReader
 
     public ConnectionReader(LocalCluster cluster)
     {
-        for (var n = 1; n <= cluster.Spec.Nodes; n++) _nodes.Add(ClusterNetwork.NodeIp(n));
+        for (var n = 1; n <= cluster.Spec.Nodes; n++) _nodes.Add(cluster.Spec.Network.NodeIp(n));
         for (var n = 1; n <= cluster.Spec.Stores; n++) _listeners[("", ClusterNetwork.StorePeerPort(n))] = $"store-{n}";
         foreach (var process in cluster.Processes)
             if (Uri.TryCreate(process.Spec.Address, UriKind.Absolute, out var address) && address.Port > 0)

@@ -21,6 +21,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         EnsureApiServer(cluster, frontProxy, store, plan);
         EnsureComponents(cluster, plan);
         if (!File.Exists(paths.PkiFile("sa.key"))) PemFiles.WriteRsaKeyPair(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
+        foreach (var node in plan.Nodes) HandOver(node.Name);
         return _issued;
     }
 
@@ -32,6 +33,23 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     {
         _isRenewal = true;
         return Ensure(plan);
+    }
+
+    /// <summary>A node with a state folder of its own gets its credentials there, and no others.</summary>
+    private void HandOver(string node)
+    {
+        var own = paths.Of(node);
+        if (own == paths) return;
+        string[] files =
+        [
+            paths.PkiFile("ca.crt"), paths.PkiFile($"kubelet-{node}.key"), paths.PkiFile($"kubelet-{node}.crt"),
+            paths.Kubeconfig($"kubelet-{node}"), paths.Kubeconfig($"proxy-{node}"),
+        ];
+        foreach (var file in files)
+        {
+            var (copy, text) = (Path.Combine(own.Root, Path.GetRelativePath(paths.Root, file)), File.ReadAllText(file));
+            if (!File.Exists(copy) || File.ReadAllText(copy) != text) PemFiles.WritePrivate(copy, text);
+        }
     }
 
     private CertificateAuthority Authority(string name, string commonName)
@@ -65,7 +83,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
 
     private void EnsureComponents(CertificateAuthority cluster, PkiPlan plan)
     {
-        Client(cluster, "admin", plan.AdminServerUrl, "kubernetes-admin", "system:masters");
+        Client(cluster, "admin", plan.ServerUrl, "kubernetes-admin", "system:masters");
         Client(cluster, "scheduler", plan.ServerUrl, "system:kube-scheduler");
         Client(cluster, "controller-manager", plan.ServerUrl, "system:kube-controller-manager");
         Client(cluster, "cloud-controller-manager", plan.ServerUrl, "system:cloud-controller-manager");

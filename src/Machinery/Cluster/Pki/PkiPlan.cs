@@ -8,11 +8,8 @@ public sealed record PkiNode(string Name, IReadOnlyList<string> Addresses);
 /// <summary>Which certificates a cluster needs, and for which names and addresses.</summary>
 public sealed record PkiPlan
 {
-    /// <summary>The URL of the API in the kubeconfigs of components.</summary>
+    /// <summary>The URL of the API in the kubeconfigs.</summary>
     public required string ServerUrl { get; init; }
-
-    /// <summary>The URL of the API in admin.conf.</summary>
-    public required string AdminServerUrl { get; init; }
 
     /// <summary>Names and addresses of the API servers and their load balancer.</summary>
     public required IReadOnlyList<string> ApiServerNames { get; init; }
@@ -25,11 +22,10 @@ public sealed record PkiPlan
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
     public static PkiPlan Local(ClusterSpec spec) => new()
     {
-        ServerUrl = ClusterNetwork.ServerUrl,
-        AdminServerUrl = ClusterNetwork.ServerUrl,
-        ApiServerNames = [ClusterNetwork.Machine],
-        StoreNames = [ClusterNetwork.Machine],
-        Nodes = [.. Enumerable.Range(1, spec.Nodes).Select(n => new PkiNode(ClusterNetwork.NodeName(n), [ClusterNetwork.NodeIp(n)]))],
+        ServerUrl = spec.Network.ServerUrl,
+        ApiServerNames = [spec.Network.ControlPlane],
+        StoreNames = [spec.Network.ControlPlane],
+        Nodes = [.. Enumerable.Range(1, spec.Nodes).Select(n => new PkiNode(ClusterNetwork.NodeName(n), [spec.Network.NodeIp(n)]))],
     };
 
     /// <summary>Separates DNS names from IP addresses.</summary>

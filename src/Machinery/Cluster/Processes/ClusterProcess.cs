@@ -21,6 +21,7 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
         """;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
+    private readonly ProcessFinder _finder = new();
 
     public ProcessSpec Spec { get; } = spec;
 
@@ -31,15 +32,17 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// <summary>Whether the process was stopped on purpose. It is then not restarted until <see cref="StartAsync"/>.</summary>
     public bool IsStopped => File.Exists(StoppedFile);
 
-    private string RecordFile => Path.Combine(paths.Run, Name + ".json");
+    /// <summary>Null if the cluster has no containers.</summary>
+    internal ClusterContainer? Container { get; } = spec.Container is { } name ? new ClusterContainer(name, paths, time) : null;
 
-    private string StoppedFile => Path.Combine(paths.Run, Name + ".stopped");
+    private string RunFolder => (Container?.Paths ?? paths).Run;
+
+    private string RecordFile => Path.Combine(RunFolder, Name + ".json");
+
+    private string StoppedFile => Path.Combine(RunFolder, Name + ".stopped");
 
     /// <summary>The running process, or null. A paused process counts as running.</summary>
-    public ProcessStat? Find() =>
-        ReadRecord() is { } record && ProcessStat.Read(record.Pid) is { IsAlive: true } stat && stat.StartTicks == record.StartTicks
-            ? stat
-            : null;
+    public ProcessStat? Find() => _finder.Find(ReadRecord());
 
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
     public ProcessRecord? ReadRecord() => ProcessRecord.Load(RecordFile);
@@ -48,10 +51,18 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// <exception cref="ClusterException">The program could not be started.</exception>
     public async Task<bool> StartAsync(CancellationToken cancellationToken)
     {
-        using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
-        File.Delete(StoppedFile);
-        if (IsRunning) return false;
-        await LaunchAsync(null, cancellationToken).ConfigureAwait(false);
+        using (await LockAsync(cancellationToken).ConfigureAwait(false))
+        {
+            File.Delete(StoppedFile);
+            if (IsRunning) return false;
+            if (Container is not { IsHere: false })
+            {
+                await LaunchAsync(null, cancellationToken).ConfigureAwait(false);
+                return true;
+            }
+        }
+
+        await Container.StartAsync(Name, cancellationToken).ConfigureAwait(false);
         return true;
     }
 
@@ -137,10 +148,12 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     {
         // Not cancelled after this: a process without a record could not be found again.
         cancellationToken.ThrowIfCancellationRequested();
+        if (!SmallDisk.Of(this, paths).HasContents)
+            throw new ClusterException($"the data of {Name} is on a disk that is not mounted any more; get it back with `mk heal {Name}`");
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
         List<string> command = ["--fork", "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile, paths.Binary("mk"), paths.Root,
             Name];
-        if (Spec.NetworkNamespace is { } ns) command.AddRange(["nsenter", $"--net=/run/netns/{ns}"]);
+        if (Spec is { NetworkNamespace: { } ns, Container: null }) command.AddRange(["nsenter", $"--net=/run/netns/{ns}"]);
         if (Environment.IsPrivilegedProcess) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
         var environment = Spec.Environment.Select(e => (e.Key, e.Value));
         var started = await Tool.RunAsync("setsid", [.. command, Spec.FileName, .. Spec.Arguments], environment: environment,
@@ -152,6 +165,7 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
         {
             Pid = pid,
             StartTicks = stat?.StartTicks ?? 0,
+            PidNamespace = Container is null ? null : ProcessFinder.OwnNamespace,
             StartedAt = time.GetUtcNow(),
             Restarts = ReadRecord() is { } before ? before.Restarts + 1 : 0,
             Failure = failed?.Failure,
@@ -162,5 +176,5 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
 
     /// <summary>Only one program at a time may start processes, or two that find one dead would both start it.</summary>
     private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
-        StateLock.TakeAsync(Path.Combine(paths.Run, "starting"), time, cancellationToken);
+        StateLock.TakeAsync(Path.Combine(RunFolder, "starting"), time, cancellationToken);
 }

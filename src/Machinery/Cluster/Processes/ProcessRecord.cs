@@ -12,6 +12,9 @@ public sealed record ProcessRecord
     /// </summary>
     public long StartTicks { get; init; }
 
+    /// <summary>Where the pid is valid: the target of <c>/proc/PID/ns/pid</c>. Null for a process that is not in a container.</summary>
+    public string? PidNamespace { get; init; }
+
     public DateTimeOffset StartedAt { get; init; }
 
     /// <summary>How often it was started again since the cluster was started.</summary>

@@ -31,6 +31,9 @@ public sealed record ProcessSpec
     /// <summary>The network namespace it runs in, or null for the machine's own.</summary>
     public string? NetworkNamespace { get; init; }
 
+    /// <summary>The container that it runs in, which also provides its network namespace; null without containers.</summary>
+    public string? Container { get; init; }
+
     /// <summary>Where it listens: a URL.</summary>
     public required string Address { get; init; }
 

@@ -37,6 +37,14 @@ public static class Tool
         }
     }
 
+    /// <summary>Runs a command in other namespaces.</summary>
+    /// <param name="namespaces">The options of nsenter that select them; none for those of this program.</param>
+    internal static Task<ToolResult> RunInAsync(string[] namespaces, string[] command, string? input, CancellationToken cancellationToken)
+    {
+        string[] words = namespaces.Length == 0 ? command : ["nsenter", .. namespaces, .. command];
+        return RunAsync(words[0], words[1..], input, cancellationToken: cancellationToken);
+    }
+
     private static Process Start(ProcessStartInfo start)
     {
         try

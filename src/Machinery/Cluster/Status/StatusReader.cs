@@ -61,6 +61,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
             Restarts = record?.Restarts ?? 0,
             Reason = failed
                 ? $"{record!.Failure}; restarting within {record.Pause.TotalSeconds:0}s"
+                : process.Container is { Pid: null } container ? container.NotRunning
                 : $"not running; start it with `mk start {process.Name}`",
         };
     }

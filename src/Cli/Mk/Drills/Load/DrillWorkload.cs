@@ -86,7 +86,7 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
     /// <summary>Creates what is missing, removes the objects of earlier drills, and waits until all pods are available.</summary>
     /// <returns>The URL of the Service at the first node.</returns>
     /// <exception cref="CommandException">The pods did not become available in time.</exception>
-    public async Task<Uri> EnsureAsync(CancellationToken cancellationToken)
+    public async Task<Uri> EnsureAsync(NodeNetwork network, CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
         while (true)
@@ -101,7 +101,7 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
                 await client.Resource<ConfigMap>().DeleteCollectionAsync(Namespace, new ListOptions { LabelSelector = Written }, null,
                     cancellationToken);
                 var rollout = await RolloutAsync("web", cancellationToken);
-                var url = await UrlAsync(cancellationToken);
+                var url = await UrlAsync(network, cancellationToken);
                 if (rollout.IsDone && await RespondsAsync(url, cancellationToken)) return url;
                 missing = rollout.IsDone ? "the Service does not respond" : rollout.Text;
             }
@@ -142,10 +142,10 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
         }
     }
 
-    private async Task<Uri> UrlAsync(CancellationToken cancellationToken)
+    private async Task<Uri> UrlAsync(NodeNetwork network, CancellationToken cancellationToken)
     {
         var service = await client.Resource<Service>().GetAsync(Namespace, "web", cancellationToken);
-        return new Uri($"http://{ClusterNetwork.NodeIp(1)}:{service.Spec!.Ports![0].NodePort}/");
+        return new Uri($"http://{network.NodeIp(1)}:{service.Spec!.Ports![0].NodePort}/");
     }
 
     private async Task ApplyAsync(string path, string manifest, CancellationToken cancellationToken) =>

@@ -1,0 +1,44 @@
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>What <c>mk up</c> does for a cluster in containers instead of installing packages and creating networks.</summary>
+internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, TimeProvider time)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Docker may still be starting the containers.</summary>
+    /// <exception cref="ClusterException">One of them is not running.</exception>
+    public async Task WaitAsync(CancellationToken cancellationToken)
+    {
+        var (begin, isReported) = (time.GetTimestamp(), false);
+        while (string.Join(", ", cluster.Containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
+        {
+            var waited = time.GetElapsedTime(begin);
+            if (waited > Timeout) throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
+            if (waited > Patience && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
+            isReported = waited > Patience;
+            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Gives each node the spec, and links its folder and its logs into the state folder of the cluster, where they are without
+    /// containers.</summary>
+    public void LinkNodes()
+    {
+        for (var n = 1; n <= cluster.Spec.Nodes; n++)
+        {
+            var own = cluster.Paths.Of(ClusterNetwork.NodeName(n));
+            cluster.Spec.Save(own);
+            Directory.CreateDirectory(own.Node(n));
+            Link(cluster.Paths.Node(n), own.Node(n));
+            foreach (var process in cluster.Processes.Where(p => p.Spec.Node == n)) Link(process.Spec.LogFile, own.Log(process.Name));
+        }
+    }
+
+    private static void Link(string path, string target)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        if (!Path.Exists(path)) File.CreateSymbolicLink(path, target);
+    }
+}

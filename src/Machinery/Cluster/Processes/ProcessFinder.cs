@@ -1,0 +1,59 @@
+using System.Globalization;
+
+namespace MiniKube.Machinery.Cluster.Processes;
+
+/// <summary>Finds the process of a record. A process in another container has another pid here than in its record, so all processes are
+/// searched, once for each record.</summary>
+internal sealed class ProcessFinder
+{
+    private volatile Search? _last;
+
+    public static string? OwnNamespace { get; } = NamespaceOf("/proc/self");
+
+    /// <summary>Null if it has ended.</summary>
+    public ProcessStat? Find(ProcessRecord? record) =>
+        record is not null && PidOf(record) is { } pid && ProcessStat.Read(pid) is { IsAlive: true } stat
+            && stat.StartTicks == record.StartTicks
+            ? stat
+            : null;
+
+    private int? PidOf(ProcessRecord record)
+    {
+        if (record.PidNamespace is null || record.PidNamespace == OwnNamespace) return record.Pid;
+        if (_last is { } last && last.Record == record) return last.Pid;
+        var pid = Directory.EnumerateDirectories("/proc")
+            .Where(f => char.IsAsciiDigit(f[^1]) && NamespaceOf(f) == record.PidNamespace && InnermostPid(f) == record.Pid)
+            .Select(f => (int?)int.Parse(Path.GetFileName(f), CultureInfo.InvariantCulture))
+            .FirstOrDefault();
+        _last = new Search(record, pid);
+        return pid;
+    }
+
+    /// <summary>Null if the process has ended, or may not be inspected.</summary>
+    private static string? NamespaceOf(string folder)
+    {
+        try
+        {
+            return new FileInfo(folder + "/ns/pid").LinkTarget;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private static int? InnermostPid(string folder)
+    {
+        try
+        {
+            var pids = File.ReadLines(folder + "/status").First(l => l.StartsWith("NSpid:", StringComparison.Ordinal));
+            return int.Parse(pids.Split('\t')[^1], CultureInfo.InvariantCulture);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private sealed record Search(ProcessRecord Record, int? Pid);
+}
