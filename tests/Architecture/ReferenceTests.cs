@@ -13,6 +13,7 @@ public sealed class ReferenceTests
         ["MiniKube.Machinery.Raft"] = [],
         ["MiniKube.Machinery.Api"] = [],
         ["MiniKube.Machinery.Grpc"] = [],
+        ["MiniKube.Machinery.Histories"] = [],
         ["MiniKube.Machinery.Hosting"] = [],
         ["MiniKube.Machinery.Protos"] = [],
         ["MiniKube.Machinery.Client"] = ["Api"],
@@ -29,7 +30,7 @@ public sealed class ReferenceTests
         ["mk-metrics"] = ["Client", "Api", "Hosting"],
         ["mk-console"] = ["Client", "Api", "Hosting"],
         ["mk-kubelet"] = ["Client", "Api", "Protos", "Grpc", "Hosting"],
-        ["mk"] = ["Cluster", "Client", "Api", "Protos", "Grpc", "Hosting"],
+        ["mk"] = ["Cluster", "Client", "Api", "Histories", "Protos", "Grpc", "Hosting"],
     };
 
     public static TheoryData<string, string> Assemblies()

@@ -1,10 +1,10 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Linearizability;
-using MiniKube.Histories.Timelines;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Linearizability;
+using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Clients;
 using MiniKube.Integration.Tests.Chaos.Members;
 

@@ -1,4 +1,4 @@
-using MiniKube.Histories.KeyValue;
+using MiniKube.Machinery.Histories.KeyValue;
 using MiniKube.Integration.Tests.Chaos.Clients;
 using MiniKube.Integration.Tests.Chaos.Faults;
 using MiniKube.Integration.Tests.Chaos.Members;

@@ -1,5 +1,5 @@
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Linearizability;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Linearizability;
 
 namespace MiniKube.Histories.Tests;
 

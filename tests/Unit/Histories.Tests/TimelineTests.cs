@@ -1,5 +1,5 @@
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Timelines;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Timelines;
 using static MiniKube.Histories.Tests.Recording;
 
 namespace MiniKube.Histories.Tests;

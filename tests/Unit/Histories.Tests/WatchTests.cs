@@ -1,6 +1,6 @@
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Timelines;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Histories.Tests;
 

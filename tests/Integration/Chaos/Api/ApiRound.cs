@@ -1,6 +1,6 @@
-using MiniKube.Histories.Linearizability;
-using MiniKube.Histories.Objects;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.Linearizability;
+using MiniKube.Machinery.Histories.Objects;
+using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;

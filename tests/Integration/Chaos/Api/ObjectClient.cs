@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using MiniKube.Histories.Objects;
+using MiniKube.Machinery.Histories.Objects;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

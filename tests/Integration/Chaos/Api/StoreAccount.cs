@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Histories.Objects;
+using MiniKube.Machinery.Histories.Objects;
 using MiniKube.Integration.Tests.Chaos.Members;
 using Mvccpb;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MiniKube.Histories.Objects;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.Objects;
+using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

@@ -1,7 +1,7 @@
 using Etcdserverpb;
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Timelines;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Machinery.Histories.Watches;
 using Mvccpb;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;

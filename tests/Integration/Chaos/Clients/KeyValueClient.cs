@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Google.Protobuf;
-using MiniKube.Histories.KeyValue;
+using MiniKube.Machinery.Histories.KeyValue;
 using static Etcdserverpb.Compare.Types;
 using StoreTxn = Etcdserverpb.TxnRequest;
 

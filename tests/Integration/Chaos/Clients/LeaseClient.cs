@@ -1,7 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Histories.KeyValue;
+using MiniKube.Machinery.Histories.KeyValue;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using Grpc.Core;
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

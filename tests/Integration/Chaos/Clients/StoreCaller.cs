@@ -1,6 +1,6 @@
 using Etcdserverpb;
 using Grpc.Core;
-using MiniKube.Histories.KeyValue;
+using MiniKube.Machinery.Histories.KeyValue;
 using MiniKube.Integration.Tests.Chaos.Members;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;

@@ -1,7 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;

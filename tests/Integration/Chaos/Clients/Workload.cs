@@ -1,4 +1,4 @@
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;

@@ -1,7 +1,7 @@
-using MiniKube.Histories.KeyValue;
-using MiniKube.Histories.Linearizability;
-using MiniKube.Histories.Timelines;
-using MiniKube.Histories.Watches;
+using MiniKube.Machinery.Histories.KeyValue;
+using MiniKube.Machinery.Histories.Linearizability;
+using MiniKube.Machinery.Histories.Timelines;
+using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Simulation.Tests.Store.Oracle;
 
 namespace MiniKube.Simulation.Tests.Store.Histories;

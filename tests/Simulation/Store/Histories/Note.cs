@@ -1,4 +1,4 @@
-using MiniKube.Histories.KeyValue;
+using MiniKube.Machinery.Histories.KeyValue;
 using Mvccpb;
 
 namespace MiniKube.Simulation.Tests.Store.Histories;
