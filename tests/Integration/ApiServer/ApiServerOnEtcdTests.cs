@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Etcdserverpb;
 using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
@@ -64,9 +65,28 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AWatchContinuesAtAServerThatHasJustStarted()
+    {
+        await _server.CreateConfigMapAsync("a");
+        string version = (await _server.GetAsync(ConfigMaps)).Version;
+        await _server.CreateConfigMapAsync("b");
+        await _server.SendAsync(HttpMethod.Put, $"{ConfigMaps}/a", RunningApiServer.ConfigMap("a", "changed"));
+        await _server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}/b");
+        await using RunningApiServer later = await RunningApiServer.StartAsync(_etcd.Address);
+        await later.CreateConfigMapAsync("c");
+
+        List<string> seen = await later.WatchAsync($"{ConfigMaps}?watch=true&resourceVersion={version}&timeoutSeconds=20")
+            .Take(4).Select(e => $"{e.Type} {(string?)e.Object["metadata"]?["name"]}").ToListAsync();
+
+        Assert.Equal(["ADDED b", "MODIFIED a", "DELETED b", "ADDED c"], seen);
+    }
+
+    [Fact]
     public async Task AWatchFromAForgottenRevisionIsToldSo()
     {
         await _server.CreateConfigMapAsync("a");
+        await new KV.KVClient(_etcd.Channel).CompactAsync(
+            new CompactionRequest { Revision = long.Parse((await _server.GetAsync(ConfigMaps)).Version, null) });
         await using RunningApiServer later = await RunningApiServer.StartAsync(_etcd.Address); // it has not seen earlier revisions
         await foreach ((string type, JsonObject obj) in later.WatchAsync($"{ConfigMaps}?watch=true&resourceVersion=1&timeoutSeconds=5"))
         {

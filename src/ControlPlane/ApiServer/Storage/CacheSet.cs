@@ -20,12 +20,14 @@ public sealed partial class CacheSet
     private readonly Channel<bool> _unfilled =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly RevisionReader _revisions;
+    private readonly StoreClient _client;
     private readonly TimeProvider _time;
+    private readonly ILogger _log;
 
     public CacheSet(IReadOnlyCollection<ResourceDescriptor> resources, StoreConnection connection, StoreClient client, StorageKeys keys,
         TimeProvider time, ILogger log)
     {
-        _time = time;
+        (_client, _time, _log) = (client, time, log);
         _root = Encoding.UTF8.GetBytes(keys.Root);
         _create = resource => new KindCache(resource, client, Feed!, keys, log);
         Health = connection.Health;

@@ -15,10 +15,24 @@ internal sealed class EventWindow
     /// <summary>Every change after this revision is in the window.</summary>
     public long Start { get; private set; }
 
+    /// <summary>Whether the window still starts where it was reset: it has neither been full, nor been extended.</summary>
+    public bool CanBeExtended { get; private set; }
+
     public void Reset(long revision)
     {
         Array.Clear(_ring);
-        (_first, _count, _bytes, Start) = (0, 0, 0, revision);
+        (_first, _count, _bytes, Start, CanBeExtended) = (0, 0, 0, revision, true);
+    }
+
+    /// <summary>Lets the window start earlier, as far as it has room.</summary>
+    /// <param name="earlier">All changes after <paramref name="start"/> and up to <see cref="Start"/>, in order.</param>
+    public void Extend(long start, IEnumerable<CachedEvent> earlier)
+    {
+        CachedEvent[] all = [.. earlier, .. After(Start)];
+        Reset(Math.Min(start, Start));
+        CanBeExtended = false;
+        foreach (CachedEvent change in all)
+            Add(change);
     }
 
     public void Add(CachedEvent change)
@@ -52,7 +66,7 @@ internal sealed class EventWindow
     {
         CachedEvent oldest = _ring[_first];
         _ring[_first] = null!;
-        Start = oldest.Revision;
+        (Start, CanBeExtended) = (oldest.Revision, false);
         _bytes -= oldest.Object.Json.Length;
         _first = (_first + 1) % _ring.Length;
         _count--;

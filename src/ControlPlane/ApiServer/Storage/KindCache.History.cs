@@ -35,6 +35,32 @@ public sealed partial class KindCache
         }
     }
 
+    /// <summary>The revision at which the cache was loaded, as long as earlier changes can be added; otherwise null.</summary>
+    internal long? BackfillEnd
+    {
+        get
+        {
+            lock (_gate)
+                return _contents is not null && _window.CanBeExtended ? _window.Start : null;
+        }
+    }
+
+    /// <summary>Adds the changes from before the cache was loaded, so that watches can continue from there.</summary>
+    /// <param name="changes">Those of <paramref name="recent"/> that belong to this cache.</param>
+    internal void Backfill(RecentChanges recent, IEnumerable<Event> changes)
+    {
+        if (BackfillEnd is not { } end || end > recent.Through)
+            return;
+        CachedEvent[] earlier = [.. changes.Where(c => c.Kv.ModRevision <= end)
+            .Select(c => ToCachedEvent(c, c.PrevKv is { } before ? Decode(before) : null))
+            .OfType<CachedEvent>()];
+        lock (_gate)
+        {
+            if (BackfillEnd == end)
+                _window.Extend(recent.After, earlier);
+        }
+    }
+
     /// <summary>The current objects without the changes after the revision; null if the cache no longer has all of these changes.</summary>
     private SortedObjects? Remembered(long revision)
     {

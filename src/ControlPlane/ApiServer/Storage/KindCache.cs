@@ -168,6 +168,12 @@ public sealed partial class KindCache
         StoredObject? previous = contents.Items.Find(tail);
         if (revision < contents.LastChange || previous?.ResourceVersion >= revision)
             return null; // a change of the same revision as the last one can be new: see StoreFeed.OnChange
+        return ToCachedEvent(change, previous);
+    }
+
+    private CachedEvent? ToCachedEvent(Event change, StoredObject? previous)
+    {
+        long revision = change.Kv.ModRevision;
         if (change.Type == Event.Types.EventType.Delete)
             return previous is null ? null : new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(previous, revision), previous);
         return Decode(change.Kv) is { } obj

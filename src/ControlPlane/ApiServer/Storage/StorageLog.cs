@@ -29,4 +29,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(8, LogLevel.Warning, "compaction failed and will be retried: {Reason}")]
     public static partial void CompactionFailed(ILogger log, string reason);
+
+    [LoggerMessage(9, LogLevel.Warning, "cannot read the changes from before the start, so clients have to list again: {Reason}")]
+    public static partial void BackfillFailed(ILogger log, string reason);
 }

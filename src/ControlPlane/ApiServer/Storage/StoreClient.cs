@@ -10,6 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 public sealed class StoreClient(StoreConnection connection, StoreOptions options)
 {
     private static readonly ByteString AnyKey = ByteString.CopyFromUtf8("\0");
+    private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(10);
 
     public StoreHealth Health => connection.Health;
 
@@ -49,6 +50,29 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.ReadBudget, cancellationToken,
             isLocal: serializable);
         return response;
+    }
+
+    /// <summary>The changes of all keys after one revision and up to another, without those that the store has compacted.</summary>
+    public async Task<RecentChanges> ChangesAsync(long after, long through, CancellationToken cancellationToken)
+    {
+        var changes = new RecentChanges(after, through);
+        if (changes.IsComplete)
+            return changes;
+        using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, cancellationToken,
+            DateTime.UtcNow + HistoryTimeout);
+        var create = new WatchCreateRequest { Key = AnyKey, RangeEnd = AnyKey, StartRevision = after + 1, PrevKv = true };
+        await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
+        while (await call.ResponseStream.MoveNext(cancellationToken))
+        {
+            WatchResponse response = call.ResponseStream.Current;
+            if (response.CompactRevision > after)
+                return await ChangesAsync(response.CompactRevision, through, cancellationToken);
+            foreach (Event change in response.Events)
+                changes.Add(change);
+            if (changes.IsComplete)
+                return changes;
+        }
+        throw new RpcException(new Status(StatusCode.Unavailable, "the store has ended the watch"));
     }
 
     /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>

@@ -25,6 +25,8 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         KindCache cache = caches.For(request.Resource);
         long? since = query.Revision;
         await FreshenAsync(request, cache, query, since);
+        if (since > 0 && query.SendInitialEvents != true)
+            await caches.BackfillAsync(cache, since.Value, request.Aborted);
         TimeSpan timeout =
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
