@@ -50,6 +50,17 @@ public sealed class LocalCluster
         ?? throw new ClusterException(
             $"process \"{name}\" not found; the processes are {string.Join(", ", Processes.Select(p => p.Name))}");
 
+    /// <summary>From 1; 0 if the name is not that of a node.</summary>
+    public int NodeNumber(string name) => Enumerable.Range(1, Spec.Nodes).FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
+
+    /// <summary>The processes of a node, or the one process of that name.</summary>
+    /// <exception cref="ClusterException">There is no node or process of that name.</exception>
+    public IEnumerable<ClusterProcess> ProcessesOf(string name) =>
+        NodeNumber(name) is > 0 and var node ? Processes.Where(p => p.Spec.Node == node) : [Process(name)];
+
+    /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
+    public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)));
+
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);
 

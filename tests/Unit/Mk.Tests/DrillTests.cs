@@ -41,6 +41,14 @@ public sealed class DrillTests
         Assert.Equal(DrillCatalogue.All.Count, DrillCatalogue.All.Select(d => d.Name).Distinct().Count());
 
     [Fact]
+    public void Drills_that_need_a_standby_do_not_run_without_one()
+    {
+        var small = ClusterLayout.Plan(new ClusterSpec { Stores = 1 }, new ClusterPaths("/x"));
+        Assert.Equal(["store-leader", "store-follower", "store-paused", "store-cut"],
+            DrillCatalogue.All.Where(d => d.Obstacle(small) is not null).Select(d => d.Name));
+    }
+
+    [Fact]
     public void A_drill_passes_if_nothing_was_lost_and_everything_expected_happened()
     {
         Assert.True(Passed.Passed);
@@ -48,6 +56,9 @@ public sealed class DrillTests
         Assert.Equal(Seconds(2), Passed.Recovered);
         Assert.Equal(["2 acknowledged writes are lost"], (Passed with { Load = Passed.Load with { Lost = 2 } }).Problems);
         Assert.Equal(["3 events were not reported to watches"], (Passed with { Load = Passed.Load with { MissedEvents = 3 } }).Problems);
+        Assert.Equal(["1 watches ended with other objects than the store has"],
+            (Passed with { Load = Passed.Load with { StaleWatches = 1 } }).Problems);
+        Assert.Equal(["stale read"], (Passed with { Load = Passed.Load with { History = new(9, 0, ["stale read"]) } }).Problems);
         Assert.Equal(["web-1 was restarted without cause"], (Passed with { RestartedPods = ["web-1 was restarted"] }).Problems);
         Assert.Equal(["did not happen: writes succeed"],
             (Passed with { Events = [new(Seconds(9), EventKind.Missed, "writes succeed", Seconds(6))] }).Problems);
@@ -64,7 +75,7 @@ public sealed class DrillTests
     [Fact]
     public void The_chart_counts_requests_when_they_end() => Assert.Equal(
         [(2, (2, 0)), (9, (0, 1))],
-        LoadChart.Count(Requests.Where(r => r.Kind == RequestKind.Write)).Select(s => (s.Key, s.Value)));
+        LoadChart.Count(Requests.Where(r => r.Kind == RequestKind.Write), Seconds(0.5)).Select(s => (s.Key, s.Value)));
 
     [Fact]
     public void The_page_is_complete_and_escaped()

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
 
@@ -32,11 +33,22 @@ public static class CertsCommand
     private static Command Renew(TimeProvider time)
     {
         var state = StateOption.Create();
-        var command = new Command("renew", "Renew all certificates except those of the authorities; nothing is restarted") { state };
+        var validity = new Option<string>("--validity")
+        {
+            Description = "for how long the new certificates are valid",
+            DefaultValueFactory = _ => "8760h",
+            HelpName = "DURATION",
+        };
+        var command = new Command("renew", "Renew all certificates except those of the authorities; nothing is restarted")
+        {
+            validity, state,
+        };
         command.SetAction(async (result, _) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            var renewed = new ClusterPki(cluster.Paths, time).Renew(PkiPlan.Local(cluster.Spec));
+            var period = ShortDuration.Parse(result.GetValue(validity)!);
+            if (period <= TimeSpan.Zero) throw new CommandException("--validity must be more than 0");
+            var renewed = new ClusterPki(cluster.Paths, time) { Validity = period }.Renew(PkiPlan.Local(cluster.Spec));
             await Console.Out.WriteLineAsync($"{renewed} certificates renewed");
         });
         return command;

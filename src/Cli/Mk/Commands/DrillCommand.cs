@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Globalization;
 using MiniKube.Cli.Mk.Drills;
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Drills.Report;
 using MiniKube.Cli.Mk.Drills.Scenarios;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -27,6 +29,12 @@ public static class DrillCommand
         {
             seed, minutes,
         };
+        minutes.Validators.Add(result =>
+        {
+            if (result.Tokens.Count > 0 && double.TryParse(result.Tokens[0].Value, CultureInfo.InvariantCulture, out var value)
+                && value is not (> 0 and <= ChaosDrill.MostMinutes))
+                result.AddError($"--minutes must be more than 0, and {ChaosDrill.MostMinutes} at most");
+        });
         return Act(command, time, result =>
             [ChaosDrill.Of(result.GetValue(seed) ?? Random.Shared.Next(1, 100_000), TimeSpan.FromMinutes(result.GetValue(minutes)))]);
     }
@@ -42,8 +50,15 @@ public static class DrillCommand
     private static Command Run(TimeProvider time)
     {
         var name = new Argument<string>("NAME") { Description = "a drill that `mk drill list` shows, or all" };
-        var command = new RepairingCommand("run", "Run a drill; the exit code is 0 if it passes") { name };
-        return Act(command, time, result => DrillCatalogue.Find(result.GetValue(name)!));
+        var outage = new Option<string>("--outage")
+        {
+            Description = "how long the drill \"outage\" leaves the cluster without a control plane",
+            DefaultValueFactory = _ => "10m",
+            HelpName = "DURATION",
+        };
+        var command = new RepairingCommand("run", "Run a drill; the exit code is 0 if it passes") { name, outage };
+        return Act(command, time, result => [.. DrillCatalogue.Find(result.GetValue(name)!)
+            .Select(d => d == OutageDrill.Drill ? OutageDrill.Of(ShortDuration.Parse(result.GetValue(outage)!)) : d)]);
     }
 
     private static Command Act(Command command, TimeProvider time, Func<ParseResult, IReadOnlyList<Drill>> choose)
@@ -74,6 +89,13 @@ public static class DrillCommand
         List<DrillReport> reports = [];
         foreach (var drill in drills)
         {
+            if (drill.Obstacle(cluster.Processes.Select(p => p.Spec)) is { } obstacle)
+            {
+                if (drills.Count == 1) throw new CommandException(obstacle);
+                await Console.Out.WriteLineAsync($"\nSkipped: {obstacle}");
+                continue;
+            }
+
             reports.Add(await runner.RunAsync(drill, cancellationToken));
             await Console.Out.WriteAsync(DrillText.Summary(reports[^1]));
             if (folder is not null) ReportFiles.Write(folder, reports);

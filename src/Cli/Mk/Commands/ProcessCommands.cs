@@ -37,7 +37,7 @@ public static class ProcessCommands
             DefaultValueFactory = _ => "KILL",
             HelpName = "SIGNAL",
         };
-        var command = Build("kill", "Kill processes without warning (SIGKILL); they are not restarted until `mk start` or `mk up`", time,
+        var command = Build("kill", "Kill processes, or nodes with their containers, without warning (SIGKILL); they stay down until `mk start`", time,
             (process, result, _) =>
             {
                 var text = result.GetValue(signal)!;
@@ -77,7 +77,7 @@ public static class ProcessCommands
     {
         var names = new Argument<string[]>("NAME")
         {
-            Description = "a process that `mk status` lists, such as store-1 or kubelet-node-1",
+            Description = "a process that `mk status` lists, such as store-1 or kubelet-node-1, or a node with all its processes",
             Arity = ArgumentArity.OneOrMore,
         };
         var state = StateOption.Create();
@@ -85,8 +85,10 @@ public static class ProcessCommands
         command.SetAction(async (result, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
-            foreach (var process in result.GetValue(names)!.Select(cluster.Process).ToList())
+            foreach (var process in result.GetValue(names)!.SelectMany(cluster.ProcessesOf).ToList())
                 await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}");
+            foreach (var node in result.GetValue(names)!.Where(n => verb == "kill" && cluster.NodeNumber(n) > 0))
+                await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods");
             return 0;
         });
         return command;

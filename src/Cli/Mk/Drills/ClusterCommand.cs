@@ -1,41 +1,29 @@
+using System.CommandLine.Parsing;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Drills;
 
-/// <summary>Runs the commands that break and repair processes, without a program for each.</summary>
+/// <summary>Runs <c>mk</c> on a cluster, so that a drill does exactly what the commands that it shows would do.</summary>
 internal static class ClusterCommand
 {
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
 
-    /// <param name="command">A verb and the names of processes, as after <c>mk</c>.</param>
-    /// <exception cref="ClusterException">The command failed.</exception>
-    public static async Task RunAsync(LocalCluster cluster, string command, CancellationToken cancellationToken)
+    /// <summary>It cannot be cancelled: a command that moves or restores data must not be killed halfway.</summary>
+    /// <param name="command">What a user would type after <c>mk</c>.</param>
+    /// <exception cref="ClusterException">It did not end in time.</exception>
+    public static async Task<ToolResult> RunAsync(LocalCluster cluster, string command, TimeProvider time)
     {
-        if (command.Split(' ') is not [var verb, .. var names]) return;
-        if (names is [var name, "--from", var other])
+        using var limit = new CancellationTokenSource(TimeLimit, time);
+        try
         {
-            await cluster.Faults.CutAsync(name, other, cancellationToken);
-            return;
+            return await Tool.RunAsync(cluster.Paths.Binary("mk"), CommandLineParser.SplitCommandLine(command),
+                environment: [("MK_STATE", cluster.Paths.Root), ("KUBECONFIG", cluster.Paths.AdminKubeconfig)],
+                cancellationToken: limit.Token);
         }
-
-        foreach (var target in names) await RunAsync(cluster, verb, target, cancellationToken);
-    }
-
-    private static async Task RunAsync(LocalCluster cluster, string verb, string name, CancellationToken cancellationToken)
-    {
-        switch (verb)
+        catch (OperationCanceledException)
         {
-            case "kill": cluster.Process(name).Kill(); break;
-            case "pause": cluster.Process(name).Pause(); break;
-            case "resume": cluster.Process(name).Resume(); break;
-            case "start": await cluster.Process(name).StartAsync(cancellationToken); break;
-            case "stop": await cluster.Process(name).StopAsync(StopGrace, cancellationToken); break;
-            case "cut": await cluster.Faults.CutAsync(name, null, cancellationToken); break;
-            case "fill-disk": await cluster.Faults.FillDiskAsync(name, cancellationToken); break;
-            case "slow-disk": await cluster.Faults.SlowDiskAsync(name, cancellationToken); break;
-            case "heal": await cluster.Faults.HealAsync(name, cancellationToken); break;
-            default: throw new ClusterException($"drills have no command \"{verb}\"");
+            throw new ClusterException($"`mk {command}` did not end within {TimeLimit.TotalMinutes:0} minutes");
         }
     }
 }

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Cli.Mk.Drills;
 
 /// <summary>A failure to learn from: what is broken, what should happen, and the steps. The cluster is healthy and under load when it
@@ -8,4 +10,13 @@ public sealed record Drill(string Name, string Title, string Expected, Func<Dril
 {
     /// <summary>How many clients watch the objects that the load writes.</summary>
     public int Watches { get; init; } = 5;
+
+    /// <summary>The kind of process of which the cluster must have several, because another one has to take over.</summary>
+    public ProcessKind? NeedsSeveral { get; init; }
+
+    /// <summary>Why the drill cannot run on a cluster with these processes; null if it can.</summary>
+    public string? Obstacle(IEnumerable<ProcessSpec> processes) =>
+        NeedsSeveral is { } kind && processes.Where(p => p.Kind == kind).ToList() is [var only]
+            ? $"drill \"{Name}\" needs a larger cluster: nothing can take over from {only.Name}"
+            : null;
 }

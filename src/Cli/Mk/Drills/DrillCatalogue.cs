@@ -7,18 +7,26 @@ public static class DrillCatalogue
 {
     public static IReadOnlyList<Drill> All { get; } =
     [
+        FrozenDrill.Drill,
         StoreDrills.LeaderKilled,
+        StoreDrills.FollowerKilled,
+        StoreDrills.QuorumLost,
         StoreDrills.LeaderPaused,
         StoreDrills.LeaderCutOff,
-        StoreDrills.QuorumLost,
-        StoreDrills.SlowDisk,
         FullDiskDrill.Drill,
+        RolloutDrill.Drill,
         ApiServerDrill.Drill,
         .. LeaderDrills.All,
-        NodeLostDrill.Drill,
-        RolloutDrill.Drill,
-        FrozenDrill.Drill,
+        NodeDrills.Dies,
+        NodeDrills.CutOff,
+        NodeProcessDrills.Kubelet,
+        NodeProcessDrills.Containerd,
+        NodeProcessDrills.Proxy,
+        OutageDrill.Drill,
+        StoreDrills.SlowDisk,
+        CertificateDrill.Drill,
         EverythingDrill.Drill,
+        RestoreDrill.Drill,
     ];
 
     /// <param name="name">Or <c>all</c>.</param>

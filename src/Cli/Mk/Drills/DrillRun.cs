@@ -1,24 +1,29 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Drills;
 
-/// <summary>The words that drills are written in. A command is what a user would type after <c>mk</c>.</summary>
-public sealed class DrillRun(LocalCluster cluster, KubeClient client, SteadyLoad load, Timeline timeline, TimeProvider time,
+/// <summary>Something that a drill expects did not happen.</summary>
+internal sealed class MissedException(string what) : Exception(what);
+
+/// <summary>The steps that drills are written in. A command is what a user would type after <c>mk</c>. Times are measured, but not judged:
+/// a step fails only if it has not happened after five minutes.</summary>
+public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, SteadyLoad load, Timeline timeline, TimeProvider time,
     CancellationToken cancellationToken)
 {
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private readonly DrillWorkload _workload = new(client, time);
     private TimeSpan _lastCommand;
 
     public LocalCluster Cluster => cluster;
 
     public KubeClient Client => client;
+
+    public SteadyLoad Load => load;
 
     public CancellationToken CancellationToken => cancellationToken;
 
@@ -34,9 +39,30 @@ public sealed class DrillRun(LocalCluster cluster, KubeClient client, SteadyLoad
     /// <summary>Every process that is not on a node, separated by spaces.</summary>
     public string ControlPlane => string.Join(' ', Processes.Where(p => p.Node == 0).Select(p => p.Name));
 
-    public Task BreakAsync(string command) => CommandAsync(EventKind.Break, command);
+    public IReadOnlyList<string> Names(ProcessKind kind) => [.. Processes.Where(p => p.Kind == kind).Select(p => p.Name)];
 
-    public Task RepairAsync(string command) => CommandAsync(EventKind.Repair, command);
+    public Task BreakAsync(string command) => BreakAsync("mk " + command, () => RunAsync(command));
+
+    /// <param name="shown">The command line that would do the same as <paramref name="act"/>.</param>
+    public async Task BreakAsync(string shown, Func<Task> act)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        timeline.Add(EventKind.Break, shown);
+        await act();
+        // It takes a while to fill a disk. The failure begins when it is full.
+        _lastCommand = timeline.Now;
+    }
+
+    /// <summary>Runs the commands one after the other, also if the drill has been interrupted. Times count from the first.</summary>
+    public async Task RepairAsync(params IEnumerable<string> commands)
+    {
+        _lastCommand = timeline.Now;
+        foreach (var command in commands)
+        {
+            timeline.Add(EventKind.Repair, "mk " + command);
+            await RunAsync(command);
+        }
+    }
 
     /// <summary>Waits until the cluster has noticed the failure. The time counts from the last command.</summary>
     public Task DetectedAsync(string what, Func<Task<bool>> condition) => WaitAsync(EventKind.Detected, what, condition);
@@ -47,103 +73,55 @@ public sealed class DrillRun(LocalCluster cluster, KubeClient client, SteadyLoad
     /// <summary>Waits for something else that must happen.</summary>
     public Task SeenAsync(string what, Func<Task<bool>> condition) => WaitAsync(EventKind.Seen, what, condition);
 
-    /// <summary>Lets the cluster continue as it is.</summary>
-    public Task StayAsync(TimeSpan duration) => Task.Delay(duration, time, cancellationToken);
+    /// <summary>Records something that must be true now.</summary>
+    public void Check(string what, bool holds) => timeline.Add(holds ? EventKind.Seen : EventKind.Missed, what);
 
-    /// <summary>Waits until a process of the kind leads, and returns its name.</summary>
-    public async Task<string> LeaderAsync(ProcessKind kind)
+    /// <summary>Lets the cluster continue as it is.</summary>
+    public Task StayAsync(TimeSpan duration) => Task.Delay(duration > TimeSpan.Zero ? duration : TimeSpan.Zero, time, cancellationToken);
+
+    /// <summary>Waits without recording it. Requests that fail are repeated, because the cluster may be broken.</summary>
+    public async Task UntilAsync(string what, Func<Task<bool>> condition)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(TimeLimit);
-        while (true)
+        var begin = timeline.Now;
+        while (!await HoldsAsync(condition))
         {
-            if (await cluster.FindLeaderAsync(kind, limit.Token) is { } leader) return leader;
-            await Task.Delay(PollInterval, time, limit.Token);
+            if (timeline.Now - begin > TimeLimit) throw new MissedException(what);
+            await Task.Delay(PollInterval, time, cancellationToken);
         }
     }
 
-    /// <summary>Another instance of the component leads.</summary>
-    public Func<Task<bool>> LeaderIsNot(string name) => async () =>
-        await cluster.FindLeaderAsync(cluster.Process(name).Spec.Kind, cancellationToken) is { } leader && leader != name;
-
-    /// <summary>Every client has sent a request after this call that succeeded.</summary>
-    public Func<Task<bool>> Works(RequestKind kind)
+    /// <summary>Reads until there is a result.</summary>
+    public async Task<T> ReadAsync<T>(string what, Func<Task<T?>> read)
+        where T : class
     {
-        var begin = timeline.Now;
-        return () => Task.FromResult(load.Requests.AllSucceedSince(kind, begin));
+        T? result = null;
+        await UntilAsync(what, async () => (result = await read()) is not null);
+        return result!;
     }
 
-    /// <summary>A client has sent a request after this call that failed.</summary>
-    public Func<Task<bool>> Fails(RequestKind kind)
+    /// <summary>Repeats a request until it succeeds.</summary>
+    public Task DoAsync(string what, Func<Task> request) => UntilAsync(what, async () =>
     {
-        var begin = timeline.Now;
-        return () => Task.FromResult(load.Requests.AnyFailsSince(kind, begin));
-    }
+        await request();
+        return true;
+    });
 
-    /// <summary>A new Deployment becomes available. This needs the store, an API server, the controller manager, the scheduler and a
-    /// kubelet.</summary>
-    public Func<Task<bool>> Deploys(string name) => IsRolledOut(name, version: 1, replicas: 1);
-
-    /// <summary>A Deployment that is created or changed by the first call is complete.</summary>
-    public Func<Task<bool>> IsRolledOut(string name, int version, int replicas)
-    {
-        var isApplied = false;
-        return async () =>
-        {
-            if (!isApplied)
-                await _workload.ApplyDeploymentAsync(name, DrillWorkload.Deployment(name, version, replicas), cancellationToken);
-            isApplied = true;
-            return await IsRolledOut(name)();
-        };
-    }
-
-    /// <summary>All pods of a Deployment are of its newest version and available.</summary>
-    public Func<Task<bool>> IsRolledOut(string name) => async () => (await _workload.RolloutAsync(name, cancellationToken)).IsDone;
-
-    /// <summary>How many pods of a Deployment are of its newest version.</summary>
-    public async Task<int> UpdatedReplicasAsync(string name)
-    {
-        var deployment = await client.Resource<Deployment>().GetAsync(DrillWorkload.Namespace, name, cancellationToken);
-        var isObserved = deployment.Status?.ObservedGeneration >= deployment.Metadata?.Generation;
-        return isObserved ? deployment.Status?.UpdatedReplicas ?? 0 : 0;
-    }
-
-    public async Task<bool> IsHealthyAsync(string name) =>
-        (await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)).First(p => p.Process.Name == name).IsHealthy;
-
-    private async Task CommandAsync(EventKind kind, string command)
-    {
-        _lastCommand = timeline.Now;
-        timeline.Add(kind, "mk " + command);
-        await ClusterCommand.RunAsync(cluster, command, cancellationToken);
-        // It takes a while to fill a disk. The failure begins when it is full.
-        if (kind == EventKind.Break) _lastCommand = timeline.Now;
-    }
+    private async Task RunAsync(string command) => (await ClusterCommand.RunAsync(cluster, command, time)).Require();
 
     private async Task WaitAsync(EventKind kind, string what, Func<Task<bool>> condition)
     {
-        while (!await HoldsAsync(condition))
-        {
-            if (timeline.Now - _lastCommand > TimeLimit)
-            {
-                timeline.Add(EventKind.Missed, what, timeline.Now - _lastCommand);
-                return;
-            }
-
-            await Task.Delay(PollInterval, time, cancellationToken);
-        }
-
+        await UntilAsync(what, condition);
         timeline.Add(kind, what, timeline.Now - _lastCommand);
     }
 
-    /// <summary>The API may not respond while the cluster is broken.</summary>
-    private static async Task<bool> HoldsAsync(Func<Task<bool>> condition)
+    private async Task<bool> HoldsAsync(Func<Task<bool>> condition)
     {
         try
         {
             return await condition();
         }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException)
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException
+            || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             return false;
         }

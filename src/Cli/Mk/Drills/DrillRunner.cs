@@ -27,21 +27,12 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         await using var load = new SteadyLoad(cluster, service, drill.Watches, timeline, time);
         timeline.Add(EventKind.Load, $"clients write, read and use a Service; {drill.Watches} of them watch");
         var run = new DrillRun(cluster, client, load, timeline, time, cancellationToken);
-        try
-        {
-            await run.StayAsync(Calm);
-            await drill.RunAsync(run);
-        }
-        finally
-        {
-            // Also after an interruption: a drill leaves nothing broken.
-            await RepairAsync();
-        }
-
+        await run.StayAsync(Calm);
+        await StepsAsync(drill, run, timeline);
         await RecoveryAsync(timeline, cancellationToken);
         await run.StayAsync(Calm);
         var duration = timeline.Now;
-        var result = await load.StopAsync(cancellationToken);
+        var result = await load.StopAsync(client, cancellationToken);
         var requests = load.Requests.ToList();
         return new DrillReport
         {
@@ -56,6 +47,25 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
             Requests = requests,
             RestartedPods = PodAudit.Compare(before, await PodAudit.ReadAsync(client, cancellationToken), run.LostNodes),
         };
+    }
+
+    /// <summary>The first step that fails ends the steps, because the following ones depend on it.</summary>
+    private async Task StepsAsync(Drill drill, DrillRun run, Timeline timeline)
+    {
+        try
+        {
+            await drill.RunAsync(run);
+        }
+        catch (Exception e) when (e is MissedException or ClusterException)
+        {
+            run.CancellationToken.ThrowIfCancellationRequested();
+            timeline.Add(EventKind.Missed, e.Message);
+        }
+        finally
+        {
+            // Also after an interruption: a drill leaves nothing broken.
+            await RepairAsync();
+        }
     }
 
     private async Task RequireHealthyAsync(CancellationToken cancellationToken)

@@ -81,8 +81,7 @@ public sealed class ClusterFaults
     /// <exception cref="ClusterException">There is no such process or node.</exception>
     public async Task<IReadOnlyList<Fault>> HealAsync(string? name, CancellationToken cancellationToken)
     {
-        var isNode = Enumerable.Range(1, _cluster.Spec.Nodes).Any(n => ClusterNetwork.NodeName(n) == name);
-        var process = name is null || isNode ? null : _cluster.Process(name).Spec;
+        var process = name is null || _cluster.NodeNumber(name) > 0 ? null : _cluster.Process(name).Spec;
         if (!File.Exists(RecordFile)) return [];
         using var _ = await LockAsync(cancellationToken).ConfigureAwait(false);
         var before = Read();

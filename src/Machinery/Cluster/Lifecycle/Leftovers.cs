@@ -11,7 +11,7 @@ internal static partial class Leftovers
     private const int DetachLazily = 2;
 
     /// <summary>Kills the shims and removes the mounts. Returns how many there were.</summary>
-    public static Cleared Clear(ClusterPaths paths) => new(KillShims(paths), Unmount(paths));
+    public static Cleared Clear(ClusterPaths paths) => new(KillShims(Path.Combine(paths.Root, "nodes")), Unmount(paths));
 
     /// <summary>Removes the cgroups of all nodes on this machine, except those that still contain processes.</summary>
     public static void RemoveCgroups()
@@ -40,12 +40,13 @@ internal static partial class Leftovers
         };
     }
 
-    private static int KillShims(ClusterPaths paths)
+    /// <summary>Kills the shims whose command line contains a path, and their containers. Returns how many there were.</summary>
+    public static int KillShims(string path)
     {
         var killed = 0;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
-            if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var pid) || !IsShim(pid, paths)) continue;
+            if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var pid) || !IsShim(pid, path)) continue;
             foreach (var child in Children(pid)) Signal.Kill.Send(child);
             Signal.Kill.Send(pid);
             killed++;
@@ -54,13 +55,13 @@ internal static partial class Leftovers
         return killed;
     }
 
-    private static bool IsShim(int pid, ClusterPaths paths)
+    private static bool IsShim(int pid, string path)
     {
         try
         {
             var command = File.ReadAllText($"/proc/{pid}/cmdline");
             return command.Contains("containerd-shim", StringComparison.Ordinal)
-                && command.Contains(Path.Combine(paths.Root, "nodes"), StringComparison.Ordinal);
+                && command.Contains(path, StringComparison.Ordinal);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

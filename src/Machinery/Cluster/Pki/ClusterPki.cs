@@ -10,6 +10,9 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     private int _issued;
     private bool _isRenewal;
 
+    /// <summary>For how long the certificates are valid. Authorities are valid for ten years.</summary>
+    public TimeSpan Validity { get; init; } = TimeSpan.FromDays(365);
+
     /// <summary>Returns how many certificates were issued.</summary>
     public int Ensure(PkiPlan plan)
     {
@@ -89,7 +92,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     {
         var (certificate, key) = (paths.PkiFile(name + ".crt"), paths.PkiFile(name + ".key"));
         if (!_isRenewal && File.Exists(certificate) && File.Exists(key)) return;
-        authority.Issue(spec).Save(certificate, key);
+        authority.Issue(spec with { Validity = Validity }).Save(certificate, key);
         _issued++;
     }
 
@@ -98,7 +101,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     {
         var file = paths.Kubeconfig(component);
         if (!_isRenewal && File.Exists(file)) return;
-        var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups });
+        var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups, Validity = Validity });
         PemFiles.WritePrivate(file, Kubeconfig.Text(server, File.ReadAllText(paths.PkiFile("ca.crt")), user, issued));
         _issued++;
     }

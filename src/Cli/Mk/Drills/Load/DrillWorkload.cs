@@ -18,70 +18,36 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
     /// <summary>The label of the objects that the load writes, as a selector.</summary>
     public const string Written = "mk-drill=written";
 
-    private const string WebService = """
-        apiVersion: v1
-        kind: Service
-        metadata:
-          name: web
-        spec:
-          type: NodePort
-          selector:
-            app: web
-          ports:
-          - port: 80
-            targetPort: 8080
-        """;
-
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>The manifest of a Deployment of the example's web server. Its pods stay ready when the machine is busy, because a drill
-    /// measures the cluster.</summary>
-    /// <param name="version">1 or 2: what the servers respond.</param>
-    public static string Deployment(string name, int version, int replicas) => $"""
-        apiVersion: apps/v1
-        kind: Deployment
-        metadata:
-          name: {name}
-        spec:
-          replicas: {replicas}
-          selector:
-            matchLabels:
-              app: {name}
-          template:
-            metadata:
-              labels:
-                app: {name}
-            spec:
-              terminationGracePeriodSeconds: 5
-              tolerations:
-              - key: node.kubernetes.io/unreachable
-                operator: Exists
-                effect: NoExecute
-                tolerationSeconds: 5
-              topologySpreadConstraints:
-              - maxSkew: 1
-                topologyKey: kubernetes.io/hostname
-                whenUnsatisfiable: ScheduleAnyway
-                labelSelector:
-                  matchLabels:
-                    app: {name}
-              containers:
-              - name: web
-                image: mk-web:{version}
-                imagePullPolicy: IfNotPresent
-                readinessProbe:
-                  httpGet:
-                    path: /
-                    port: 8080
-                  periodSeconds: 1
-                  timeoutSeconds: 10
-                  failureThreshold: 10
-                resources:
-                  requests:
-                    cpu: 10m
-                    memory: 16Mi
-        """;
+    /// <summary>An object of the load, with one value.</summary>
+    public static ConfigMap WrittenObject(string name, string key, string value) => new()
+    {
+        ApiVersion = "v1",
+        Kind = "ConfigMap",
+        Metadata = new ObjectMeta
+        {
+            Name = name,
+            Namespace = Namespace,
+            Labels = new Dictionary<string, string> { ["mk-drill"] = "written" },
+        },
+        Data = new Dictionary<string, string> { [key] = value },
+    };
+
+    /// <summary>The response of a Service over a new connection; null if there is none.</summary>
+    public static async Task<string?> GetAsync(Uri url, CancellationToken cancellationToken)
+    {
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
+        try
+        {
+            return await http.GetStringAsync(url, cancellationToken);
+        }
+        catch (Exception e) when (e is HttpRequestException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
 
     /// <summary>Creates what is missing, removes the objects of earlier drills, and waits until all pods are available.</summary>
     /// <returns>The URL of the Service at the first node.</returns>
@@ -89,26 +55,21 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
     public async Task<Uri> EnsureAsync(CancellationToken cancellationToken)
     {
         var begin = time.GetTimestamp();
+        Uri? url = null;
         while (true)
         {
             string missing;
             try
             {
-                await ApplyAsync("/api/v1/namespaces/" + Namespace,
-                    "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: " + Namespace, cancellationToken);
-                await ApplyDeploymentAsync("web", Deployment("web", version: 1, replicas: 3), cancellationToken);
-                await ApplyAsync($"/api/v1/namespaces/{Namespace}/services/web", WebService, cancellationToken);
-                await client.Resource<ConfigMap>().DeleteCollectionAsync(Namespace, new ListOptions { LabelSelector = Written }, null,
-                    cancellationToken);
-                var rollout = await RolloutAsync("web", cancellationToken);
-                var url = await UrlAsync(cancellationToken);
+                url ??= await ResetAsync(cancellationToken);
+                var rollout = await RolloutAsync(App.Web, cancellationToken);
                 if (rollout.IsDone && await RespondsAsync(url, cancellationToken)) return url;
                 missing = rollout.IsDone ? "the Service does not respond" : rollout.Text;
             }
             catch (StatusException e) when (e.IsNamespaceTerminating || e.IsConflict || e.IsNotFound || e.Code is 429 or >= 500)
             {
                 // The namespace of an earlier drill is still being deleted.
-                missing = e.Message;
+                (missing, url) = (e.Message, null);
             }
 
             if (time.GetElapsedTime(begin) > TimeLimit) throw new CommandException("the pods of the drill do not start: " + missing);
@@ -116,11 +77,26 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
         }
     }
 
-    public Task ApplyDeploymentAsync(string name, string manifest, CancellationToken cancellationToken) =>
-        ApplyAsync($"/apis/apps/v1/namespaces/{Namespace}/deployments/{name}", manifest, cancellationToken);
+    public Task ApplyAsync(App app, CancellationToken cancellationToken) =>
+        ApplyAsync($"/apis/apps/v1/namespaces/{Namespace}/deployments/{app.Name}", app.Deployment, cancellationToken);
 
-    public async Task<RolloutStatus> RolloutAsync(string name, CancellationToken cancellationToken) =>
-        RolloutStatus.Of(await client.Resource<Deployment>().GetAsync(Namespace, name, cancellationToken));
+    /// <returns>The URL of the Service at the first node.</returns>
+    public async Task<Uri> ExposeAsync(App app, CancellationToken cancellationToken)
+    {
+        await ApplyAsync($"/api/v1/namespaces/{Namespace}/services/{app.Name}", app.Service, cancellationToken);
+        return await UrlAsync(app.Name, cancellationToken);
+    }
+
+    public async Task<RolloutStatus> RolloutAsync(App app, CancellationToken cancellationToken) =>
+        RolloutStatus.Of(await client.Resource<Deployment>().GetAsync(Namespace, app.Name, cancellationToken));
+
+    /// <summary>Deletes Deployments and Services, and does not wait for their pods.</summary>
+    public async Task DeleteAppsAsync(string selector, CancellationToken cancellationToken)
+    {
+        var selection = new ListOptions { LabelSelector = selector };
+        await client.Resource<Deployment>().DeleteCollectionAsync(Namespace, selection, null, cancellationToken);
+        await client.Resource<Service>().DeleteCollectionAsync(Namespace, selection, null, cancellationToken);
+    }
 
     /// <summary>Deletes the namespace, and does not wait for it.</summary>
     public Task DeleteAsync(CancellationToken cancellationToken) =>
@@ -129,22 +105,31 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
     /// <summary>The proxies may not know the pods yet, or only some of them.</summary>
     private static async Task<bool> RespondsAsync(Uri url, CancellationToken cancellationToken)
     {
-        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(2) };
-        http.DefaultRequestHeaders.ConnectionClose = true;
-        try
+        for (var i = 0; i < 10; i++)
         {
-            for (var i = 0; i < 10; i++) await http.GetStringAsync(url, cancellationToken);
-            return true;
+            if (await GetAsync(url, cancellationToken) is null) return false;
         }
-        catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
-        {
-            return false;
-        }
+
+        return true;
     }
 
-    private async Task<Uri> UrlAsync(CancellationToken cancellationToken)
+    private async Task<Uri> ResetAsync(CancellationToken cancellationToken)
     {
-        var service = await client.Resource<Service>().GetAsync(Namespace, "web", cancellationToken);
+        await ApplyAsync("/api/v1/namespaces/" + Namespace,
+            "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: " + Namespace, cancellationToken);
+        // Only a creation is refused in a namespace that is being deleted, and the objects below may still exist.
+        await client.Resource<ConfigMap>().CreateAsync(WrittenObject($"probe-{Guid.NewGuid():N}", "key", ""),
+            new WriteOptions { DryRun = true }, cancellationToken);
+        await client.Resource<ConfigMap>().DeleteCollectionAsync(Namespace, new ListOptions { LabelSelector = Written }, null,
+            cancellationToken);
+        await DeleteAppsAsync(App.OfSteps, cancellationToken);
+        await ApplyAsync(App.Web, cancellationToken);
+        return await ExposeAsync(App.Web, cancellationToken);
+    }
+
+    private async Task<Uri> UrlAsync(string name, CancellationToken cancellationToken)
+    {
+        var service = await client.Resource<Service>().GetAsync(Namespace, name, cancellationToken);
         return new Uri($"http://{ClusterNetwork.NodeIp(1)}:{service.Spec!.Ports![0].NodePort}/");
     }
 

@@ -1,75 +1,61 @@
+using System.Globalization;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Cli.Mk.Drills.Load;
 
-/// <summary>A client that lists once and then watches, like an informer, and counts what an informer must never see.</summary>
-internal sealed class ObjectWatcher(ResourceClient<PartialObject> objects, string ns, TimeProvider time)
+/// <summary>A client that lists the objects of the load once and then watches them, like an informer.</summary>
+internal sealed class ObjectWatcher(ResourceClient<PartialObject> objects, WatchAudit audit, TimeProvider time)
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
-    private readonly HashSet<string> _seen = [];
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
+    private static readonly ListOptions Selection = new() { LabelSelector = DrillWorkload.Written };
 
-    /// <summary>New objects that were reported twice.</summary>
-    public int Duplicates { get; private set; }
+    public static long Revision(string? resourceVersion) => long.Parse(resourceVersion!, CultureInfo.InvariantCulture);
 
-    /// <summary>How often the connection broke or was refused.</summary>
-    public int Interruptions { get; private set; }
+    /// <summary>The revision of each object, by name.</summary>
+    public static Dictionary<string, long> Revisions(IEnumerable<IKubeObject> listed) =>
+        listed.ToDictionary(o => o.Name, o => Revision(o.ResourceVersion));
 
-    /// <summary>More than one means that the server could not continue the watch.</summary>
-    public int Lists { get; private set; }
-
+    /// <summary>Returns when cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        string? version = null;
+        var isListed = false;
         while (!cancellationToken.IsCancellationRequested)
         {
             try
             {
-                version ??= await ListAsync(cancellationToken);
-                var options = new ListOptions
-                {
-                    LabelSelector = DrillWorkload.Written,
-                    ResourceVersion = version,
-                    AllowWatchBookmarks = true,
-                };
-                await foreach (var change in objects.WatchAsync(ns, options, cancellationToken))
-                {
-                    version = change.Object.Metadata.ResourceVersion;
-                    if (change.Type == WatchEventType.Added && !See(change.Object.Metadata.Name!)) Duplicates++;
-                }
+                if (!isListed) await ListAsync(cancellationToken);
+                isListed = true;
+                await WatchAsync(cancellationToken);
             }
             catch (StatusException e) when (e.IsExpired)
             {
-                version = null;
+                isListed = false;
             }
-            catch (Exception e) when (e is StatusException or HttpRequestException or IOException)
+            catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
             {
-                Interruptions++;
-                await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (!cancellationToken.IsCancellationRequested) audit.Interrupted();
             }
-            catch (OperationCanceledException)
-            {
-                return;
-            }
+
+            await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
-    /// <summary>How many of these objects were neither listed nor reported.</summary>
-    public int CountMissing(IEnumerable<string> names)
+    private async Task ListAsync(CancellationToken cancellationToken)
     {
-        lock (_seen) return names.Count(n => !_seen.Contains(n));
+        var list = await objects.ListAsync(DrillWorkload.Namespace, Selection, cancellationToken);
+        audit.Listed(Revision(list.ResourceVersion), Revisions(list.Items));
     }
 
-    private async Task<string> ListAsync(CancellationToken cancellationToken)
+    private async Task WatchAsync(CancellationToken cancellationToken)
     {
-        var list = await objects.ListAsync(ns, new ListOptions { LabelSelector = DrillWorkload.Written }, cancellationToken);
-        Lists++;
-        foreach (var item in list.Items) See(item.Metadata.Name!);
-        return list.ResourceVersion;
-    }
-
-    private bool See(string name)
-    {
-        lock (_seen) return _seen.Add(name);
+        var options = Selection with
+        {
+            ResourceVersion = audit.Position.ToString(CultureInfo.InvariantCulture),
+            AllowWatchBookmarks = true,
+        };
+        await foreach (var change in objects.WatchAsync(DrillWorkload.Namespace, options, cancellationToken))
+            audit.Reported(change.Type, change.Object.Name, Revision(change.Object.ResourceVersion));
     }
 }

@@ -13,7 +13,7 @@ public static class PodAudit
     /// <summary>The pods of the Service and of the add-ons.</summary>
     public static async Task<IReadOnlyList<AuditedPod>> ReadAsync(KubeClient client, CancellationToken cancellationToken)
     {
-        var service = await client.Resource<Pod>().ListAsync(DrillWorkload.Namespace, new ListOptions { LabelSelector = "app=web" },
+        var service = await client.Resource<Pod>().ListAsync(DrillWorkload.Namespace, new ListOptions { LabelSelector = App.Web.Selector },
             cancellationToken);
         var system = await client.Resource<Pod>().ListAsync("kube-system", null, cancellationToken);
         return [.. service.Items.Concat(system.Items).Where(p => p.Metadata?.DeletionTimestamp is null).Select(p => new AuditedPod(

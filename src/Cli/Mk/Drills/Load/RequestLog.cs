@@ -5,7 +5,7 @@ namespace MiniKube.Cli.Mk.Drills.Load;
 [JsonConverter(typeof(JsonStringEnumConverter<RequestKind>))]
 public enum RequestKind
 {
-    /// <summary>Creates an object.</summary>
+    /// <summary>Adds a value to a ConfigMap.</summary>
     Write,
 
     /// <summary>Lists pods.</summary>

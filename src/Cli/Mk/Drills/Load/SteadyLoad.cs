@@ -1,18 +1,18 @@
-using System.Collections.Concurrent;
-using System.Globalization;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Drills.Load;
 
-/// <summary>Clients that write, read, watch and use a Service all the time, and record how they are served.</summary>
+/// <summary>Clients that write, read, watch and use a Service all the time, and record how they are served. Their requests are never
+/// cancelled, but each has a time limit.</summary>
 public sealed class SteadyLoad : IAsyncDisposable
 {
     private const int Writers = 2;
+    private const int SharingClients = 3;
     private const int WatchesPerClient = 25;
     private static readonly TimeSpan WriteInterval = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan ReadInterval = TimeSpan.FromMilliseconds(500);
@@ -24,9 +24,8 @@ public sealed class SteadyLoad : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly CancellationTokenSource _stopRequests = new();
     private readonly CancellationTokenSource _stopWatches = new();
-    private readonly List<KubeClient> _clients = [];
-    private readonly List<ObjectWatcher> _watchers = [];
-    private readonly ConcurrentBag<string> _acknowledged = [];
+    private readonly List<KubeClient> _clients;
+    private readonly SharedHistory _history = new();
     private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = RequestLimit };
     private readonly Task _requests;
     private readonly Task _watches;
@@ -38,45 +37,48 @@ public sealed class SteadyLoad : IAsyncDisposable
         (_timeline, _time) = (timeline, time);
         _http.DefaultRequestHeaders.ConnectionClose = true;
         var options = new KubeClientOptions { Timeout = RequestLimit, UserAgent = "mk-drill" };
-        for (var i = 0; i < watches; i++)
-        {
-            if (i % WatchesPerClient == 0) _clients.Add(KubeClient.FromKubeConfig(cluster.Paths.AdminKubeconfig, options));
-            _watchers.Add(new ObjectWatcher(Written(_clients[^1]), DrillWorkload.Namespace, time));
-        }
-
-        _watches = Task.WhenAll(_watchers.Select(w => w.RunAsync(_stopWatches.Token)));
+        // Each has a connection of its own, so that the load balancer spreads them over the API servers.
+        _clients = [.. Enumerable.Range(0, Math.Max(SharingClients, watches / WatchesPerClient))
+            .Select(_ => KubeClient.FromKubeConfig(cluster.Paths.AdminKubeconfig, options))];
+        Watches = [.. Enumerable.Range(0, watches).Select(_ => new WatchAudit())];
+        _watches = Task.WhenAll(Watches.Select(WatchAsync));
         _requests = Task.WhenAll([
-            .. Enumerable.Range(1, Writers).Select(WriteAsync),
+            .. Enumerable.Range(0, Writers).Select(WriteAsync),
+            .. Enumerable.Range(0, SharingClients).Select(ShareAsync),
             RepeatAsync(RequestKind.Read, ReadInterval,
-                token => _clients[0].Resource<Pod>().ListAsync(DrillWorkload.Namespace, null, token)),
-            RepeatAsync(RequestKind.Service, ServiceInterval, token => _http.GetStringAsync(service, token)),
+                () => _clients[^1].Resource<Pod>().ListAsync(DrillWorkload.Namespace, null, CancellationToken.None)),
+            RepeatAsync(RequestKind.Service, ServiceInterval, () => _http.GetStringAsync(service, CancellationToken.None)),
         ]);
     }
 
     public RequestLog Requests { get; } = new();
 
+    public WriteLedger Writes { get; } = new();
+
+    public IReadOnlyList<WatchAudit> Watches { get; }
+
+    /// <summary>Announces that the store, which must be down, is going to be restored from a backup.</summary>
+    /// <param name="backup">A moment before the backup was taken.</param>
+    public void RollBack(TimeSpan backup)
+    {
+        Writes.RollBack(backup, _timeline.Now);
+        _history.RollBack();
+    }
+
     /// <summary>Stops the requests, gives the watches time to catch up, and compares what was acknowledged with what is there.</summary>
-    public async Task<LoadResult> StopAsync(CancellationToken cancellationToken)
+    public async Task<LoadResult> StopAsync(KubeClient client, CancellationToken cancellationToken)
     {
         await _stopRequests.CancelAsync();
         await _requests;
-        var acknowledged = _acknowledged.ToList();
         var begin = _time.GetTimestamp();
-        while (_watchers.Exists(w => w.CountMissing(acknowledged) > 0) && _time.GetElapsedTime(begin) < WatchLimit)
-            await Task.Delay(ReadInterval, _time, cancellationToken);
-        await _stopWatches.CancelAsync();
-        await _watches;
-        var stored = await Written(_clients[0]).ListAsync(DrillWorkload.Namespace, null, cancellationToken);
-        return new LoadResult
+        while (true)
         {
-            Acknowledged = acknowledged.Count,
-            Lost = acknowledged.Except(stored.Items.Select(i => i.Metadata.Name!)).Count(),
-            Watches = _watchers.Count,
-            MissedEvents = _watchers.Sum(w => w.CountMissing(acknowledged)),
-            DuplicateEvents = _watchers.Sum(w => w.Duplicates),
-            Interruptions = _watchers.Sum(w => w.Interruptions),
-            RepeatedLists = _watchers.Sum(w => Math.Max(0, w.Lists - 1)),
-        };
+            var stored = await client.Resource<ConfigMap>().ListAsync(DrillWorkload.Namespace,
+                new ListOptions { LabelSelector = DrillWorkload.Written }, cancellationToken);
+            var result = Judge(stored.Items);
+            if (result is { Lost: 0, MissedEvents: 0, StaleWatches: 0 } || _time.GetElapsedTime(begin) > WatchLimit) return result;
+            await Task.Delay(ReadInterval, _time, cancellationToken);
+        }
     }
 
     public async ValueTask DisposeAsync()
@@ -90,31 +92,67 @@ public sealed class SteadyLoad : IAsyncDisposable
         _stopWatches.Dispose();
     }
 
-    private static ResourceClient<PartialObject> Written(KubeClient client) => client.Metadata(BuiltInResources.Of<ConfigMap>());
+    private LoadResult Judge(IReadOnlyList<ConfigMap> stored)
+    {
+        var (lost, rolledBack) = Writes.Missing(stored);
+        var (objects, revisions) = (ObjectWatcher.Revisions(stored), Writes.Revisions());
+        return new LoadResult
+        {
+            Acknowledged = Writes.Count,
+            Lost = lost,
+            RolledBack = rolledBack,
+            Watches = Watches.Count,
+            MissedEvents = Watches.Sum(w => w.CountMissed(revisions)),
+            DuplicateEvents = Watches.Sum(w => w.Duplicates),
+            StaleWatches = Watches.Count(w => !w.Matches(objects)),
+            Interruptions = Watches.Sum(w => w.Interruptions),
+            RepeatedLists = Watches.Sum(w => w.RepeatedLists),
+            History = _history.Finish(),
+        };
+    }
+
+    private Task WatchAsync(WatchAudit audit, int number) =>
+        new ObjectWatcher(_clients[number % _clients.Count].Metadata(BuiltInResources.Of<ConfigMap>()), audit, _time)
+            .RunAsync(_stopWatches.Token);
 
     private Task WriteAsync(int writer)
     {
         var next = 0;
-        return RepeatAsync(RequestKind.Write, WriteInterval, async token =>
+        return RepeatAsync(RequestKind.Write, WriteInterval, async () =>
         {
-            // A write that failed may have happened nevertheless, so no name is used twice.
-            var name = string.Create(CultureInfo.InvariantCulture, $"write-{writer}-{++next}");
-            var label = DrillWorkload.Written.Split('=');
-            var written = new ConfigMap
-            {
-                Metadata = new ObjectMeta
-                {
-                    Name = name,
-                    Namespace = DrillWorkload.Namespace,
-                    Labels = new Dictionary<string, string> { [label[0]] = label[1] },
-                },
-            };
-            await _clients[0].Resource<ConfigMap>().CreateAsync(written, token);
-            _acknowledged.Add(name);
+            // A write that failed may have happened nevertheless, so no number is used twice.
+            var (write, sent) = (new Write(writer, next++), _timeline.Now);
+            var written = await SendAsync(_clients[writer].Resource<ConfigMap>(), write);
+            Writes.Add(write, ObjectWatcher.Revision(written.Metadata!.ResourceVersion), sent, _timeline.Now);
         }, writer);
     }
 
-    private async Task RepeatAsync(RequestKind kind, TimeSpan interval, Func<CancellationToken, Task> send, int client = 0)
+    private static async Task<ConfigMap> SendAsync(ResourceClient<ConfigMap> objects, Write write)
+    {
+        try
+        {
+            var patch = new JsonObject { ["data"] = new JsonObject { [write.Key] = "" } };
+            return await objects.PatchAsync(DrillWorkload.Namespace, write.Object, PatchKind.Merge, patch, null, CancellationToken.None);
+        }
+        catch (StatusException e) when (e.IsNotFound)
+        {
+            return await objects.CreateAsync(DrillWorkload.WrittenObject(write.Object, write.Key, ""), CancellationToken.None);
+        }
+    }
+
+    /// <summary>All these clients begin their steps at the same moments, so that their operations overlap.</summary>
+    private async Task ShareAsync(int number)
+    {
+        var client = new SharedClient($"client{number}", _clients[number], _history, Writes, _timeline);
+        while (!_stopRequests.IsCancellationRequested)
+        {
+            await client.StepAsync();
+            var rest = TimeSpan.FromTicks(ReadInterval.Ticks - (_timeline.Now.Ticks % ReadInterval.Ticks));
+            await Task.Delay(rest, _time, _stopRequests.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task RepeatAsync(RequestKind kind, TimeSpan interval, Func<Task> send, int client = 0)
     {
         while (!_stopRequests.IsCancellationRequested)
         {
@@ -122,11 +160,7 @@ public sealed class SteadyLoad : IAsyncDisposable
             string? error = null;
             try
             {
-                await send(_stopRequests.Token);
-            }
-            catch (Exception) when (_stopRequests.IsCancellationRequested)
-            {
-                return;
+                await send();
             }
             catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
             {
@@ -158,15 +192,24 @@ public sealed record LoadResult
     /// <summary>The number of acknowledged writes that were lost.</summary>
     public int Lost { get; init; }
 
+    /// <summary>Acknowledged writes that are gone because a backup from before them was restored.</summary>
+    public int RolledBack { get; init; }
+
     public int Watches { get; init; }
 
     /// <summary>Acknowledged writes that a watch did not report, over all watches.</summary>
     public int MissedEvents { get; init; }
 
+    /// <summary>Events that were reported twice or out of order.</summary>
     public int DuplicateEvents { get; init; }
+
+    /// <summary>Watches whose client ended with other objects than the store has.</summary>
+    public int StaleWatches { get; init; }
 
     public int Interruptions { get; init; }
 
     /// <summary>Watches that could not be continued, so that their client had to list again.</summary>
     public int RepeatedLists { get; init; }
+
+    public HistoryResult History { get; init; } = new(0, 0, []);
 }

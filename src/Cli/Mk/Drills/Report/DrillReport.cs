@@ -53,7 +53,9 @@ public sealed record DrillReport
         .. Events.Where(e => e.Kind == EventKind.Missed).Select(e => $"did not happen: {e.Text}"),
         .. Count(Load.Lost, "acknowledged writes are lost"),
         .. Count(Load.MissedEvents, "events were not reported to watches"),
-        .. Count(Load.DuplicateEvents, "events were reported twice to watches"),
+        .. Count(Load.DuplicateEvents, "events were reported twice or out of order to watches"),
+        .. Count(Load.StaleWatches, "watches ended with other objects than the store has"),
+        .. Load.History.Violations,
         .. RestartedPods.Select(p => p + " without cause"),
     ];
 

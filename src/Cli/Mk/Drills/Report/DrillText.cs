@@ -45,7 +45,7 @@ public static class DrillText
         {
             "  " + Name(s.Kind), Number(s.Total), Number(s.Failed), Seconds(s.Slowest), Errors(s),
         }));
-        var text = new StringBuilder($"\n{table}\n  {Watches(report.Load)}\n\n");
+        var text = new StringBuilder($"\n{table}\n{string.Concat(Guarantees(report.Load).Select(line => $"  {line}\n"))}\n");
         string[] numbers =
         [
             .. Time("noticed", report.Detected), .. Time("recovered", report.Recovered),
@@ -60,9 +60,15 @@ public static class DrillText
     public static string Errors(ServedRequests served) =>
         served.Errors.Count == 0 ? "-" : string.Join(", ", served.Errors.Select(e => $"{e.Value} × {e.Key}"));
 
-    public static string Watches(LoadResult load) => string.Create(CultureInfo.InvariantCulture,
-        $"{load.Watches} watches: {load.MissedEvents} events missed, {load.DuplicateEvents} reported twice, ")
-        + string.Create(CultureInfo.InvariantCulture, $"{load.Interruptions} interruptions, {load.RepeatedLists} repeated lists");
+    /// <summary>What became of the watches, the shared objects and the writes, a line each.</summary>
+    public static IEnumerable<string> Guarantees(LoadResult load)
+    {
+        yield return $"{load.Watches} watches: {load.MissedEvents} events missed, {load.DuplicateEvents} twice or out of order, "
+            + $"{load.StaleWatches} stale, {load.Interruptions} interruptions, {load.RepeatedLists} repeated lists";
+        yield return $"{load.History.Operations} concurrent operations on shared objects, {load.History.Unanswered} of unknown outcome: "
+            + (load.History.Violations.Count == 0 ? "linearizable" : "NOT linearizable");
+        if (load.RolledBack > 0) yield return $"{load.RolledBack} acknowledged writes were newer than the backup, and are gone";
+    }
 
     private static string[] Time(string what, TimeSpan? after) => after is null ? [] : [$"{what} after {Seconds(after)}"];
 

@@ -19,6 +19,7 @@ public static class HtmlReport
         </style>
         <h1>{reports.Count(r => r.Passed)} of {reports.Count} drills passed</h1>
         <p class="quiet">{reports[0].StartedAt:yyyy-MM-dd HH:mm} UTC. Blue: requests that were answered. Red: requests that failed. The numbers refer to the events below each chart.</p>
+        {(reports.Count > 1 ? Overview(reports) : "")}
         {string.Concat(reports.Select(Section))}
         </html>
 
@@ -29,6 +30,19 @@ public static class HtmlReport
         using var reader = new StreamReader(typeof(HtmlReport).Assembly.GetManifestResourceStream("report.css")!);
         return reader.ReadToEnd();
     }
+
+    private static string Overview(IReadOnlyList<DrillReport> reports) => $"""
+        <table><tr><th>drill<th>verdict<th class="n">noticed<th class="n">recovered<th class="n">requests failed<th class="n">writes lost</tr>
+        {string.Concat(reports.Select(Row))}</table>
+        """;
+
+    private static string Row(DrillReport report) => $"""
+        <tr><td><a href="#{Html(report.Name)}">{Html(report.Title)}</a>
+        <td class="{(report.Passed ? "passed" : "failed")}">{(report.Passed ? "✓&nbsp;Passed" : "✗&nbsp;Failed")}
+        <td class="n">{DrillText.Seconds(report.Detected)}<td class="n">{DrillText.Seconds(report.Recovered)}
+        <td class="n">{report.Served.Sum(s => s.Failed)}<td class="n">{report.Load.Lost}</tr>
+
+        """;
 
     private static string Section(DrillReport report) => $"""
         <h2 id="{Html(report.Name)}">{Html(report.Title)} <small>{Html(report.Name)}</small></h2>
@@ -46,7 +60,7 @@ public static class HtmlReport
         {string.Concat(report.Events.Select(Row))}</table>
         <table><tr><th>requests<th class="n">sent<th class="n">failed<th class="n">slowest<th>errors</tr>
         {string.Concat(report.Served.Select(Row))}</table>
-        <p>{Html(DrillText.Watches(report.Load))}</p>
+        {string.Concat(DrillText.Guarantees(report.Load).Select(line => $"<p>{Html(line)}</p>"))}
 
         """;
 

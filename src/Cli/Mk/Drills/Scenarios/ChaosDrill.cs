@@ -5,9 +5,13 @@ namespace MiniKube.Cli.Mk.Drills.Scenarios;
 /// <summary>Random faults, one after the other, for some minutes.</summary>
 internal static class ChaosDrill
 {
+    /// <summary>The load keeps some bytes for each request and event, so its memory is bounded by this.</summary>
+    public const int MostMinutes = 240;
+
     public static Drill Of(int seed, TimeSpan duration) => new("chaos", $"Random faults for {duration.TotalMinutes:0.#} minutes, seed {seed}", """
-        After each repair, clients can write and use the Service again. At the end no acknowledged write is lost, no
-        watch has missed anything, and no pod was restarted.
+        After each repair, clients can write and use the Service again. At the end the operations of concurrent clients
+        are linearizable, every watch has reported each change once and in order, no acknowledged write is lost, and no
+        pod was restarted.
         """,
         async drill =>
         {
@@ -20,6 +24,7 @@ internal static class ChaosDrill
                 await drill.RepairAsync(step.Repair);
                 await drill.RecoveredAsync("writes succeed", drill.Works(RequestKind.Write));
                 await drill.RecoveredAsync("the Service responds", drill.Works(RequestKind.Service));
+                await drill.UntilAsync("all processes are healthy", async () => (await drill.StatusAsync()).All(p => p.IsHealthy));
             }
         })
     {

@@ -1,23 +1,25 @@
 using MiniKube.Cli.Mk.Drills.Load;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Drills.Scenarios;
 
-/// <summary>The control plane is down for longer than nodes may be silent.</summary>
+/// <summary>The failure that nobody notices: all members of the store are down.</summary>
 internal static class FrozenDrill
 {
-    public static Drill Drill { get; } = new("frozen", "The whole control plane is down for a minute", """
-        Pods run and traffic flows, so nobody is alerted; but nothing can be deployed, scaled or repaired. When the
-        control plane is back, all heartbeats are old. It must not take this for a failure of all nodes and evict
-        their pods.
+    public static Drill Drill { get; } = new("frozen", "Frozen, not dead: all members of the store die", """
+        Pods run, traffic flows and `kubectl get` is answered from the cache, so nobody is alerted; but nothing can be
+        deployed, scaled or rolled back. `mk doctor` names the cause within seconds.
         """,
         async drill =>
         {
-            await drill.BreakAsync($"kill {drill.ControlPlane}");
-            await drill.DetectedAsync("writes fail", drill.Fails(RequestKind.Write));
-            await drill.StayAsync(TimeSpan.FromSeconds(60));
+            var stores = string.Join(' ', drill.Names(ProcessKind.Store));
+            await drill.BreakAsync($"kill {stores}");
+            var writesFail = drill.Fails(RequestKind.Write);
+            await drill.DetectedAsync("`mk doctor` names the cause and the repair", drill.Says("doctor", $"mk start {stores}"));
+            await drill.SeenAsync("writes are refused", writesFail);
+            await drill.SeenAsync("reads are answered", drill.Works(RequestKind.Read));
             await drill.SeenAsync("the Service responds", drill.Works(RequestKind.Service));
-            await drill.RepairAsync($"start {drill.ControlPlane}");
+            await drill.RepairAsync($"start {stores}");
             await drill.RecoveredAsync("a new Deployment becomes available", drill.Deploys("after-frozen"));
-            await drill.StayAsync(TimeSpan.FromSeconds(10));
         });
 }
