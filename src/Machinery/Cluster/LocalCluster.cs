@@ -62,7 +62,8 @@ public sealed class LocalCluster
         NodeNumber(name) is > 0 and var node ? Processes.Where(p => p.Spec.Node == node) : [Process(name)];
 
     /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
-    public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)));
+    public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)),
+        ProcessFinder.NamespaceOf(ProcessesOf(node).First().Container is { } own ? $"/proc/{own.RequirePid()}" : "/proc/self"));
 
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);

@@ -11,7 +11,8 @@ internal static partial class Leftovers
     private const int DetachLazily = 2;
 
     /// <summary>Kills the shims and removes the mounts. Returns how many there were.</summary>
-    public static Cleared Clear(ClusterPaths paths) => new(KillShims(Path.Combine(paths.Root, "nodes")), Unmount(paths));
+    public static Cleared Clear(ClusterPaths paths) => new(KillShims(Path.Combine(paths.Root, "nodes"), ProcessFinder.OwnNamespace),
+        Unmount(paths));
 
     /// <summary>Removes the cgroups of all nodes on this machine, except those that still contain processes.</summary>
     public static void RemoveCgroups()
@@ -41,12 +42,14 @@ internal static partial class Leftovers
     }
 
     /// <summary>Kills the shims whose command line contains a path, and their containers. Returns how many there were.</summary>
-    public static int KillShims(string path)
+    /// <param name="pidNamespace">Where they run. Other clusters on this machine may use the same paths in their containers.</param>
+    public static int KillShims(string path, string? pidNamespace)
     {
         var killed = 0;
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), CultureInfo.InvariantCulture, out var pid) || !IsShim(pid, path)) continue;
+            if (ProcessFinder.NamespaceOf(folder) != pidNamespace) continue;
             foreach (var child in Children(pid)) Signal.Kill.Send(child);
             Signal.Kill.Send(pid);
             killed++;

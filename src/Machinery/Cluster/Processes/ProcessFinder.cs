@@ -30,7 +30,8 @@ internal sealed class ProcessFinder
     }
 
     /// <summary>Null if the process has ended, or may not be inspected.</summary>
-    private static string? NamespaceOf(string folder)
+    /// <param name="folder">That of the process in /proc.</param>
+    public static string? NamespaceOf(string folder)
     {
         try
         {
