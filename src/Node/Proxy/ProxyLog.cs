@@ -37,6 +37,9 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not forget UDP flows: {Problem}")]
     public static partial void ConntrackFailed(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not read the counters of the rules: {Problem}")]
+    public static partial void CountersNotRead(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed all rules and routes of the proxy")]
     public static partial void CleanedUp(this ILogger log);
 }

@@ -40,8 +40,12 @@ internal static class ProxyProcess
             () => loop.LastSynced is null ? "rules were not written yet" : null);
         checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz,
             () => policies.LastSynced is null ? "network policies were not written yet" : null);
-        await using var health = await ServeAsync(options.HealthzBindAddress, checks, null, logs, cancellationToken);
-        await using var metrics = await ServeAsync(options.MetricsBindAddress, checks, registry, logs, cancellationToken);
+        var connections = new EndpointConnections(commands, registry, TimeProvider.System, log);
+        await using var health = options.HealthzBindAddress.Length == 0 ? null
+            : await HealthServer.StartAsync(At(options.HealthzBindAddress), checks, null, logs, cancellationToken);
+        await using var metrics = options.MetricsBindAddress.Length == 0 ? null
+            : await HealthServer.StartAsync(At(options.MetricsBindAddress) with { BeforeMetrics = connections.RefreshAsync }, checks,
+                registry, logs, cancellationToken);
         await new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("policies", policies.RunAsync)
             .RunAsync(cancellationToken);
     }
@@ -56,12 +60,9 @@ internal static class ProxyProcess
         log.CleanedUp();
     }
 
-    private static async Task<HealthServer?> ServeAsync(string address, HealthChecks checks, MetricRegistry? registry, ILoggerFactory logs,
-        CancellationToken cancellationToken)
+    private static HealthServerOptions At(string address)
     {
-        if (address.Length == 0) return null;
         var endpoint = IPEndPoint.Parse(address);
-        var options = new HealthServerOptions { Address = endpoint.Address.ToString(), Port = endpoint.Port, Tls = false };
-        return await HealthServer.StartAsync(options, checks, registry, logs, cancellationToken);
+        return new HealthServerOptions { Address = endpoint.Address.ToString(), Port = endpoint.Port, Tls = false };
     }
 }

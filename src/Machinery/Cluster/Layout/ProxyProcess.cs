@@ -28,7 +28,7 @@ public static class ProxyProcess
                 $"--cluster-cidr={ClusterNetwork.PodCidr}",
                 $"--load-balancer-cidrs={ClusterNetwork.LoadBalancerCidr}",
                 $"--healthz-bind-address={address}",
-                "--metrics-bind-address=127.0.0.1:10249",
+                $"--metrics-bind-address={ClusterNetwork.NodeIp(n)}:10249",
             ],
         };
     }

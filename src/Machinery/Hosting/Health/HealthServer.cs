@@ -30,6 +30,9 @@ public sealed record HealthServerOptions
     /// <summary>Authorities of the clients that may read metrics; null lets anyone who reaches the port.</summary>
     public Func<X509Certificate2Collection>? ClientTrust { get; init; }
 
+    /// <summary>Updates metrics that are too costly to keep up to date while nobody reads them.</summary>
+    public Func<CancellationToken, Task>? BeforeMetrics { get; init; }
+
     /// <summary>The options that a component's flags ask for. Certificates are reloaded when their files change.</summary>
     /// <exception cref="IOException">A certificate cannot be read.</exception>
     /// <exception cref="FlagException">A certificate was given without its key, or a key without its certificate.</exception>
@@ -135,6 +138,7 @@ public sealed class HealthServer : IAsyncDisposable
         }
         else
         {
+            if (options.BeforeMetrics is { } update) await update(http.RequestAborted);
             http.Response.ContentType = MetricRegistry.ContentType;
             await http.Response.WriteAsync(metrics.Render(), http.RequestAborted);
         }
