@@ -66,6 +66,9 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "certificate of {Signer} was not renewed: {Problem}")]
     public static partial void CertificateNotRenewed(this ILogger log, string signer, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot read the certificate in {Kubeconfig}, keeping the current one: {Problem}")]
+    public static partial void KubeconfigNotReloaded(this ILogger log, string kubeconfig, string problem);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "session {Kind} {Path} failed: {Problem}")]
     public static partial void SessionFailed(this ILogger log, string kind, string path, string problem);
 

@@ -66,6 +66,14 @@ public sealed class ServerTests : IDisposable
         Assert.Equal(allowed, KubeletAuthorization.Allows(user, [group]));
 
     [Theory]
+    [InlineData("system:monitoring", "GET", "/metrics/resource", true)]
+    [InlineData("system:monitoring", "GET", "/pods", false)]
+    [InlineData("system:monitoring", "POST", "/metrics", false)]
+    [InlineData("system:nodes", "GET", "/metrics", false)]
+    public void Monitoring_may_only_read_metrics(string group, string method, string path, bool allowed) => Assert.Equal(allowed,
+        KubeletAuthorization.AllowsMonitoring([group], new DefaultHttpContext { Request = { Method = method, Path = path } }.Request));
+
+    [Theory]
     [InlineData("?command=ls&output=1", true, false)]
     [InlineData("?command=ls&stdout=true&stderr=true", true, true)]
     [InlineData("?command=ls&output=1&error=1&tty=1", true, false)]

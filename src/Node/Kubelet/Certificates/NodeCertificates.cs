@@ -1,4 +1,6 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -7,6 +9,8 @@ namespace MiniKube.Node.Kubelet.Certificates;
 /// <summary>The certificates of a running kubelet, and their renewal if it is enabled.</summary>
 public sealed class NodeCertificates(KubeletParts parts)
 {
+    private static readonly TimeSpan KubeconfigInterval = TimeSpan.FromSeconds(2);
+
     private readonly KubeletSettings _settings = parts.Settings;
     private readonly CertificateFile? _requested = parts.Settings.ServerTlsBootstrap ? NodeIdentity.Serving(parts.Settings) : null;
     private readonly Func<X509Certificate2> _configured = Configured(parts.Settings, parts.Time);
@@ -20,12 +24,36 @@ public sealed class NodeCertificates(KubeletParts parts)
     {
         var loops = new LoopGroup(parts.Time);
         if (_settings.RotateCertificates)
-            loops.Add("client certificate",
-                Rotation(NodeIdentity.Client(_settings), CertificateTemplate.Client(_settings.NodeName)).RunAsync);
+        {
+            var client = NodeIdentity.Client(_settings);
+            loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(_settings.NodeName)).RunAsync);
+            loops.Add("kubeconfig", stop => FollowKubeconfigAsync(client, stop));
+        }
         if (_requested is not null)
             loops.Add("serving certificate",
                 Rotation(_requested, CertificateTemplate.Serving(_settings.NodeName, _settings.NodeAddresses)).RunAsync);
         if (_settings.RotateCertificates || _requested is not null) await loops.RunAsync(cancellationToken);
+    }
+
+    /// <summary>An administrator may renew the certificate in the kubeconfig before the kubelet renews its own.</summary>
+    private async Task FollowKubeconfigAsync(CertificateFile client, CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(KubeconfigInterval, parts.Time);
+        DateTime seen = default;
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            var written = File.GetLastWriteTimeUtc(_settings.Kubeconfig);
+            if (written == seen) continue;
+            seen = written;
+            try
+            {
+                NodeIdentity.Offer(KubeConfigFile.Load(_settings.Kubeconfig), client, parts.Time);
+            }
+            catch (Exception e) when (e is KubeConfigException or CryptographicException or IOException)
+            {
+                parts.Log.KubeconfigNotReloaded(_settings.Kubeconfig, e.Message);
+            }
+        }
     }
 
     private CertificateRotation Rotation(CertificateFile file, CertificateTemplate template) =>

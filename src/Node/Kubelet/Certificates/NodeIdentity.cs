@@ -21,11 +21,18 @@ public static class NodeIdentity
     public static ClientConfig Load(KubeletSettings settings, TimeProvider time)
     {
         var config = KubeConfigFile.Load(settings.Kubeconfig);
-        if (!settings.RotateCertificates || config is not { ClientCertificate: { } certificate, ClientKey: { } key }) return config;
+        if (!settings.RotateCertificates || config is not { ClientCertificate: not null, ClientKey: not null }) return config;
         var file = Client(settings);
-        if (certificate.Path != file.Path) file.Offer(certificate.Read(), key.Read(), time.GetUtcNow());
+        Offer(config, file, time);
         var renewed = new PemSource(file.Path, null);
         return config with { ClientCertificate = renewed, ClientKey = renewed };
+    }
+
+    /// <summary>Copies the certificate of a kubeconfig to the file, if it is the newer one.</summary>
+    public static void Offer(ClientConfig config, CertificateFile file, TimeProvider time)
+    {
+        if (config is { ClientCertificate: { } certificate, ClientKey: { } key } && certificate.Path != file.Path)
+            file.Offer(certificate.Read(), key.Read(), time.GetUtcNow());
     }
 
     /// <summary>Writes the kubeconfig if there is none: requests a client certificate with the credentials of the bootstrap kubeconfig, and

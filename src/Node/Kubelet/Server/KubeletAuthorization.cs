@@ -1,4 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Http;
 
 namespace MiniKube.Node.Kubelet.Server;
 
@@ -11,6 +12,10 @@ public static class KubeletAuthorization
     private static readonly string[] Groups = ["system:masters", "kubeadm:cluster-admins"];
 
     public static bool Allows(string user, IReadOnlyCollection<string> groups) => Users.Contains(user) || groups.Any(Groups.Contains);
+
+    /// <summary>The group <c>system:monitoring</c> may read metrics, and nothing else.</summary>
+    public static bool AllowsMonitoring(IReadOnlyCollection<string> groups, HttpRequest request) =>
+        groups.Contains("system:monitoring") && HttpMethods.IsGet(request.Method) && request.Path.StartsWithSegments("/metrics");
 
     /// <summary>The user and groups that a client certificate names.</summary>
     public static (string User, IReadOnlyList<string> Groups) Identity(X509Certificate2 certificate)

@@ -83,7 +83,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
             return;
         }
         var (user, groups) = KubeletAuthorization.Identity(certificate);
-        if (KubeletAuthorization.Allows(user, groups))
+        if (KubeletAuthorization.Allows(user, groups) || KubeletAuthorization.AllowsMonitoring(groups, http.Request))
         {
             await next(http);
             return;
