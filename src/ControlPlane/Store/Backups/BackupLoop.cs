@@ -37,7 +37,7 @@ internal sealed class BackupLoop
         _lastTaken = metrics.Gauge("mk_store_backup_last_taken_timestamp_seconds", "When this member took its last backup.").With();
         _lastProven = metrics.Gauge(
             "mk_store_backup_last_proven_timestamp_seconds",
-            "When a drill of this member last restored a backup and found everything.").With();
+            "When a drill last restored a backup and found everything, as this member saw it while it was the leader.").With();
     }
 
     /// <summary>The loop for the options of a member; null if they specify no backup folder.</summary>
@@ -68,7 +68,10 @@ internal sealed class BackupLoop
         if (!_consensus.Leader.IsLeader) return;
         try
         {
-            if (_catalog.List() is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
+            var backups = _catalog.List();
+            // The drill may have been run by hand, by another leader, or before a restart.
+            _lastProven.Set(backups.Where(b => b.Failure is null).Max(b => b.ProvenAt)?.ToUnixTimeSeconds() ?? 0);
+            if (backups is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
             var taken = await _taker.TakeAsync(cancellationToken);
             _lastTaken.Set(taken.TakenAt.ToUnixTimeSeconds());
             BackupLog.Taken(_log, taken.File, taken.Revision, taken.Keys, taken.Size);

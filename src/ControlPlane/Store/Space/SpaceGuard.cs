@@ -50,6 +50,8 @@ internal sealed class SpaceGuard
         Directory.CreateDirectory(Path.Combine(options.DataFolder, "member"));
         var reserve = DiskReserve.For(options.DataFolder, options.DiskReserveBytes);
         var disk = new DriveInfo(Path.GetFullPath(options.DataFolder));
+        parts.Metrics.Observe("mk_store_disk_size_bytes", "Size of the disk where the data is, without blocks that are reserved for root.",
+            () => disk.TotalSize - disk.TotalFreeSpace + disk.AvailableFreeSpace);
         SpaceReading Read() =>
             new(parts.State.View.Size, quota, disk.AvailableFreeSpace, reserve.Bytes, (parts.Consensus as ILogSpace)?.SpaceShortage);
         return new SpaceGuard(parts.Consensus, parts.State, Read, reserve, options.NospaceAutoDisarm, parts.Metrics, log);

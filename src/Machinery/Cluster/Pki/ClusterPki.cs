@@ -69,6 +69,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         Client(cluster, "scheduler", plan.ServerUrl, "system:kube-scheduler");
         Client(cluster, "controller-manager", plan.ServerUrl, "system:kube-controller-manager");
         Client(cluster, "cloud-controller-manager", plan.ServerUrl, "system:cloud-controller-manager");
+        Ensure(cluster, "monitoring", new CertificateSpec { CommonName = "monitoring", Organizations = ["system:monitoring"] });
         foreach (var node in plan.Nodes)
         {
             Client(cluster, "proxy-" + node.Name, plan.ServerUrl, "system:kube-proxy");

@@ -51,6 +51,10 @@ public sealed class RequestObserver(MetricRegistry metrics, TimeProvider time, I
 
     private readonly Gauge _longRunning = metrics.Gauge("apiserver_longrunning_requests", "Number of open streams.", "verb", "resource");
 
+    private readonly Histogram _certificates = metrics.Histogram("apiserver_client_certificate_expiration_seconds",
+        "Distribution of the remaining lifetime on the certificate used to authenticate a request.",
+        [0, 1800, 3600, 7200, 21600, 43200, 86400, 172800, 345600, 604800, 2592000, 7776000, 15552000, 31104000]);
+
     public RequestTrace Begin() => new(time.GetTimestamp(), _longRunning);
 
     public void End(HttpContext http, RequestTrace trace)
@@ -59,6 +63,8 @@ public sealed class RequestObserver(MetricRegistry metrics, TimeProvider time, I
         trace.End();
         if (trace.Verb.Length > 0)
             Count(http, trace, trace.IsStream ? null : took);
+        if (http.Connection.ClientCertificate is { } certificate)
+            _certificates.Observe((certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime).TotalSeconds);
         if (log.IsEnabled(LogLevel.Debug))
             ApiLog.Request(log, http.Request.Method, http.Request.Path + http.Request.QueryString, http.Response.StatusCode,
                 took.TotalMilliseconds, trace.User, http.Request.Headers.UserAgent.ToString());

@@ -1,0 +1,195 @@
+# The checks of `mk doctor` as alerts. README.md says where the metrics come from.
+groups:
+  - name: frozen
+    interval: 1s
+    rules:
+      # The members of an election are without a leader for up to two seconds.
+      - alert: ControlPlaneFrozen
+        expr: (sum(etcd_server_has_leader{job="etcd"}) or vector(0)) <= count(up{job="etcd"}) / 2
+        for: 3s
+        labels: { severity: critical, cause: quorum }
+        annotations:
+          summary: The store has no quorum. Pods and their traffic continue, but nothing can be deployed, scaled or rolled back.
+          fix: mk doctor
+      - alert: ControlPlaneFrozen
+        expr: max(mk_store_disk_full{job="etcd"}) == 1 or max(etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes) >= 1
+        labels: { severity: critical, cause: space }
+        annotations:
+          summary: The store is out of space and refuses writes. Reads, pods and their traffic continue.
+          fix: mk store compact && mk store defrag && mk store alarms disarm
+      - alert: ControlPlaneFrozen
+        expr: max(apiserver_storage_reachable{job="apiserver"}) == 0
+        for: 3s
+        labels: { severity: critical, cause: connection }
+        annotations:
+          summary: No API server can use the store. Reads from their caches, pods and their traffic continue.
+          fix: mk doctor
+      - alert: KubeAPIDown
+        expr: max(up{job="apiserver"}) == 0
+        for: 3s
+        labels: { severity: critical }
+        annotations:
+          summary: No API server responds. Pods and their traffic continue, but nothing can be read or changed.
+          fix: mk up
+
+  - name: control-plane
+    rules:
+      - alert: TargetDown
+        expr: up{job=~"etcd|apiserver|kube-scheduler|kube-controller-manager|cloud-controller-manager|kubelet|kube-proxy"} == 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} does not respond."
+          fix: mk up
+      - alert: ControlPlaneWithoutLeader
+        expr: max by (job) (leader_election_master_status) == 0
+        for: 30s
+        labels: { severity: critical }
+        annotations:
+          summary: No {{ $labels.job }} holds the Lease. A standby should have taken over within 15 seconds.
+          fix: mk doctor
+      - alert: etcdSingleMember
+        expr: count(up{job="etcd"}) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: The store has a single member. If its disk is lost, the cluster is lost.
+          fix: mk down --wipe && mk up --stores 3
+      - alert: ControlPlaneWithoutStandby
+        expr: sum by (job) (up{job=~"apiserver|kube-scheduler|kube-controller-manager"}) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Only one {{ $labels.job }} runs. Nothing takes over when it fails.
+          fix: mk up --apiservers 2 --schedulers 2 --controller-managers 2
+      - alert: KubeAPIErrorsHigh
+        expr: sum(rate(apiserver_request_total{code=~"5.."}[5m])) / sum(rate(apiserver_request_total[5m])) > 0.05
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests to the API fail."
+          fix: mk doctor
+      # Go writes the bound of 30 days as 2.592e+06.
+      - alert: KubeClientCertificateExpiration
+        expr: sum(increase(apiserver_client_certificate_expiration_seconds_bucket{le=~"2592000(.0)?|2.592e.06"}[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A client of the API uses a certificate that expires within 30 days.
+          fix: mk certs renew
+      - alert: ProcessNearFDLimit
+        expr: process_open_fds / process_max_fds > 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} uses {{ $value | humanizePercentage }} of the files that it may open."
+          fix: ulimit -n 65536 && mk down && mk up
+
+  - name: data
+    rules:
+      # A backup is due every 6 hours.
+      - alert: etcdBackupNotProven
+        expr: time() - max(mk_store_backup_last_proven_timestamp_seconds) > 7 * 3600
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: No backup has been restored successfully for 7 hours.
+          fix: mk store backups; mk store drill
+      - alert: etcdDiskLowSpace
+        expr: 1 - mk_store_disk_free_bytes / mk_store_disk_size_bytes >= 0.7
+        labels: { severity: warning }
+        annotations:
+          summary: The disk of {{ $labels.instance }} is {{ $value | humanizePercentage }} full. When it is full, the store refuses writes.
+          fix: mk store compact && mk store defrag, and remove other files
+      - alert: etcdDatabaseQuotaLowSpace
+        expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes >= 0.7
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota. At 100%, the store refuses writes."
+          fix: mk store compact && mk store defrag
+      - alert: etcdHighFsyncDurations
+        expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[1m])) > 0.1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: One in a hundred writes of {{ $labels.instance }} to its log takes {{ $value | humanizeDuration }} or longer.
+          fix: mk heal, or move the state folder to a faster disk
+
+  # These need kube-state-metrics.
+  - name: workloads
+    rules:
+      - alert: ControlPlaneNodeNotTainted
+        expr: |
+          kube_node_role{role="control-plane"}
+            unless on (node) kube_node_spec_taint{key="node-role.kubernetes.io/control-plane", effect=~"NoSchedule|NoExecute"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Any pod can be scheduled to the control-plane node {{ $labels.node }}.
+          fix: kubectl taint node {{ $labels.node }} node-role.kubernetes.io/control-plane:NoSchedule
+      - alert: WorkloadOnControlPlaneNode
+        expr: |
+          count by (node) (kube_pod_info{namespace!="kube-system", created_by_kind!~"DaemonSet|Node"})
+            and on (node) kube_node_role{role="control-plane"}
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Workloads run on the control-plane node {{ $labels.node }}.
+          fix: kubectl drain {{ $labels.node }} --ignore-daemonsets
+      - alert: PodWithoutRequests
+        expr: |
+          count by (namespace) (
+            kube_pod_status_phase{namespace!="kube-system", phase=~"Pending|Running"} == 1
+              unless on (namespace, pod) (
+                kube_pod_container_resource_requests{resource="cpu"}
+                  and on (namespace, pod) kube_pod_container_resource_requests{resource="memory"}))
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: Pods in {{ $labels.namespace }} do not request CPU and memory.
+          fix: kubectl set resources deployment NAME -n {{ $labels.namespace }} --requests=cpu=100m,memory=64Mi
+      - alert: EverythingInOneNamespace
+        expr: |
+          count by (namespace) (kube_deployment_spec_replicas{namespace!="kube-system"}) >= 3
+            and on () count(count by (namespace) (kube_deployment_spec_replicas{namespace!="kube-system"})) == 1
+        for: 5m
+        labels: { severity: info }
+        annotations:
+          summary: All Deployments are in the namespace {{ $labels.namespace }}, where they share permissions and quotas.
+          fix: kubectl create namespace NAME for each application
+      - alert: DeploymentWithFixedReplicas
+        expr: |
+          kube_deployment_spec_replicas{namespace!="kube-system"} > 0
+            unless on (namespace, deployment) label_replace(
+              kube_horizontalpodautoscaler_info{scaletargetref_kind="Deployment"}, "deployment", "$1", "scaletargetref_name", "(.*)")
+        for: 5m
+        labels: { severity: info }
+        annotations:
+          summary: The replicas of {{ $labels.namespace }}/{{ $labels.deployment }} do not follow its load.
+          fix: kubectl autoscale deployment {{ $labels.deployment }} -n {{ $labels.namespace }} --cpu-percent=70 --max=10
+
+  # No component has a metric for these. They need `mk doctor -o prometheus`.
+  - name: doctor
+    rules:
+      - alert: ControlPlaneCPULimited
+        expr: mk_doctor_findings{check="ControlPlaneCPULimited"} > 0
+        labels: { severity: warning }
+        annotations: { summary: The control plane has CPU limits., fix: mk doctor }
+      - alert: DefaultAccountIsAdmin
+        expr: mk_doctor_findings{check="DefaultAccountIsAdmin"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A default service account is bound to cluster-admin., fix: mk doctor }
+      - alert: PasswordInConfigMap
+        expr: mk_doctor_findings{check="PasswordInConfigMap"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A ConfigMap seems to contain a password., fix: mk doctor }
+      - alert: SecretsNotEncrypted
+        expr: mk_doctor_findings{check="SecretsNotEncrypted"} > 0
+        labels: { severity: warning }
+        annotations: { summary: Secrets are not encrypted in the store., fix: mk doctor }
+      - alert: KernelFeatureMissing
+        expr: mk_doctor_findings{check="KernelFeatureMissing"} > 0
+        labels: { severity: critical }
+        annotations: { summary: The kernel lacks a feature that pods need., fix: mk doctor }
+      - alert: MachineLimitTooLow
+        expr: mk_doctor_findings{check="MachineLimitTooLow"} > 0
+        labels: { severity: warning }
+        annotations: { summary: A limit of the machine is too low for a cluster., fix: mk doctor }
