@@ -1,6 +1,9 @@
+using System.Text.RegularExpressions;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster;
@@ -21,8 +24,8 @@ public sealed class DoctorTests
         Processes = Processes(new ClusterSpec()),
         Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(300) },
         ProvenBackup = Now.AddHours(-1),
-        DiskWrites = new Dictionary<string, TimeSpan> { ["store-1"] = TimeSpan.FromMilliseconds(4) },
-        Machine = new MachineFacts { DiskBytes = 100, FreeDiskBytes = 60, Limits = new Dictionary<string, long> { ["nofile"] = 20_000 } },
+        Secrets = new StoredSecrets(2, 0),
+        Machine = new MachineFacts { Limits = new Dictionary<string, long> { ["nofile"] = 20_000 } },
         Api = new ApiFacts(),
     };
 
@@ -44,9 +47,63 @@ public sealed class DoctorTests
             })],
         };
         var finding = Find(facts)[0];
-        Assert.Equal("the control plane is frozen: only 1 of 3 store members are running", finding.Title);
+        Assert.Equal(
+            "the control plane is frozen. The store has no quorum: 1 of 3 members respond, and 2 are required", finding.Title);
         Assert.Equal("mk start store-1 && mk resume store-3", finding.Fix);
         Assert.Contains(Find(facts), f => f.Title == "the API does not respond: connection refused");
+    }
+
+    [Theory]
+    [InlineData("cut off from all other processes; end it with `mk heal`", "has no quorum", "mk heal store-1 store-2")]
+    [InlineData("no response within 8s", "has no quorum", "mk status")]
+    [InlineData("its disk is full; health check failed with status 503: ALARM NOSPACE", "is out of space", "mk heal store-1 store-2")]
+    [InlineData("ALARM NOSPACE", "is out of space", "mk store compact && mk store defrag && mk store alarms disarm")]
+    public void A_store_can_be_frozen_while_its_members_run(string reason, string title, string fix)
+    {
+        var finding = Find(Healthy with
+        {
+            Processes = [.. Healthy.Processes.Select(p => p.Process.Name is "store-1" or "store-2" ? p with { Reason = reason } : p)],
+        })[0];
+        Assert.StartsWith("the control plane is frozen. The store " + title, finding.Title, StringComparison.Ordinal);
+        Assert.Equal(fix, finding.Fix);
+    }
+
+    [Fact]
+    public void What_cannot_be_checked_does_not_count_as_in_order()
+    {
+        var results = Examination.Of(Healthy with { Api = null, Secrets = null });
+        Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results), StringComparison.Ordinal);
+        Assert.DoesNotContain("PasswordInConfigMap", Diagnosis.Metrics(results), StringComparison.Ordinal);
+        Assert.Contains("mk_doctor_findings{check=\"KubeAPIDown\"} 1\n", Diagnosis.Metrics(results), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Every_check_is_an_alert()
+    {
+        var rules = File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "rules.yaml"));
+        Assert.All(Examination.Checks, c => Assert.Contains($"- alert: {c.Alert}\n", rules, StringComparison.Ordinal));
+        var named = Regex.Matches(rules, "check=\"(\\w+)\"", RegexOptions.None, TimeSpan.FromSeconds(10)).Select(m => m.Groups[1].Value);
+        Assert.Empty(named.Except(Examination.Checks.Select(c => c.Alert)));
+    }
+
+    [Theory]
+    [InlineData("0::/a/b", "/sys/fs/cgroup/a/cpu.max", "50000 100000\n", "echo max > /sys/fs/cgroup/a/cpu.max")]
+    [InlineData("0::/a/b", "/sys/fs/cgroup/a/b/cpu.max", "max 100000\n", null)]
+    [InlineData("3:cpu,cpuacct:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "50000\n", "echo -1 > /sys/fs/cgroup/cpu/a/cpu.cfs_quota_us")]
+    [InlineData("3:cpu:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "-1\n", null)]
+    [InlineData("3:cpuset:/a", "/sys/fs/cgroup/cpu/a/cpu.cfs_quota_us", "50000\n", null)]
+    public void CPU_limits_of_the_control_plane_are_found(string cgroup, string file, string content, string? fix)
+    {
+        var files = new Dictionary<string, string>
+        {
+            ["/proc/7/cgroup"] = cgroup + "\n",
+            ["/sys/fs/cgroup/cpu/a/cpu.cfs_period_us"] = "100000\n",
+            [file] = content,
+        };
+        var limits = new Dictionary<string, CpuLimit>();
+        if (CpuLimit.Of(7, files.GetValueOrDefault) is { } limit) limits["store-1"] = limit;
+        Assert.Equal(fix is null ? [] : [("a limit of 0.5 CPUs applies to store-1", fix)],
+            Find(Healthy with { CpuLimits = limits }).Select(f => (f.Title, f.Fix)));
     }
 
     [Fact]
@@ -60,9 +117,10 @@ public sealed class DoctorTests
     {
         Finds("there is no backup that has been restored successfully", Healthy with { ProvenBackup = null });
         Finds("the last proven backup is 10 hours old", Healthy with { ProvenBackup = Now.AddHours(-10) });
-        Finds("the disk of the cluster is 75% full", Healthy with { Machine = Healthy.Machine with { FreeDiskBytes = 25 } });
-        Finds("the disk of store-2 needs 200 ms for a write",
-            Healthy with { DiskWrites = new Dictionary<string, TimeSpan> { ["store-2"] = TimeSpan.FromMilliseconds(200) } });
+        Assert.Empty(Find(Stores(("diskSize", 100), ("diskFree", 31), ("quota", 100), ("size", 69), ("diskSeconds", 0.004))));
+        Finds("the disk of store-1, store-2, store-3 is 75% full", Stores(("diskSize", 100), ("diskFree", 25)));
+        Finds("the store uses 80% of its quota", Stores(("quota", 100), ("size", 80)));
+        Assert.Equal("the disk of store-2 needs 200 ms for a write", Find(Stores(("diskSeconds", 0.2)))[1].Title);
     }
 
     [Theory]
@@ -110,11 +168,42 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public void Secrets_need_an_encrypted_disk()
+    public void Secrets_from_before_the_encryption_are_found() =>
+        Finds("1 of 5 Secrets are not encrypted in the store", Healthy with { Secrets = new StoredSecrets(5, 1) });
+
+    [Fact]
+    public void Control_plane_nodes_are_kept_free_of_workloads()
     {
-        var facts = Healthy with { Api = new ApiFacts { Secrets = 2 } };
-        Finds("Secrets are stored on a disk that is not encrypted", facts);
-        Assert.Empty(Find(facts with { Machine = facts.Machine with { IsDiskEncrypted = true } }));
+        const string Role = "node-role.kubernetes.io/control-plane";
+        var node = new Node { Metadata = new ObjectMeta { Name = "cp", Labels = new Dictionary<string, string> { [Role] = "" } } };
+        var tainted = node with { Spec = new NodeSpec { Taints = [new Taint { Key = Role, Effect = "NoSchedule" }] } };
+        Pod[] pods = [Pod("shop", "a", "cpu", "memory"), Pod("kube-system", "b")];
+        Finds("the control-plane node cp has no taint", Healthy with { Api = new ApiFacts { Nodes = [node], Pods = pods } });
+        Finds("workloads run on the control-plane node cp: shop/a", Healthy with
+        {
+            Api = new ApiFacts { Nodes = [tainted], Pods = [.. pods.Select(p => p with { Spec = p.Spec! with { NodeName = "cp" } })] },
+        });
+    }
+
+    [Fact]
+    public void One_namespace_and_fixed_replicas_are_noted()
+    {
+        static Deployment Of(string ns, string name) =>
+            new() { Metadata = new ObjectMeta { Name = name, Namespace = ns }, Spec = new DeploymentSpec { Replicas = 2 } };
+        var autoscaler = new HorizontalPodAutoscaler
+        {
+            Metadata = new ObjectMeta { Namespace = "shop" },
+            Spec = new HorizontalPodAutoscalerSpec { ScaleTargetRef = new ScaleTargetReference { Kind = "Deployment", Name = "a" } },
+        };
+        var api = new ApiFacts
+        {
+            Deployments = [Of("shop", "a"), Of("shop", "b"), Of("shop", "c"), Of("kube-system", "dns")],
+            Autoscalers = [autoscaler],
+        };
+        Assert.Equal(["all 3 Deployments are in the namespace shop", "the number of replicas is fixed for shop/b, shop/c"],
+            Find(Healthy with { Api = api }).Select(f => f.Title));
+        Finds("the number of replicas is fixed for shop/b, shop/c, bank/a",
+            Healthy with { Api = api with { Deployments = [.. api.Deployments, Of("bank", "a")] } });
     }
 
     [Fact]
@@ -132,6 +221,11 @@ public sealed class DoctorTests
         Finds("nofile is 1024, less than 8192",
             Healthy with { Machine = Healthy.Machine with { Limits = new Dictionary<string, long> { ["nofile"] = 1024 } } });
     }
+
+    private static Facts Stores(params (string Name, double Value)[] numbers) => Healthy with
+    {
+        Processes = [.. Healthy.Processes.Select(p => p.Process.Kind == ProcessKind.Store ? p with { Numbers = numbers.ToDictionary() } : p)],
+    };
 
     private static Pod Pod(string ns, string name, params string[] requests) => new()
     {

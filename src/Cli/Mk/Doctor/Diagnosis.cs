@@ -5,17 +5,23 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <summary>The output of <c>mk doctor</c>.</summary>
 public static class Diagnosis
 {
-    /// <summary>What is in order first, in one line, and then the findings, errors first.</summary>
-    public static string Text(IReadOnlyList<(Check Check, IReadOnlyList<Finding> Findings)> results)
+    /// <summary>One line for each check that found nothing or was not possible, and then the findings, errors first.</summary>
+    public static string Text(IReadOnlyList<CheckResult> results)
     {
         var text = new StringBuilder();
-        foreach (var (check, _) in results.Where(r => r.Findings.Count == 0)) text.Append($"✓ {check.Name}\n");
+        foreach (var result in results.Where(r => r.Findings.Count == 0))
+            text.Append(result.WasPossible ? $"✓ {result.Check.Name}\n" : $"? {result.Check.Name} (cannot be checked now)\n");
         foreach (var finding in results.SelectMany(r => r.Findings).OrderBy(f => f.Severity))
         {
-            text.Append($"\n{(finding.Severity == Severity.Error ? "✗" : "!")} {finding.Title}\n");
-            text.Append($"    {finding.Why}\n    fix: {finding.Fix}\n");
+            var mark = finding.Severity switch { Severity.Error => "✗", Severity.Warning => "!", _ => "i" };
+            text.Append($"\n{mark} {finding.Title}\n    {finding.Why}\n    fix: {finding.Fix}\n");
         }
 
         return text.ToString();
     }
+
+    /// <summary>The number of findings of each check in the text format of Prometheus. Checks that were not possible are left out.</summary>
+    public static string Metrics(IReadOnlyList<CheckResult> results) =>
+        "# HELP mk_doctor_findings Findings of a check of `mk doctor`.\n# TYPE mk_doctor_findings gauge\n" + string.Concat(
+            results.Where(r => r.WasPossible).Select(r => $"mk_doctor_findings{{check=\"{r.Check.Alert}\"}} {r.Findings.Count}\n"));
 }

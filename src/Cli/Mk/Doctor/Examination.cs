@@ -7,24 +7,31 @@ public static class Examination
 {
     public static IReadOnlyList<Check> Checks { get; } =
     [
-        new("the store has a quorum", ControlPlaneChecks.HasQuorum),
-        new("the API responds", ControlPlaneChecks.ApiResponds),
-        new("all processes are healthy", ControlPlaneChecks.ProcessesAreHealthy),
-        new("the store has several members", ControlPlaneChecks.StoreIsReplicated),
-        new("a standby exists for every component", ControlPlaneChecks.HasStandby),
-        new("a recent backup is proven", DataChecks.HasProvenBackup),
-        new("the disk has space", DataChecks.DiskHasSpace),
-        new("the store's disks are fast", DataChecks.DisksAreFast),
-        new("no certificate expires soon", DataChecks.CertificatesAreValid),
-        new("default service accounts are not administrators", SecurityChecks.DefaultAccountsAreHarmless, NeedsApi: true),
-        new("ConfigMaps contain no passwords", SecurityChecks.ConfigMapsHaveNoPasswords, NeedsApi: true),
-        new("Secrets are encrypted", SecurityChecks.SecretsAreEncrypted, NeedsApi: true),
-        new("pods request resources", WorkloadChecks.PodsRequestResources, NeedsApi: true),
-        new("the kernel has all features", MachineChecks.KernelIsComplete),
-        new("the machine's limits are high enough", MachineChecks.LimitsAreHighEnough),
+        new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
+        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds),
+        new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy),
+        new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
+        new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby),
+        new("the control plane has no CPU limits", "ControlPlaneCPULimited", ControlPlaneChecks.HasNoCpuLimits),
+        new("a recent backup is proven", "etcdBackupNotProven", DataChecks.HasProvenBackup),
+        new("the store's disks have space", "etcdDiskLowSpace", DataChecks.DisksHaveSpace),
+        new("the store's quota has space", "etcdDatabaseQuotaLowSpace", DataChecks.QuotaHasSpace),
+        new("the store's disks are fast", "etcdHighFsyncDurations", DataChecks.DisksAreFast),
+        new("no certificate expires soon", "KubeClientCertificateExpiration", DataChecks.CertificatesAreValid),
+        new("default service accounts are not administrators", "DefaultAccountIsAdmin", SecurityChecks.DefaultAccountsAreHarmless, HasApi),
+        new("ConfigMaps contain no passwords", "PasswordInConfigMap", SecurityChecks.ConfigMapsHaveNoPasswords, HasApi),
+        new("Secrets are encrypted", "SecretsNotEncrypted", SecurityChecks.SecretsAreEncrypted, f => f.Secrets is not null),
+        new("control-plane nodes are tainted", "ControlPlaneNodeNotTainted", WorkloadChecks.ControlPlaneNodesAreTainted, HasApi),
+        new("no workload runs on a control-plane node", "WorkloadOnControlPlaneNode", WorkloadChecks.ControlPlaneNodesAreFree, HasApi),
+        new("pods request resources", "PodWithoutRequests", WorkloadChecks.PodsRequestResources, HasApi),
+        new("workloads are not all in one namespace", "EverythingInOneNamespace", WorkloadChecks.UseNamespaces, HasApi),
+        new("Deployments follow their load", "DeploymentWithFixedReplicas", WorkloadChecks.DeploymentsAreAutoscaled, HasApi),
+        new("the kernel has all features", "KernelFeatureMissing", MachineChecks.KernelIsComplete),
+        new("the machine's limits are high enough", "MachineLimitTooLow", MachineChecks.LimitsAreHighEnough),
     ];
 
-    /// <summary>The checks that were possible, with their findings.</summary>
-    public static IReadOnlyList<(Check Check, IReadOnlyList<Finding> Findings)> Of(Facts facts) =>
-        [.. Checks.Where(c => !c.NeedsApi || facts.Api is not null).Select(c => (c, (IReadOnlyList<Finding>)[.. c.Find(facts)]))];
+    public static IReadOnlyList<CheckResult> Of(Facts facts) =>
+        [.. Checks.Select(c => c.IsPossible?.Invoke(facts) == false ? new CheckResult(c, false, []) : new(c, true, [.. c.Find(facts)]))];
+
+    private static bool HasApi(Facts facts) => facts.Api is not null;
 }

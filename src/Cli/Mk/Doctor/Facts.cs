@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Cluster.Status;
@@ -17,8 +19,11 @@ public sealed record Facts
     /// <summary>When the newest backup that a drill has restored was taken; null if there is none.</summary>
     public DateTimeOffset? ProvenBackup { get; init; }
 
-    /// <summary>How long each store member takes to write to its log.</summary>
-    public IReadOnlyDictionary<string, TimeSpan> DiskWrites { get; init; } = new Dictionary<string, TimeSpan>();
+    /// <summary>Null if no member of the store responds.</summary>
+    public StoredSecrets? Secrets { get; init; }
+
+    /// <summary>The processes of the control plane that have a limit, by name.</summary>
+    public IReadOnlyDictionary<string, CpuLimit> CpuLimits { get; init; } = new Dictionary<string, CpuLimit>();
 
     public MachineFacts Machine { get; init; } = new();
 
@@ -32,13 +37,6 @@ public sealed record Facts
 /// <summary>The machine that the cluster runs on.</summary>
 public sealed record MachineFacts
 {
-    /// <summary>The disk of the state folder.</summary>
-    public long DiskBytes { get; init; }
-
-    public long FreeDiskBytes { get; init; }
-
-    public bool IsDiskEncrypted { get; init; }
-
     /// <summary>Files of /proc and /sys that show missing features of the kernel.</summary>
     public IReadOnlyList<string> MissingKernelFeatures { get; init; } = [];
 
@@ -55,5 +53,9 @@ public sealed record ApiFacts
 
     public IReadOnlyList<ClusterRoleBinding> ClusterRoleBindings { get; init; } = [];
 
-    public int Secrets { get; init; }
+    public IReadOnlyList<Node> Nodes { get; init; } = [];
+
+    public IReadOnlyList<Deployment> Deployments { get; init; } = [];
+
+    public IReadOnlyList<HorizontalPodAutoscaler> Autoscalers { get; init; } = [];
 }

@@ -1,5 +1,9 @@
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
@@ -11,11 +15,15 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <summary>Collects the facts about a cluster of this machine. What does not respond within seconds is left out.</summary>
 internal static class FactsReader
 {
-    private static readonly TimeSpan ApiLimit = TimeSpan.FromSeconds(8);
+    /// <summary>Everything is asked at the same time, so that a frozen control plane is named within ten seconds.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(7);
 
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
-        var reading = ReadApiAsync(cluster, cancellationToken);
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Limit);
+        var reading = ReadApiAsync(cluster, deadline.Token);
+        var secrets = StoredSecrets.ReadAsync(StoreTarget.Local(cluster.Paths, user: null), deadline.Token);
         var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
         var (api, failure) = await reading;
         return new Facts
@@ -24,30 +32,36 @@ internal static class FactsReader
             Processes = processes,
             Api = api,
             ApiFailure = failure,
-            DiskWrites = processes.Where(p => p.Numbers.ContainsKey("diskSeconds"))
-                .ToDictionary(p => p.Process.Name, p => TimeSpan.FromSeconds(p.Numbers["diskSeconds"])),
+            Secrets = await secrets,
+            CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
             ProvenBackup = ReadProvenBackup(cluster.Paths.Backups),
-            Machine = MachineReader.Read(cluster.Paths.Root),
+            Machine = MachineReader.Read(),
         };
     }
 
-    private static async Task<(ApiFacts? Facts, string Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken cancellationToken)
+    private static async Task<(ApiFacts? Facts, string Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken deadline)
     {
-        await using var client = KubeClient.FromKubeConfig(cluster.Paths.AdminKubeconfig, new KubeClientOptions { Timeout = ApiLimit });
+        await using var client = cluster.Connect();
+        // The caches are recent enough, and they respond at once when the store does not.
+        async Task<IReadOnlyList<T>> ListAsync<T>()
+            where T : class, IKubeObject =>
+            (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0" }, deadline)).Items;
         try
         {
             return (new ApiFacts
             {
-                Pods = (await client.Resource<Pod>().ListAsync(null, null, cancellationToken)).Items,
-                ConfigMaps = (await client.Resource<ConfigMap>().ListAsync(null, null, cancellationToken)).Items,
-                ClusterRoleBindings = (await client.Resource<ClusterRoleBinding>().ListAsync(null, null, cancellationToken)).Items,
-                Secrets = (await client.Resource<Secret>().ListAsync(null, null, cancellationToken)).Items.Count,
+                Pods = await ListAsync<Pod>(),
+                ConfigMaps = await ListAsync<ConfigMap>(),
+                ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),
+                Nodes = await ListAsync<Node>(),
+                Deployments = await ListAsync<Deployment>(),
+                Autoscalers = await ListAsync<HorizontalPodAutoscaler>(),
             }, "");
         }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException)
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
         {
-            return (null, e.Message);
+            return (null, e is OperationCanceledException ? $"no response within {Limit.TotalSeconds:0}s" : e.Message);
         }
     }
 

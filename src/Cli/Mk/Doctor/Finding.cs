@@ -7,6 +7,9 @@ public enum Severity
 
     /// <summary>Something will fail, or be lost, when the next thing goes wrong.</summary>
     Warning,
+
+    /// <summary>It depends on the workload whether this is a risk.</summary>
+    Note,
 }
 
 /// <param name="Title">What is wrong, with its numbers.</param>
@@ -16,6 +19,9 @@ public sealed record Finding(Severity Severity, string Title, string Why, string
 
 /// <summary>A question that the doctor asks.</summary>
 /// <param name="Name">What is as it should be if there are no findings.</param>
+/// <param name="Alert">The rule in <c>deploy/alerts/rules.yaml</c> that asks the same.</param>
 /// <param name="Find">A pure function.</param>
-/// <param name="NeedsApi">Whether it needs the objects of the API.</param>
-public sealed record Check(string Name, Func<Facts, IEnumerable<Finding>> Find, bool NeedsApi = false);
+/// <param name="IsPossible">Whether the facts that it needs are known; null if they always are.</param>
+public sealed record Check(string Name, string Alert, Func<Facts, IEnumerable<Finding>> Find, Func<Facts, bool>? IsPossible = null);
+
+public sealed record CheckResult(Check Check, bool WasPossible, IReadOnlyList<Finding> Findings);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -8,21 +9,30 @@ internal static class MachineReader
 {
     private static readonly string[] Sysctls = ["fs.inotify.max_user_instances", "fs.inotify.max_user_watches", "kernel.pid_max"];
 
-    /// <param name="folder">The state folder of the cluster.</param>
-    public static MachineFacts Read(string folder)
+    public static MachineFacts Read()
     {
-        var disk = new DriveInfo(folder);
         var limits = Sysctls.Where(s => File.Exists(FileOf(s))).ToDictionary(s => s, s => Number(File.ReadAllText(FileOf(s))));
         limits["nofile"] = OpenFiles(File.ReadLines("/proc/self/limits"));
-        return new MachineFacts
+        return new MachineFacts { MissingKernelFeatures = [.. MissingFeatures()], Limits = limits };
+    }
+
+    /// <summary>The limits of the control plane's processes, by name.</summary>
+    public static Dictionary<string, CpuLimit> CpuLimits(IEnumerable<ProcessStatus> processes) => processes
+        .Where(p => p is { Pid: not null, Process: { Node: 0, Kind: not ProcessKind.Console } })
+        .Select(p => (p.Process.Name, Limit: CpuLimit.Of(p.Pid!.Value, TryRead)))
+        .Where(p => p.Limit is not null)
+        .ToDictionary(p => p.Name, p => p.Limit!);
+
+    private static string? TryRead(string file)
+    {
+        try
         {
-            // Like df, without the blocks that are reserved.
-            DiskBytes = disk.TotalSize - disk.TotalFreeSpace + disk.AvailableFreeSpace,
-            FreeDiskBytes = disk.AvailableFreeSpace,
-            IsDiskEncrypted = DiskDevice.Of(folder) is { } device && DiskDevice.IsEncrypted(device),
-            MissingKernelFeatures = [.. MissingFeatures()],
-            Limits = limits,
-        };
+            return File.ReadAllText(file);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
     }
 
     private static IEnumerable<string> MissingFeatures()

@@ -18,7 +18,7 @@ public sealed record Connection(string From, string To, int Count);
 /// <param name="Title">What has failed, in one sentence without a period.</param>
 /// <param name="Fails">What does not work because of it.</param>
 /// <param name="Works">What still works.</param>
-/// <param name="Repair">The command that repairs it; empty if it is expected to pass.</param>
+/// <param name="Repair">The commands that repair it, joined by <c>&amp;&amp;</c>; empty if none does for certain.</param>
 public sealed record Problem(string Title, string Fails, string Works, string Repair)
 {
     /// <summary>Tells problems of different processes apart, while the title may change.</summary>
@@ -40,7 +40,7 @@ public enum ChangeKind
     End,
     Start,
 
-    /// <summary>Another member of the store leads.</summary>
+    /// <summary>Another member of the store leads, or a member has lost its leader.</summary>
     Election,
 
     /// <summary>Another scheduler or controller manager holds the Lease.</summary>

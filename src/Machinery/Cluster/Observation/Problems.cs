@@ -4,14 +4,14 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Machinery.Cluster.Observation;
 
 /// <summary>Explains the state of the processes: what does not work, what still does, and which command repairs it.</summary>
-internal static class Problems
+public static class Problems
 {
     private const string PodsContinue = "Pods and their traffic continue, and kubelets restart crashed containers.";
 
     /// <summary>The most severe first.</summary>
     public static IReadOnlyList<Problem> Find(IReadOnlyList<ProcessStatus> processes)
     {
-        List<Problem?> api = [Store(processes), Api(processes), LoadBalancer(processes)];
+        var api = OfApi(processes);
         List<Problem?> leaders =
         [
             Leader(processes, ProcessKind.ControllerManager, "controller manager",
@@ -21,9 +21,25 @@ internal static class Problems
                 "New Services of type LoadBalancer get no address."),
         ];
         // Nobody can renew a Lease without the API. That is a consequence, and not a problem of its own.
-        if (api.Any(p => p is { IsOutage: true })) leaders.RemoveAll(p => p is { IsOutage: true, Repair: "" });
+        if (api.Any(p => p.IsOutage)) leaders.RemoveAll(p => p is { IsOutage: true, Repair: "" });
         var nodes = processes.Where(p => p.Process.Node > 0 && IsDown(p)).Select(OnNode);
         return [.. api.Concat(leaders).Concat(nodes).OfType<Problem>().OrderByDescending(p => p.IsOutage)];
+    }
+
+    /// <summary>The problems of what every change needs: the store, the API servers and their load balancer.</summary>
+    public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes) =>
+        [.. new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>()];
+
+    /// <summary>All members report the alarm, whichever of them has raised it.</summary>
+    private static Problem? Space(IReadOnlyList<ProcessStatus> processes)
+    {
+        var members = Of(processes, ProcessKind.Store);
+        if (!members.Any(m => m.Reason.Contains("ALARM NOSPACE", StringComparison.Ordinal))) return null;
+        var filled = members.Where(m => m.Reason.Contains("its disk is full", StringComparison.Ordinal)).ToList();
+        return new Problem("The store is out of space: it has raised the alarm NOSPACE",
+            "All writes are refused. Nothing is scheduled, scaled, rolled out or replaced.",
+            "Reads, so kubectl get and dashboards look as usual. " + PodsContinue, Command("heal", filled))
+        { Id = "space", IsOutage = true };
     }
 
     private static Problem? Store(IReadOnlyList<ProcessStatus> processes)
@@ -117,13 +133,13 @@ internal static class Problems
     private static string Names(IEnumerable<ProcessStatus> processes) => string.Join(" and ", processes.Select(p => p.Process.Name));
 
     /// <summary>A process that hangs although it runs has to be found out about: no command repairs it for certain.</summary>
-    private static string Repair(IReadOnlyList<ProcessStatus> down)
+    private static string Repair(IReadOnlyList<ProcessStatus> down) => string.Join(" && ", new[]
     {
-        var paused = down.Where(p => p.State == "paused").ToList();
-        var dead = down.Where(p => p.State is "stopped" or "failed" or "absent").ToList();
-        return dead.Count > 0 ? $"mk start {string.Join(' ', dead.Select(p => p.Process.Name))}"
-            : paused.Count > 0 ? $"mk resume {string.Join(' ', paused.Select(p => p.Process.Name))}"
-            : down.Any(IsCutOff) ? $"mk heal {string.Join(' ', down.Where(IsCutOff).Select(p => p.Process.Name))}"
-            : "";
-    }
+        Command("start", [.. down.Where(p => p.State is "stopped" or "failed" or "absent")]),
+        Command("resume", [.. down.Where(p => p.State == "paused")]),
+        Command("heal", [.. down.Where(IsCutOff)]),
+    }.Where(c => c.Length > 0));
+
+    private static string Command(string verb, List<ProcessStatus> processes) =>
+        processes.Count == 0 ? "" : $"mk {verb} {string.Join(' ', processes.Select(p => p.Process.Name))}";
 }

@@ -25,6 +25,8 @@ internal sealed record ProcessReading(string? Problem, string Role, IReadOnlyDic
                 ("logIndex", text.Sum("etcd_server_proposals_committed_total")),
                 ("diskSeconds", text.Sum("mk_store_disk_write_seconds")),
                 ("diskFree", text.Sum("mk_store_disk_free_bytes")),
+                ("diskSize", text.Sum("mk_store_disk_size_bytes")),
+                ("quota", text.Sum("etcd_server_quota_backend_bytes")),
                 ("size", text.Sum("etcd_mvcc_db_total_size_in_bytes")),
                 ("watches", text.Sum("etcd_debugging_mvcc_watcher_total")))),
             ProcessKind.ApiServer => new(problem, "", Known(

@@ -44,6 +44,8 @@ internal sealed class Timeline
                     now.IsHealthy ? $"{name} is healthy again" : $"{name}: {now.Reason}");
         }
 
+        if (before is not null && HasLeader(before) && HasNoLeader(now))
+            yield return new Change(time, ChangeKind.Election, name, $"{name} sees {now.Role}");
         if (now.IsLeader && IsNew(now))
         {
             yield return now.Process.Kind == ProcessKind.Store
@@ -54,6 +56,10 @@ internal sealed class Timeline
         if (Refused(time, now) is > 0 and var refused)
             yield return new Change(time, ChangeKind.Refusal, name, $"{name} refused {refused} write{(refused == 1 ? "" : "s")}");
     }
+
+    private static bool HasNoLeader(ProcessStatus member) => member.Role.StartsWith("no leader", StringComparison.Ordinal);
+
+    private static bool HasLeader(ProcessStatus member) => member.Role.Length > 0 && !HasNoLeader(member);
 
     /// <summary>Each term of the store has one leader. One that is cut off may take a while to notice that its term is over.</summary>
     private bool IsNew(ProcessStatus leader)

@@ -8,11 +8,6 @@ public static class DiskDevice
     /// <returns>Its number, such as <c>8:1</c>; null if the folder is not on a block device, as with tmpfs.</returns>
     public static string? Of(string folder) => Find(folder, File.ReadLines("/proc/self/mountinfo"));
 
-    /// <summary>Whether a device is encrypted by dm-crypt.</summary>
-    public static bool IsEncrypted(string device) =>
-        File.Exists($"/sys/dev/block/{device}/dm/uuid")
-            && File.ReadAllText($"/sys/dev/block/{device}/dm/uuid").StartsWith("CRYPT-", StringComparison.Ordinal);
-
     /// <param name="mounts">Lines of <c>/proc/self/mountinfo</c> (proc(5)).</param>
     internal static string? Find(string folder, IEnumerable<string> mounts) => mounts
         .Select(l => l.Split(' '))

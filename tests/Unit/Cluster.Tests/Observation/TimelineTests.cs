@@ -23,6 +23,14 @@ public sealed class TimelineTests
         Assert.Empty(Next(elected));
     }
 
+    [Fact]
+    public void Each_member_reports_once_that_it_has_lost_its_leader()
+    {
+        var lost = ObservedProcesses.Healthy.With("store-3", p => p with { Role = "no leader (term 2)" });
+        Assert.Equal<(ChangeKind, string)>([(ChangeKind.Election, "store-3 sees no leader (term 2)")], Next(lost));
+        Assert.Empty(Next(lost));
+    }
+
     /// <summary>Metrics that were not read once do not make the leader a new one.</summary>
     [Fact]
     public void A_leader_whose_role_is_unknown_for_a_moment_is_not_elected_again()

@@ -137,7 +137,8 @@ public sealed class StoreTarget
             (calls, options) => new Etcdserverpb.Maintenance.MaintenanceClient(calls).StatusAsync(new Etcdserverpb.StatusRequest(),
                 options), cancellationToken);
 
-    private static StoreTarget Local(ClusterPaths paths, string? user)
+    /// <summary>The store of the cluster in a state folder.</summary>
+    public static StoreTarget Local(ClusterPaths paths, string? user)
     {
         var spec = ClusterSpec.Load(paths)
             ?? throw new CommandException(

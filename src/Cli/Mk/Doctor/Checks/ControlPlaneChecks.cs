@@ -1,33 +1,21 @@
+using System.Globalization;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
-using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
 /// <summary>Whether the cluster can be changed, and whether it still could after the next failure.</summary>
 internal static class ControlPlaneChecks
 {
-    private const string Frozen =
-        "Pods and their traffic continue, and so do reads from the cache of the API. Nothing can be deployed, scaled or rolled back.";
-
-    public static IEnumerable<Finding> HasQuorum(Facts facts)
-    {
-        var members = facts.Processes.Where(p => p.Process.Kind == ProcessKind.Store).ToList();
-        var down = members.Where(p => p.State != "running").ToList();
-        if (members.Count - down.Count > members.Count / 2) yield break;
-        yield return new Finding(Severity.Error,
-            $"the control plane is frozen: only {members.Count - down.Count} of {members.Count} store members are running",
-            Frozen, Restart(down));
-    }
+    public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
+        new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails}\n    Still works: {p.Works}",
+            p.Repair.Length > 0 ? p.Repair : p.Id == "space" ? DataChecks.FreeSpace + " && mk store alarms disarm" : "mk status"));
 
     public static IEnumerable<Finding> ApiResponds(Facts facts)
     {
         if (facts.Api is not null) yield break;
-        var down = facts.Processes
-            .Where(p => p.Process.Kind is ProcessKind.ApiServer or ProcessKind.LoadBalancer && p.State != "running")
-            .ToList();
         yield return new Finding(Severity.Error, $"the API does not respond: {facts.ApiFailure}",
-            "Pods and their traffic continue. Nothing can be read or changed.",
-            down.Count > 0 ? Restart(down) : "mk status");
+            "Pods and their traffic continue. Nothing can be read or changed.", "mk up");
     }
 
     public static IEnumerable<Finding> ProcessesAreHealthy(Facts facts) => facts.Processes
@@ -55,10 +43,12 @@ internal static class ControlPlaneChecks
                 _ => "mk up --controller-managers 2",
             }));
 
+    public static IEnumerable<Finding> HasNoCpuLimits(Facts facts) => facts.CpuLimits.GroupBy(l => l.Value, l => l.Key).Select(g =>
+        new Finding(Severity.Warning,
+            string.Create(CultureInfo.InvariantCulture, $"a limit of {g.Key.Cores:0.##} CPUs applies to {string.Join(", ", g)}"),
+            "A throttled process misses heartbeats and falls behind its queue, which looks like Deployments that are lost.",
+            $"echo {g.Key.Unlimited} > {g.Key.File}"));
+
     /// <summary>The command that a text recommends in backticks, or null.</summary>
     private static string? CommandIn(string text) => text.Split('`') is [_, var command, ..] ? command : null;
-
-    private static string Restart(IReadOnlyList<ProcessStatus> processes) => string.Join(" && ", processes
-        .GroupBy(p => p.State == "paused" ? "resume" : "start")
-        .Select(g => $"mk {g.Key} {string.Join(' ', g.Select(p => p.Process.Name))}"));
 }

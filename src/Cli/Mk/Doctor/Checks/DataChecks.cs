@@ -1,16 +1,19 @@
 using System.Globalization;
+using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
 /// <summary>Whether the data is safe, and its disk fast and large enough.</summary>
 internal static class DataChecks
 {
+    public const string FreeSpace = "mk store compact && mk store defrag";
+
     /// <summary>Operators aim at 10 ms and are alerted at this.</summary>
     private static readonly TimeSpan SlowWrite = TimeSpan.FromMilliseconds(100);
 
     private static readonly TimeSpan OldBackup = TimeSpan.FromHours(6);
     private static readonly TimeSpan ExpiresSoon = TimeSpan.FromDays(30);
-    private const double FullDisk = 0.7;
+    private const double NearlyFull = 0.7;
 
     public static IEnumerable<Finding> HasProvenBackup(Facts facts)
     {
@@ -26,20 +29,30 @@ internal static class DataChecks
         }
     }
 
-    public static IEnumerable<Finding> DiskHasSpace(Facts facts)
-    {
-        var machine = facts.Machine;
-        var used = 1 - (machine.FreeDiskBytes / (double)Math.Max(1, machine.DiskBytes));
-        if (used < FullDisk) yield break;
-        yield return new Finding(Severity.Warning, Text($"the disk of the cluster is {used * 100:0}% full"),
+    /// <summary>Members that share a disk are one finding.</summary>
+    public static IEnumerable<Finding> DisksHaveSpace(Facts facts) =>
+        from member in facts.Processes
+        where 1 - Share(member, "diskFree", "diskSize") >= NearlyFull
+        group member by member.Numbers["diskSize"] into disk
+        let used = 1 - Share(disk.First(), "diskFree", "diskSize")
+        select new Finding(Severity.Warning, Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
             "When it is full, the store refuses writes, while reads still work: the failure looks like one of the applications.",
-            "mk store compact && mk store defrag, and remove other files");
+            FreeSpace + ", and remove other files");
+
+    public static IEnumerable<Finding> QuotaHasSpace(Facts facts)
+    {
+        if (facts.Processes.Max(p => Share(p, "size", "quota")) is not (>= NearlyFull and var used)) yield break;
+        yield return new Finding(Severity.Warning, Text($"the store uses {used * 100:0}% of its quota"),
+            "At 100%, the store refuses writes, while reads still work.", FreeSpace);
     }
 
-    public static IEnumerable<Finding> DisksAreFast(Facts facts) => facts.DiskWrites.Where(d => d.Value >= SlowWrite).Select(d =>
-        new Finding(Severity.Warning, Text($"the disk of {d.Key} needs {d.Value.TotalMilliseconds:0} ms for a write"),
+    public static IEnumerable<Finding> DisksAreFast(Facts facts) =>
+        from member in facts.Processes
+        let write = TimeSpan.FromSeconds(member.Numbers.GetValueOrDefault("diskSeconds"))
+        where write >= SlowWrite
+        select new Finding(Severity.Warning, Text($"the disk of {member.Process.Name} needs {write.TotalMilliseconds:0} ms for a write"),
             "Every change of the cluster waits for the disks of a majority. Above 100 ms, leaders change and controllers fall behind.",
-            $"mk heal {d.Key}, or move the state folder to a faster disk"));
+            $"mk heal {member.Process.Name}, or move the state folder to a faster disk");
 
     public static IEnumerable<Finding> CertificatesAreValid(Facts facts)
     {
@@ -51,6 +64,10 @@ internal static class DataChecks
                 : Text($"{soon.Count} certificates expire within {(soon[^1].Value - facts.Now).TotalDays:0} days, first {soon[0].Key}"),
             "Components with an expired certificate cannot connect any more.", "mk certs renew");
     }
+
+    /// <summary>Null if the process does not report both numbers.</summary>
+    private static double? Share(ProcessStatus process, string part, string whole) =>
+        process.Numbers.TryGetValue(part, out var some) && process.Numbers.GetValueOrDefault(whole) is > 0 and var all ? some / all : null;
 
     private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

@@ -12,6 +12,7 @@ internal static partial class SecurityChecks
         from subject in binding.Subjects ?? []
         where subject is { Kind: "ServiceAccount", Name: "default" }
             || subject is { Kind: "Group", Name: "system:serviceaccounts" or "system:authenticated" or "system:unauthenticated" }
+            || (subject.Kind == "Group" && subject.Name.StartsWith("system:serviceaccounts:", StringComparison.Ordinal))
         let who = subject.Kind == "Group" ? "the group " + subject.Name : "the default service account of " + subject.Namespace
         select new Finding(Severity.Warning, $"ClusterRoleBinding {binding.Name} makes {who} an administrator",
             "Pods that specify no service account get its token. Whoever breaks into one of them controls the cluster.",
@@ -31,10 +32,13 @@ internal static partial class SecurityChecks
 
     public static IEnumerable<Finding> SecretsAreEncrypted(Facts facts)
     {
-        if (facts.Machine.IsDiskEncrypted || facts.Api!.Secrets == 0) yield break;
-        yield return new Finding(Severity.Warning, "Secrets are stored on a disk that is not encrypted",
-            "Whoever gets the disk or a backup can read them.",
-            "move the state folder to an encrypted disk (cryptsetup), and start with `mk up --state DIR`");
+        if (facts.Secrets is not { Unencrypted: > 0 } secrets) yield break;
+        const string Rewrite = "kubectl get secrets -A -o json | kubectl replace -f -";
+        var isConfigured = facts.Processes.SelectMany(p => p.Process.Arguments)
+            .Any(a => a.StartsWith("--encryption-provider-config=", StringComparison.Ordinal));
+        yield return new Finding(Severity.Warning, $"{secrets.Unencrypted} of {secrets.Total} Secrets are not encrypted in the store",
+            "Whoever gets a disk of the store or a backup can read them. A Secret is encrypted when it is written.",
+            isConfigured ? Rewrite : $"start the API servers with --encryption-provider-config, and then run `{Rewrite}`");
     }
 
     /// <summary>The name of a value that is a secret itself.</summary>
