@@ -10,7 +10,7 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
     [Fact]
     public async Task A_store_is_killed_and_started_by_clicking()
     {
-        await cluster.EnsureHealthyAsync();
+        await cluster.ExampleAsync();
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions
         {
@@ -29,6 +29,11 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
         await page.GotoAsync((await cluster.MkAsync("console")).MustSucceed().Output.Trim());
         Assert.DoesNotContain("token", page.Url, StringComparison.Ordinal);
 
+        await page.ClickAsync("#drills");
+        await page.ClickAsync("[data-drill=store-quorum]");
+        await page.CheckAsync("text=refuses writes");
+        await page.Keyboard.PressAsync("Escape");
+
         await page.ClickAsync("[data-process=store-2][data-state=ok]");
         await page.ClickAsync("[data-verb=kill]");
         await page.WaitForSelectorAsync("[data-process=store-2][data-state=down]");
@@ -38,6 +43,8 @@ public sealed class ConsoleTests(LocalClusterFixture cluster)
         await page.ClickAsync("[data-verb=start]");
         await page.WaitForSelectorAsync("[data-process=store-2][data-state=ok]");
         await page.WaitForSelectorAsync("#status[data-state=ok]");
+        await page.WaitForSelectorAsync("[data-client=writes][data-state=ok]");
+        await page.WaitForSelectorAsync("[data-service='default/web'][data-flows] [data-state=ok]");
         Assert.Empty(errors);
         await cluster.HealAsync();
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Commands;
 using MiniKube.Addons.Console.Serving;
+using MiniKube.Addons.Console.Traffic;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
@@ -9,7 +10,7 @@ using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Addons.Console;
 
-/// <summary>The console as a process: the server of the page, and the two feeds that run while somebody looks at it.</summary>
+/// <summary>The console as a process: the server of the page, and the feeds that run while somebody looks at it.</summary>
 internal static class ConsoleProcess
 {
     public static async Task RunAsync(ConsoleOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
@@ -21,8 +22,12 @@ internal static class ConsoleProcess
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
             new KubeClientOptions { UserAgent = "mk-console", LoggerFactory = logs });
         var objects = new ObjectFeed(client, pages, logs, TimeProvider.System);
+        var traffic = new TrafficFeed(objects, pages, TimeProvider.System);
+        var clients = new ClientFeed(client, objects, pages, TimeProvider.System);
+        var drills = new DrillCommands(options, pages, TimeProvider.System, log);
         using var commands = new ProcessCommands(options, cluster, log);
-        var handler = new RequestHandler(new Access(token, options.Port), pages, commands, new ProcessLogs(options.LogsDir, cluster), log);
+        var handler = new RequestHandler(new Access(token, options.Port), pages, commands, drills,
+            new ProcessLogs(options.LogsDir, cluster), log);
         await using var server = await HealthServer.StartAsync(new HealthServerOptions { Port = options.Port, Tls = false },
             handler.HandleAsync, logs, cancellationToken);
         // Not before the port is taken: `mk console` must not send the token to another server.
@@ -30,6 +35,9 @@ internal static class ConsoleProcess
         await new LoopGroup()
             .Add("cluster", stop => pages.RunWhileOpenAsync(cluster.RunAsync, stop))
             .Add("objects", stop => pages.RunWhileOpenAsync(objects.RunAsync, stop))
+            .Add("traffic", stop => pages.RunWhileOpenAsync(traffic.RunAsync, stop))
+            .Add("clients", stop => pages.RunWhileOpenAsync(clients.RunAsync, stop))
+            .Add("drills", drills.RunAsync)
             .RunAsync(cancellationToken);
     }
 }

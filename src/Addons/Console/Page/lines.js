@@ -9,8 +9,9 @@ export class Lines {
     new ResizeObserver(() => this.draw()).observe(root);
   }
 
-  show(view) {
+  show(view, flows) {
     this.view = view;
+    this.flows = flows;
     this.draw();
   }
 
@@ -19,18 +20,23 @@ export class Lines {
     const origin = this.root.getBoundingClientRect();
     const place = element => {
       const r = element.getBoundingClientRect();
-      const [left, top] = [r.left - origin.left, r.top - origin.top];
+      const [left, top] = [r.left - origin.left, r.top - origin.top + this.root.scrollTop];
       return { left, top, right: left + r.width, bottom: top + r.height, x: left + r.width / 2, y: top + r.height / 2 };
     };
     const places = new Map();
     for (const box of this.root.querySelectorAll('[data-process]')) places.set(box.dataset.process, place(box));
-    const cards = new Map([...this.root.querySelectorAll('[data-node]')].map(card => [Number(card.dataset.node), place(card)]));
+    const cards = new Map([...this.root.querySelectorAll('[data-node]')].map(card => [card.dataset.node, place(card)]));
     const kinds = new Map(this.view.processes.map(p => [p.name, p]));
     const paths = new Map();
     for (const { from, to, count } of this.view.connections) {
       const [a, b] = [kinds.get(from), kinds.get(to)];
       const d = a && b && path(a, b, places, cards);
       if (d) paths.set(d, { d, kind: a.kind === 'store' ? 'peer' : b.kind === 'store' ? 'store' : 'api', count: (paths.get(d)?.count ?? 0) + count });
+    }
+    const services = new Map([...this.root.querySelectorAll('[data-service]')].map(box => [box.dataset.service, place(box)]));
+    for (const { service, node, rate } of this.flows.filter(flow => cards.has(flow.node))) {
+      const d = curve(services.get(service), cards.get(node));
+      paths.set(d, { d, kind: 'flow', count: 4 + 10 * rate });
     }
     sync(this.svg, [...paths.values()], p => p.d, p => s('path', { d: p.d }), (line, p) => {
       set(line, 'class', p.kind);
@@ -41,7 +47,7 @@ export class Lines {
 
 /** Where the line between two processes runs; null if the diagram does not show it. */
 function path(from, to, places, cards) {
-  const [a, b] = [from.node ? cards.get(from.node) : places.get(from.name), places.get(to.name)];
+  const [a, b] = [from.node ? cards.get(`node-${from.node}`) : places.get(from.name), places.get(to.name)];
   if (!a || !b) return null;
   if (from.kind === 'store' && to.kind === 'store') return peers(a, b);
   if (to.kind === 'loadBalancer') return from.node ? down(a.x, a.bottom, b.top) : bus(a, b);

@@ -6,7 +6,8 @@ import { Diagram } from './diagram.js';
 import { Details } from './details.js';
 import { Status } from './status.js';
 import { Timeline } from './timeline.js';
-import { address } from './session.js';
+import { Tour } from './tour.js';
+import { address, request } from './session.js';
 
 const byId = id => document.getElementById(id);
 const history = new History();
@@ -14,19 +15,13 @@ const status = new Status(byId('status'), run);
 const diagram = new Diagram(byId('diagram'), select);
 const details = new Details(byId('details'), history, run, () => select(null));
 const timeline = new Timeline(byId('timeline'), history, show);
+const tour = new Tour(byId('tour'), document.querySelector('dialog'));
 let selected = null;
 
 /** Runs a command of mk, and returns what it printed. */
 async function run(verb, names, from = null) {
-  try {
-    const response = await fetch(address('/run'), {
-      method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ verb, names, from }),
-    });
-    if (!response.ok) return { exitCode: 1, output: (await response.text()).trim() };
-    return await response.json();
-  } catch {
-    return { exitCode: 1, output: 'The console does not respond' };
-  }
+  const { ok, text } = await request('POST', '/run', {}, JSON.stringify({ verb, names, from }));
+  return ok ? JSON.parse(text) : { exitCode: 1, output: text };
 }
 
 function select(name) {
@@ -62,9 +57,11 @@ function connect() {
     timeline.moved();
   });
   updates.addEventListener('objects', e => {
-    history.objects = JSON.parse(e.data);
+    history.latest.objects = JSON.parse(e.data);
     if (!history.isPast) show();
   });
+  for (const name of ['traffic', 'clients']) updates.addEventListener(name, e => history.latest[name] = JSON.parse(e.data));
+  updates.addEventListener('drill', e => tour.update(JSON.parse(e.data)));
   let isFirst = true;
   updates.addEventListener('timeline', e => {
     timeline.add(JSON.parse(e.data), isFirst);
@@ -84,7 +81,11 @@ byId('theme').addEventListener('click', () => {
   setTheme(isDark ? 'light' : 'dark');
 });
 if (localStorage.getItem('theme')) setTheme(localStorage.getItem('theme'));
+byId('drills').addEventListener('click', () => {
+  if (selected) select(selected);
+  tour.showList();
+});
 addEventListener('keydown', e => {
-  if (e.key === 'Escape' && selected) select(selected);
+  if (e.key === 'Escape' && selected && !tour.dialog.open) select(selected);
 });
 connect();

@@ -11,3 +11,13 @@ addEventListener('hashchange', () => location.reload());
 /** The address of a request to the console. */
 export const address = (path, parameters = {}) =>
   `${path}?${new URLSearchParams({ ...parameters, token: localStorage.getItem('token') ?? '' })}`;
+
+/** Sends a request to the console. The text is the response, or says why there is none. */
+export async function request(method, path, parameters = {}, body = undefined) {
+  try {
+    const response = await fetch(address(path, parameters), { method, body });
+    return { ok: response.ok, text: (await response.text()).trim() };
+  } catch {
+    return { ok: false, text: 'The console does not respond' };
+  }
+}

@@ -6,22 +6,26 @@ export class Status {
   constructor(root, run) {
     this.root = root;
     this.run = run;
-    this.headline = h('p', { class: 'headline', role: 'status' }, 'Connecting…');
+    this.state = h('span', {}, 'Connecting…');
+    // The list changes every second, so screen readers get only the titles of its problems.
+    this.titles = h('span', { class: 'unseen' });
     this.list = h('ul');
-    root.append(this.headline, this.list);
+    root.append(h('p', { class: 'headline', role: 'status' }, this.state, this.titles), this.list);
   }
 
   show(view, isPast) {
     const outages = view.problems.filter(p => p.outage);
     set(this.root, 'data-state', outages.length ? 'outage' : view.problems.length ? 'degraded' : 'ok');
     const state = outages.length ? 'Something does not work' : view.problems.length ? 'Everything works, with less reserve' : 'Everything works';
-    setText(this.headline, isPast ? `${state} (as of ${clock(view.time)})` : state);
+    setText(this.state, isPast ? `${state} (as of ${clock(view.time)})` : state);
+    setText(this.titles, view.problems.map(p => `. ${p.title}`).join(''));
     sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view.time));
   }
 
   disconnected(isFinal) {
     set(this.root, 'data-state', 'outage');
-    setText(this.headline, isFinal
+    setText(this.titles, '');
+    setText(this.state, isFinal
       ? 'This page is no longer signed in, or too many are open. `mk console` prints its address.'
       : 'The console does not respond, and what you see is old. `mk start console` starts it.');
     this.list.replaceChildren();
@@ -49,9 +53,11 @@ export class Status {
   }
 
   async repair({ code, button }) {
-    const [, verb, ...names] = code.textContent.split(' ');
     button.disabled = true;
-    await this.run(verb, names);
+    for (const command of code.textContent.split(' && ')) {
+      const [, verb, ...names] = command.split(' ');
+      await this.run(verb, names);
+    }
     button.disabled = false;
   }
 }

@@ -1,5 +1,5 @@
 // What has happened, the latest first. An entry takes the whole page back to its time.
-import { h, set, setText } from './dom.js';
+import { h, set, setText, sync } from './dom.js';
 import { clock } from './format.js';
 
 const MAX = 1000;
@@ -7,7 +7,7 @@ const MAX_SHOWN = 300;
 
 const KINDS = {
   fault: 'Fault', end: 'Process ended', start: 'Started', election: 'Election', lease: 'Lease', health: 'Health', refusal: 'Refused writes',
-  outage: 'Outage', recovery: 'Recovery', eviction: 'Eviction', event: 'Event',
+  outage: 'Outage', recovery: 'Recovery', eviction: 'Eviction', event: 'Event', failure: 'Failed requests', success: 'Requests succeed',
 };
 
 export class Timeline {
@@ -21,10 +21,11 @@ export class Timeline {
     this.pauseButton = h('button', { type: 'button', class: 'quiet', 'aria-pressed': 'false', onclick: () => this.pause(!this.isPaused) }, 'Pause');
     this.title = h('h2', {}, 'Timeline');
     this.list = h('ol');
+    this.empty = h('p', { class: 'empty' }, 'Nothing has happened yet. Select a box and kill it, or run a drill.');
     this.slider = h('input', { type: 'range', min: '0', max: '0', value: '0', 'aria-label': 'Go back in time', oninput: () => this.slide() });
     this.moment = h('span');
     root.append(h('header', {}, this.title, this.pauseButton, h('button', { type: 'button', class: 'quiet', onclick: () => this.export() }, 'Export')),
-      h('div', { class: 'past' }, this.slider, this.moment), this.list);
+      h('div', { class: 'past' }, this.slider, this.moment), this.empty, this.list);
     this.root = root;
     this.moved();
   }
@@ -32,11 +33,11 @@ export class Timeline {
   add(entries, isAll) {
     this.entries = (isAll ? entries : [...this.entries, ...entries]).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)).slice(-MAX);
     if (!this.isPaused) this.draw();
-    else setText(this.title, 'Timeline, paused');
   }
 
   select(name) {
     this.selected = name;
+    this.showTitle();
     this.draw();
   }
 
@@ -46,10 +47,14 @@ export class Timeline {
     this.history.goTo(isPaused ? time ?? Date.now() : null);
     set(this.pauseButton, 'aria-pressed', String(isPaused));
     setText(this.pauseButton, isPaused ? 'Continue' : 'Pause');
-    setText(this.title, isPaused ? 'Timeline, paused' : 'Timeline');
+    this.showTitle();
     this.moved();
     this.draw();
     this.show();
+  }
+
+  showTitle() {
+    setText(this.title, `${this.selected ? 'Its events' : 'Timeline'}${this.isPaused ? ', paused' : ''}`);
   }
 
   /** A state was added, or another one is shown. */
@@ -59,6 +64,7 @@ export class Timeline {
     const at = past ? states.indexOf(past) : states.length - 1;
     this.slider.value = String(Math.max(0, at));
     setText(this.moment, past ? clock(past.view.time) : 'now');
+    set(this.slider, 'aria-valuetext', this.moment.textContent);
   }
 
   slide() {
@@ -69,11 +75,16 @@ export class Timeline {
 
   draw() {
     const end = this.history.past ? Date.parse(this.history.past.view.time) : Infinity;
-    const shown = this.entries.filter(e => !this.selected || !e.process || e.process === this.selected).slice(-MAX_SHOWN).reverse();
-    this.list.replaceChildren(...shown.map(e => h('li', { 'data-kind': e.kind, 'data-later': Date.parse(e.time) > end },
-      h('button', { type: 'button', title: `${KINDS[e.kind] ?? e.kind}: ${e.text}`, onclick: () => this.pause(true, Date.parse(e.time) + 1) },
-        h('time', { datetime: e.time }, clock(e.time)), h('span', {}, e.text)))));
-    if (!shown.length) this.list.append(h('li', { class: 'empty' }, 'Nothing has happened yet. Select a box and kill it.'));
+    const shown = this.entries.filter(e => !this.selected || e.process === this.selected || (!e.process && e.kind !== 'event')).slice(-MAX_SHOWN).reverse();
+    // The entries stay the same elements, so that the keyboard keeps its place when others are added.
+    sync(this.list, shown, e => e, e => this.create(e), (item, e) => set(item, 'data-later', Date.parse(e.time) > end));
+    this.empty.hidden = shown.length > 0;
+  }
+
+  create({ time, kind, text, observer }) {
+    return h('li', { 'data-kind': kind },
+      h('button', { type: 'button', title: `${KINDS[kind] ?? kind}: ${text}`, onclick: () => this.pause(true, Date.parse(time) + 1) },
+        h('time', { datetime: time }, clock(time)), h('span', {}, text), observer ? h('small', {}, `seen by ${observer}`) : null));
   }
 
   export() {

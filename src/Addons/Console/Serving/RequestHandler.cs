@@ -8,8 +8,9 @@ using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.Addons.Console.Serving;
 
-/// <summary>Answers all requests: the files of the page, its stream of updates, logs, and commands.</summary>
-internal sealed class RequestHandler(Access access, OpenPages pages, ProcessCommands commands, ProcessLogs processLogs, ILogger log)
+/// <summary>Answers all requests: the files of the page, its stream of updates, logs, commands and drills.</summary>
+internal sealed class RequestHandler(Access access, OpenPages pages, ProcessCommands commands, DrillCommands drills,
+    ProcessLogs processLogs, ILogger log)
 {
     private const int MaxBody = 1024;
 
@@ -49,6 +50,9 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         ("GET", "/updates") => StreamAsync(http),
         ("GET", "/log") => LogAsync(http),
         ("POST", "/run") => RunAsync(http),
+        ("GET", "/drills") => ListDrillsAsync(http),
+        ("POST", "/drill") => StartDrillAsync(http),
+        ("DELETE", "/drill") => AcceptAsync(http.Response, drills.Stop()),
         _ => WriteAsync(http.Response, StatusCodes.Status404NotFound, "Not found"),
     };
 
@@ -102,6 +106,25 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         if (result is null) await WriteAsync(http.Response, StatusCodes.Status400BadRequest, "There is no such command or process");
         else await http.Response.WriteAsJsonAsync(result, ConsoleJson.Default.CommandResult, cancellationToken: http.RequestAborted);
     }
+
+    private async Task ListDrillsAsync(HttpContext http)
+    {
+        if (await drills.ListAsync(http.RequestAborted) is { } list)
+        {
+            http.Response.ContentType = "application/json";
+            await http.Response.WriteAsync(list, http.RequestAborted);
+        }
+        else
+        {
+            await WriteAsync(http.Response, StatusCodes.Status502BadGateway, "`mk drill list` has failed; see `mk logs console`");
+        }
+    }
+
+    private async Task StartDrillAsync(HttpContext http) => await AcceptAsync(http.Response,
+        await drills.StartAsync(http.Request.Query["name"].ToString(), http.Connection.RemoteIpAddress?.ToString() ?? "", http.RequestAborted));
+
+    private static Task AcceptAsync(HttpResponse response, string? refusal) =>
+        WriteAsync(response, refusal is null ? StatusCodes.Status202Accepted : StatusCodes.Status409Conflict, refusal ?? "Accepted");
 
     private static void SetHeaders(IHeaderDictionary headers)
     {

@@ -3,13 +3,14 @@ using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Addons.Console.Watching;
 
-/// <summary>Shows the nodes and pods, and adds Events to the timeline. Without an API server the last known state stays.</summary>
+/// <summary>Shows nodes, pods and Services, and adds Events to the timeline. Without an API server the last known state stays.</summary>
 internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFactory logs, TimeProvider time)
 {
     private const int MaxNewEvents = 200;
@@ -19,7 +20,12 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
 
     /// <summary>The version of the latest Event in the timeline. Events are listed again whenever a page is opened after a while. Their
     /// times do not tell them apart, because they are in seconds.</summary>
-    private ulong _latest;
+    private ulong _latestEvent;
+
+    private volatile ObjectsView _latest = new([], [], 0);
+
+    /// <summary>What the pages show.</summary>
+    public ObjectsView Latest => _latest;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -27,6 +33,7 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
         var events = Channel.CreateBounded<Event>(new BoundedChannelOptions(MaxNewEvents) { FullMode = BoundedChannelFullMode.DropOldest });
         var informers = new InformerFactory(client, logs, time);
         var (nodes, pods) = (informers.For<Node>(), informers.For<Pod>());
+        var (services, slices) = (informers.For<Service>(), informers.For<EndpointSlice>());
         void Changed() => changed.Writer.TryWrite(true);
         void Happened(Event happened)
         {
@@ -36,6 +43,8 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
 
         nodes.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
         pods.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
+        services.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
+        slices.AddHandler(_ => Changed(), (_, _) => Changed(), _ => Changed());
         informers.For<Event>().AddHandler(Happened, (_, now) => Happened(now));
         await new LoopGroup(time).Add("informers", informers.RunAsync).Add("updates", async stop =>
         {
@@ -44,8 +53,11 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
             {
                 await Task.Delay(Pause, time, stop);
                 changed.Reader.TryRead(out _);
-                var view = ObjectsView.Of(nodes.Lister.List(), pods.Lister.List());
-                pages.Show("objects", JsonSerializer.Serialize(view, ConsoleJson.Default.ObjectsView));
+                _latest = ObjectsView.Of(nodes.Lister.List(), pods.Lister.List()) with
+                {
+                    Services = ServiceView.Of(services.Lister.List(), slices.Lister.List()),
+                };
+                pages.Show("objects", JsonSerializer.Serialize(_latest, ConsoleJson.Default.ObjectsView));
                 pages.Append(Entries(events.Reader));
             }
         }).RunAsync(cancellationToken);
@@ -55,9 +67,9 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
     {
         List<Event> happened = [];
         while (events.TryRead(out var next))
-            if (VersionOf(next) > _latest) happened.Add(next);
+            if (VersionOf(next) > _latestEvent) happened.Add(next);
         if (happened.Count == 0) return [];
-        _latest = happened.Max(VersionOf);
+        _latestEvent = happened.Max(VersionOf);
         return [.. happened.Select(TimelineEntry.Of).OfType<TimelineEntry>().OrderBy(e => e.Time)
             .Select(e => JsonSerializer.Serialize(e, ConsoleJson.Default.TimelineEntry))];
     }

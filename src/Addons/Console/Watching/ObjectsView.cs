@@ -1,3 +1,4 @@
+using System.Net;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -9,6 +10,8 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 {
     private const int MaxPods = 500;
 
+    public IReadOnlyList<ServiceView> Services { get; init; } = [];
+
     public static ObjectsView Of(IEnumerable<Node> nodes, IReadOnlyCollection<Pod> pods) => new(
         [.. nodes.Select(NodeView.Of).OrderBy(n => n.Name, StringComparer.Ordinal)],
         [.. pods.OrderBy(p => p.Namespace, StringComparer.Ordinal).ThenBy(p => p.Name, StringComparer.Ordinal).Take(MaxPods)
@@ -17,10 +20,12 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 }
 
 /// <param name="Ready"><c>True</c>, <c>False</c> or <c>Unknown</c>.</param>
-internal sealed record NodeView(string Name, string Ready, bool Unschedulable)
+/// <param name="Address">Its InternalIP; empty if it has none.</param>
+internal sealed record NodeView(string Name, string Ready, bool Unschedulable, string Address)
 {
     public static NodeView Of(Node node) => new(node.Name,
-        node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown", node.Spec?.Unschedulable == true);
+        node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown", node.Spec?.Unschedulable == true,
+        node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP" && IPAddress.TryParse(a.Address, out _))?.Address ?? "");
 }
 
 /// <param name="Node">Empty while the pod is not scheduled.</param>

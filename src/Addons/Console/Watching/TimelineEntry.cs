@@ -4,7 +4,8 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.Addons.Console.Watching;
 
 /// <summary>An entry of the timeline, in the form of the changes of <c>mk watch</c>.</summary>
-internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Process, string Text)
+/// <param name="Observer">Who saw it.</param>
+internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Process, string Text, string Observer)
 {
     /// <summary>The reasons of Events that tell what a failure leads to. All warnings do, too.</summary>
     private static readonly FrozenSet<string> Reasons =
@@ -16,9 +17,12 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
     public static TimelineEntry? Of(Event happened) =>
         happened.Type == "Warning" || Reasons.Contains(happened.Reason ?? "") || Evictions.Contains(happened.Reason ?? "")
             ? new TimelineEntry(TimeOf(happened), Evictions.Contains(happened.Reason ?? "") ? "eviction" : "event",
-                happened.InvolvedObject is { Kind: "Node", Name: { } node } ? "kubelet-" + node : "",
-                $"{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}")
+                NodeOf(happened) is { Length: > 0 } node ? "kubelet-" + node : "",
+                $"{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}",
+                happened.Source?.Component ?? happened.ReportingComponent ?? "")
             : null;
+
+    private static string? NodeOf(Event happened) => happened.InvolvedObject is { Kind: "Node" } node ? node.Name : happened.Source?.Host;
 
     public static DateTimeOffset TimeOf(Event happened) =>
         happened.LastTimestamp?.Value ?? happened.Series?.LastObservedTime?.Value ?? happened.EventTime?.Value
