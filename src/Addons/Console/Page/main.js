@@ -38,6 +38,7 @@ function select(name) {
 function show() {
   const { view, objects } = history.shown;
   if (!view) return;
+  tour.shell = view.shell;
   status.show(view, history.isPast);
   diagram.show(view, objects, history);
   details.show(view);

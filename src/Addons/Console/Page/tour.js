@@ -6,6 +6,9 @@ import { request } from './session.js';
 export class Tour {
   drills = [];
 
+  /** What a user types before `mk`. */
+  shell = '';
+
   /** The drill that runs or last ran, in any page. */
   drill = null;
 
@@ -61,7 +64,7 @@ export class Tour {
         h('label', { class: 'answer' }, h('input', { type: 'radio', name: 'answer', value: i, required: true }), answer))),
       output,
       h('footer', {}, h('button', { type: 'button', class: 'quiet', onclick: () => this.showList() }, 'All drills'),
-        h('code', {}, `mk drill run ${drill.name}`), h('button', { class: 'primary' }, 'Run it and watch'))));
+        h('code', {}, `${this.shell}mk drill run ${drill.name}`), h('button', { class: 'primary' }, 'Run it and watch'))));
   }
 
   async update(drill) {
