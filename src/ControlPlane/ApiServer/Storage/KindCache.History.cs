@@ -35,6 +35,40 @@ public sealed partial class KindCache
         }
     }
 
+    /// <summary>The revision at which the cache was loaded, as long as earlier changes can be added; otherwise null.</summary>
+    internal long? BackfillEnd
+    {
+        get
+        {
+            lock (_gate)
+                return _contents is not null && _window.CanBeExtended ? _window.Start : null;
+        }
+    }
+
+    /// <summary>Adds the changes from before the cache was loaded, so that watches can continue from there.</summary>
+    /// <param name="changes">Those of <paramref name="recent"/> that belong to this cache.</param>
+    internal void Backfill(RecentChanges recent, IEnumerable<Event> changes)
+    {
+        if (BackfillEnd is not { } end || end > recent.Through)
+            return;
+        long start = recent.After;
+        var earlier = new List<CachedEvent>();
+        foreach (Event change in changes.Where(c => c.Kv.ModRevision <= end))
+        {
+            Decoded now = change.Type == Event.Types.EventType.Delete ? default : TryDecode(change.Kv);
+            Decoded before = change.PrevKv is { } value ? TryDecode(value) : default;
+            if (now.IsUnreadable || before.IsUnreadable)
+                start = change.Kv.ModRevision; // no event can tell this change, so no watch can continue from before it
+            else if (ToCachedEvent(change, now.Object, before.Object) is { } cached)
+                earlier.Add(cached);
+        }
+        lock (_gate)
+        {
+            if (BackfillEnd == end)
+                _window.Extend(start, earlier.Where(e => e.Revision > start));
+        }
+    }
+
     /// <summary>The current objects without the changes after the revision; null if the cache no longer has all of these changes.</summary>
     private SortedObjects? Remembered(long revision)
     {

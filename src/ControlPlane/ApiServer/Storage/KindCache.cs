@@ -168,14 +168,21 @@ public sealed partial class KindCache
         Decoded decoded = isDelete ? default : Decode(change.Kv);
         if (unreadable is not null || decoded.IsUnreadable)
             return Interrupt(contents, tail, revision, decoded, change.Kv);
-        if ((isDelete ? previous : decoded.Object) is not { } obj)
+        if (ToCachedEvent(change, decoded.Object, previous) is not { } cached)
             return contents;
-        CachedEvent cached = isDelete
-            ? new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(obj, revision), previous)
-            : new CachedEvent(previous is null ? ChangeType.Added : ChangeType.Modified, obj, previous);
         _window.Add(cached);
         applied.Add(cached);
-        return new Contents(isDelete ? contents.Items.Without(tail) : contents.Items.With(obj), revision, contents.Unreadable);
+        return new Contents(isDelete ? contents.Items.Without(tail) : contents.Items.With(cached.Object), revision, contents.Unreadable);
+    }
+
+    /// <returns>Null if the change is about a value that cannot be decoded.</returns>
+    private static CachedEvent? ToCachedEvent(Event change, StoredObject? obj, StoredObject? previous)
+    {
+        if (change.Type != Event.Types.EventType.Delete)
+            return obj is null ? null : new CachedEvent(previous is null ? ChangeType.Added : ChangeType.Modified, obj, previous);
+        return previous is null
+            ? null
+            : new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(previous, change.Kv.ModRevision), previous);
     }
 
     private string Tail(KeyValue kv) => System.Text.Encoding.UTF8.GetString(kv.Key.Span[_folder.Length..]);

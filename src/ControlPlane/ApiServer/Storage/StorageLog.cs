@@ -32,4 +32,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(9, LogLevel.Error, "stored object {Key} cannot be decrypted, so reads that could include it fail: {Reason}")]
     public static partial void Undecryptable(ILogger log, string key, string reason);
+
+    [LoggerMessage(10, LogLevel.Warning, "cannot read the changes from before the start, so clients have to list again: {Reason}")]
+    public static partial void BackfillFailed(ILogger log, string reason);
 }

@@ -11,6 +11,9 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     private int _issued;
     private bool _isRenewal;
 
+    /// <summary>For how long the certificates are valid. Authorities are valid for ten years.</summary>
+    public TimeSpan Validity { get; init; } = TimeSpan.FromDays(365);
+
     /// <summary>Returns how many certificates were issued.</summary>
     public int Ensure(PkiPlan plan)
     {
@@ -23,6 +26,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         EnsureComponents(cluster, plan);
         if (!File.Exists(paths.PkiFile("sa.key"))) PemFiles.WriteRsaKeyPair(paths.PkiFile("sa.key"), paths.PkiFile("sa.pub"));
         if (!File.Exists(paths.EncryptionConfig)) PemFiles.WritePrivate(paths.EncryptionConfig, EncryptionConfiguration());
+        foreach (var node in plan.Nodes) HandOver(node.Name);
         return _issued;
     }
 
@@ -51,6 +55,23 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
           - identity: {} # reads Secrets that were stored without encryption
 
         """;
+
+    /// <summary>A node with a state folder of its own gets its credentials there, and no others.</summary>
+    private void HandOver(string node)
+    {
+        var own = paths.Of(node);
+        if (own == paths) return;
+        string[] files =
+        [
+            paths.PkiFile("ca.crt"), paths.PkiFile($"kubelet-{node}.key"), paths.PkiFile($"kubelet-{node}.crt"),
+            paths.Kubeconfig($"kubelet-{node}"), paths.Kubeconfig($"proxy-{node}"),
+        ];
+        foreach (var file in files)
+        {
+            var (copy, text) = (Path.Combine(own.Root, Path.GetRelativePath(paths.Root, file)), File.ReadAllText(file));
+            if (!File.Exists(copy) || File.ReadAllText(copy) != text) PemFiles.WritePrivate(copy, text);
+        }
+    }
 
     private CertificateAuthority Authority(string name, string commonName)
     {
@@ -83,10 +104,11 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
 
     private void EnsureComponents(CertificateAuthority cluster, PkiPlan plan)
     {
-        Client(cluster, "admin", plan.AdminServerUrl, "kubernetes-admin", "system:masters");
+        Client(cluster, "admin", plan.ServerUrl, "kubernetes-admin", "system:masters");
         Client(cluster, "scheduler", plan.ServerUrl, "system:kube-scheduler");
         Client(cluster, "controller-manager", plan.ServerUrl, "system:kube-controller-manager");
         Client(cluster, "cloud-controller-manager", plan.ServerUrl, "system:cloud-controller-manager");
+        Ensure(cluster, "monitoring", new CertificateSpec { CommonName = "monitoring", Organizations = ["system:monitoring"] });
         foreach (var node in plan.Nodes)
         {
             Client(cluster, "proxy-" + node.Name, plan.ServerUrl, "system:kube-proxy");
@@ -107,7 +129,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     {
         var (certificate, key) = (paths.PkiFile(name + ".crt"), paths.PkiFile(name + ".key"));
         if (!_isRenewal && File.Exists(certificate) && File.Exists(key)) return;
-        authority.Issue(spec).Save(certificate, key);
+        authority.Issue(spec with { Validity = Validity }).Save(certificate, key);
         _issued++;
     }
 
@@ -116,7 +138,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
     {
         var file = paths.Kubeconfig(component);
         if (!_isRenewal && File.Exists(file)) return;
-        var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups });
+        var issued = cluster.Issue(new CertificateSpec { CommonName = user, Organizations = groups, Validity = Validity });
         PemFiles.WritePrivate(file, Kubeconfig.Text(server, File.ReadAllText(paths.PkiFile("ca.crt")), user, issued));
         _issued++;
     }

@@ -12,6 +12,7 @@ internal static partial class SecurityChecks
         from subject in binding.Subjects ?? []
         where subject is { Kind: "ServiceAccount", Name: "default" }
             || subject is { Kind: "Group", Name: "system:serviceaccounts" or "system:authenticated" or "system:unauthenticated" }
+            || (subject.Kind == "Group" && subject.Name.StartsWith("system:serviceaccounts:", StringComparison.Ordinal))
         let who = subject.Kind == "Group" ? "the group " + subject.Name : "the default service account of " + subject.Namespace
         select new Finding(Severity.Warning, $"ClusterRoleBinding {binding.Name} makes {who} an administrator",
             "Pods that specify no service account get its token. Whoever breaks into one of them controls the cluster.",
@@ -38,7 +39,7 @@ internal static partial class SecurityChecks
                 "add the key that they were written with to pki/encryption.yaml in the state folder; `mk logs apiserver-1` names them");
         }
 
-        if (facts.Machine.IsDiskEncrypted || facts.Api!.UnencryptedSecrets == 0) yield break;
+        if (facts.Api!.UnencryptedSecrets == 0) yield break;
         yield return new Finding(Severity.Warning, $"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
             "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
             "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");
