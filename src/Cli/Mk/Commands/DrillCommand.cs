@@ -41,9 +41,11 @@ public static class DrillCommand
 
     private static Command ListDrills()
     {
-        var command = new Command("list", "List the drills");
-        command.SetAction((_, _) => Console.Out.WriteAsync(TextTable.Format(["NAME", "WHAT HAPPENS"],
-            DrillCatalogue.All.Select(d => new[] { d.Name, d.Title }))));
+        var output = JsonOption("output format: json, with the questions of the console's tours");
+        var command = new Command("list", "List the drills") { output };
+        command.SetAction((result, _) => Console.Out.WriteAsync(result.GetValue(output) is null
+            ? TextTable.Format(["NAME", "WHAT HAPPENS"], DrillCatalogue.All.Select(d => new[] { d.Name, d.Title }))
+            : DrillDocuments.List(DrillCatalogue.All) + "\n"));
         return command;
     }
 
@@ -68,43 +70,50 @@ public static class DrillCommand
             Description = "write drills.html and drills.json into this folder",
             HelpName = "DIR",
         };
+        var output = JsonOption("output format: json, one line for each step and verdict");
         var state = StateOption.Create();
         command.Options.Add(report);
+        command.Options.Add(output);
         command.Options.Add(state);
         command.SetAction(async (result, cancellationToken) =>
         {
             var reports = await RunAsync(choose(result), LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time),
-                result.GetValue(report), time, cancellationToken);
+                result.GetValue(report), result.GetValue(output) is not null, time, cancellationToken);
             return reports.All(r => r.Passed) ? 0 : 1;
         });
         return command;
     }
 
+    private static Option<string?> JsonOption(string description) =>
+        new Option<string?>("--output", "-o") { Description = description, HelpName = "FORMAT" }.AcceptOnlyFromAmong("json");
+
     /// <param name="folder">Where to write the report after each drill, or null.</param>
     private static async Task<IReadOnlyList<DrillReport>> RunAsync(IReadOnlyList<Drill> drills, LocalCluster cluster, string? folder,
-        TimeProvider time, CancellationToken cancellationToken)
+        bool isJson, TimeProvider time, CancellationToken cancellationToken)
     {
+        var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
         await using var client = cluster.Connect();
-        var runner = new DrillRunner(cluster, client, Console.Out, time);
+        var runner = new DrillRunner(cluster, client, text, time) { Progress = (d, step) => json.WriteLine(DrillDocuments.Step(d, step)) };
         List<DrillReport> reports = [];
         foreach (var drill in drills)
         {
             if (drill.Obstacle(cluster.Processes.Select(p => p.Spec)) is { } obstacle)
             {
                 if (drills.Count == 1) throw new CommandException(obstacle);
-                await Console.Out.WriteLineAsync($"\nSkipped: {obstacle}");
+                await text.WriteLineAsync($"\nSkipped: {obstacle}");
                 continue;
             }
 
             reports.Add(await runner.RunAsync(drill, cancellationToken));
-            await Console.Out.WriteAsync(DrillText.Summary(reports[^1]));
+            await text.WriteAsync(DrillText.Summary(reports[^1]));
+            await json.WriteLineAsync(DrillDocuments.Verdict(reports[^1]));
             if (folder is not null) ReportFiles.Write(folder, reports);
         }
 
         await new DrillWorkload(client, time).DeleteAsync(cancellationToken);
         if (reports.Count > 1)
-            await Console.Out.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed");
-        if (folder is not null) await Console.Out.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}");
+            await text.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed");
+        if (folder is not null) await text.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}");
         return reports;
     }
 }

@@ -15,6 +15,9 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     /// <summary>How long the load runs before the first fault and after the last repair, for comparison.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
 
+    /// <summary>Gets each step at the time when it is printed.</summary>
+    public Action<Drill, TimelineEvent>? Progress { get; init; }
+
     /// <exception cref="CommandException">The cluster is not healthy, or cannot be repaired.</exception>
     public async Task<DrillReport> RunAsync(Drill drill, CancellationToken cancellationToken)
     {
@@ -23,7 +26,11 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         var service = await new DrillWorkload(client, time).EnsureAsync(cancellationToken);
         var before = await PodAudit.ReadAsync(client, cancellationToken);
         var startedAt = time.GetUtcNow();
-        var timeline = new Timeline(time, e => output.WriteLine(DrillText.Line(e)));
+        var timeline = new Timeline(time, e =>
+        {
+            output.WriteLine(DrillText.Line(e));
+            Progress?.Invoke(drill, e);
+        });
         await using var load = new SteadyLoad(cluster, service, drill.Watches, timeline, time);
         timeline.Add(EventKind.Load, $"clients write, read and use a Service; {drill.Watches} of them watch");
         var run = new DrillRun(cluster, client, load, timeline, time, cancellationToken);

@@ -36,7 +36,7 @@ public static class DrillDocuments
         ["acknowledged"] = report.Load.Acknowledged,
         ["lost"] = report.Load.Lost,
         ["restartedPods"] = report.RestartedPods.Count,
-        ["guarantees"] = Array([DrillText.Watches(report.Load)], g => g),
+        ["guarantees"] = Array(DrillText.Guarantees(report.Load), g => g),
         ["served"] = Array(report.Served, s => new JsonObject
         {
             ["name"] = DrillText.Name(s.Kind),
