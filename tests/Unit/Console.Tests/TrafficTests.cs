@@ -3,6 +3,7 @@ using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
+using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Console.Tests;
 
