@@ -25,14 +25,14 @@ export class Clients {
 
 function createService({ key }) {
   return h('div', { class: 'service', role: 'group', 'aria-label': `Service ${key}`, title: key, 'data-service': key },
-    h('div', { class: 'name' }, h('b', {}, key.replace(/^(default|kube-system)\//, '')), h('span', { class: 'pods' })),
+    h('div', { class: 'name' }, h('b', {}, key.replace(/^(default|kube-system)\//, '')), h('span', { class: 'pods', title: 'Pods that are ready' })),
     h('div', { class: 'client' }, h('span', { class: 'rate' }), ticks(), h('span', { class: 'verdict' })));
 }
 
 function showService(box, { key, endpoints }, history) {
   const ready = endpoints.filter(e => e.ready).length;
   const traffic = history.trafficOf(endpoints);
-  setText(box.querySelector('.pods'), `${ready}/${endpoints.length} pods`);
+  setText(box.querySelector('.pods'), `${ready}/${endpoints.length}`);
   set(box.querySelector('.pods'), 'data-short', ready < endpoints.length || !ready);
   setText(box.querySelector('.rate'), traffic ? `${rate(traffic)} conn/s` : 'no traffic');
   set(box, 'data-flows', traffic > 0);

@@ -1,6 +1,6 @@
 // What is known of the selected process, and the commands that break or repair it.
 import { h, s, set, setText, sync } from './dom.js';
-import { bytes, condition, count, latency, rate, span } from './format.js';
+import { bytes, condition, count, latency, rate, role, span } from './format.js';
 import { address } from './session.js';
 
 const MAX_LOG = 60000;
@@ -103,7 +103,9 @@ export class Details {
 function facts(process, history) {
   const n = process.numbers;
   return [
-    ['State', process.state + (process.role && `, ${process.role}`)],
+    ['State', process.state],
+    ['Role', role(process)],
+    ['Term', n.term !== undefined && count(n.term)],
     ['Log index', n.logIndex !== undefined && count(n.logIndex)],
     ['Disk write', n.diskSeconds !== undefined && latency(n.diskSeconds)],
     ['Free disk', n.diskFree !== undefined && bytes(n.diskFree)],
@@ -111,6 +113,7 @@ function facts(process, history) {
     ['Requests/s', n.requests !== undefined && rate(history.rateOf(process.name))],
     ['Watches', n.watches !== undefined && count(n.watches)],
     ['Refused writes', n.refusedWrites !== undefined && count(n.refusedWrites)],
+    ['Failed requests', n.failedRequests !== undefined && count(n.failedRequests)],
     ['Up for', process.uptime !== null && span(process.uptime)],
     ['Restarts', process.restarts > 0 && count(process.restarts)],
     ['CPU', process.cpu !== null && `${process.cpu.toFixed(1)}%`],

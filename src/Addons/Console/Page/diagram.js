@@ -15,7 +15,7 @@ export class Diagram {
       root.append(h('section', { class: `layer ${kind}`, 'aria-label': title }, h('h2', {}, title, h('small', {}, note)), content));
       return content;
     };
-    this.clients = new Clients(group('clients', 'A client of the API', 'last 30 s'), group('services', 'Services', 'send connections to the pods of the nodes'));
+    this.clients = new Clients(group('clients', 'A client of the API', 'last 30 s'), group('services', 'Services', 'with their ready pods, and the connections that the nodes have counted'));
     this.loops = group('loops', 'Controllers', 'the leader holds a Lease');
     this.nodes = group('nodes', 'Nodes', 'run the pods');
     this.balancer = group('balancer', 'Load balancer', 'HTTPS');

@@ -54,7 +54,7 @@ export class Timeline {
   }
 
   showTitle() {
-    setText(this.title, `${this.selected ? 'Its events' : 'Timeline'}${this.isPaused ? ', paused' : ''}`);
+    setText(this.title, `${this.selected ? 'Last events' : 'Timeline'}${this.isPaused ? ', paused' : ''}`);
   }
 
   /** A state was added, or another one is shown. */
