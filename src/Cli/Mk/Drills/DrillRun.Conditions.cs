@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Drills.Load;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -7,6 +8,9 @@ namespace MiniKube.Cli.Mk.Drills;
 // What drills wait for: the state of processes, and how the load is served.
 public sealed partial class DrillRun
 {
+    /// <summary>A node is given up 40 seconds after its last heartbeat, which may be 10 seconds old, and its pods 5 seconds later.</summary>
+    private static readonly TimeSpan HarmlessSilence = TimeSpan.FromSeconds(35);
+
     /// <summary>Waits until a process of the kind leads, and returns its name.</summary>
     public Task<string> LeaderAsync(ProcessKind kind) =>
         ReadAsync($"one of {string.Join(", ", Names(kind))} leads", () => cluster.FindLeaderAsync(kind, cancellationToken));
@@ -20,6 +24,17 @@ public sealed partial class DrillRun
     public async Task<ProcessStatus> StatusAsync(string name) => (await StatusAsync()).First(p => p.Process.Name == name);
 
     public Func<Task<bool>> IsHealthy(string name) => async () => (await StatusAsync(name)).IsHealthy;
+
+    /// <summary>Waits until a repaired process is healthy. If it is a kubelet, and that has taken so long that its node may have been
+    /// given up, there is a cause for replacing the node's pods.</summary>
+    /// <param name="broken">When it was broken.</param>
+    public async Task BackAsync(string name, TimeSpan broken)
+    {
+        await UntilAsync($"{name} is healthy", IsHealthy(name));
+        if (cluster.Process(name).Spec is not { Kind: ProcessKind.Kubelet } kubelet || Now - broken < HarmlessSilence) return;
+        LostNodes.Add(ClusterNetwork.NodeName(kubelet.Node));
+        timeline.Add(EventKind.Seen, $"{name} was down for so long that its pods may be replaced");
+    }
 
     public Func<Task<bool>> IsNotHealthy(string name) => async () => !(await StatusAsync(name)).IsHealthy;
 

@@ -14,10 +14,11 @@ internal sealed class MissedException(string what) : Exception(what);
 public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, SteadyLoad load, Timeline timeline, TimeProvider time,
     CancellationToken cancellationToken)
 {
+    private const int RepairAttempts = 3;
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
     private readonly DrillWorkload _workload = new(client, time);
-    private TimeSpan _lastCommand;
+    private TimeSpan? _lastCommand;
 
     public LocalCluster Cluster => cluster;
 
@@ -41,7 +42,8 @@ public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, St
 
     public IReadOnlyList<string> Names(ProcessKind kind) => [.. Processes.Where(p => p.Kind == kind).Select(p => p.Name)];
 
-    public Task BreakAsync(string command) => BreakAsync("mk " + command, () => RunAsync(command));
+    public Task BreakAsync(string command) =>
+        BreakAsync("mk " + command, async () => (await ClusterCommand.RunAsync(cluster, command, time)).Require());
 
     /// <param name="shown">The command line that would do the same as <paramref name="act"/>.</param>
     public async Task BreakAsync(string shown, Func<Task> act)
@@ -57,11 +59,7 @@ public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, St
     public async Task RepairAsync(params IEnumerable<string> commands)
     {
         _lastCommand = timeline.Now;
-        foreach (var command in commands)
-        {
-            timeline.Add(EventKind.Repair, "mk " + command);
-            await RunAsync(command);
-        }
+        foreach (var command in commands) await RepeatAsync(command);
     }
 
     /// <summary>Waits until the cluster has noticed the failure. The time counts from the last command.</summary>
@@ -106,7 +104,17 @@ public sealed partial class DrillRun(LocalCluster cluster, KubeClient client, St
         return true;
     });
 
-    private async Task RunAsync(string command) => (await ClusterCommand.RunAsync(cluster, command, time)).Require();
+    /// <summary>A repair can be repeated. On a busy machine it may give up on a process that is only slow.</summary>
+    private async Task RepeatAsync(string command)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            timeline.Add(EventKind.Repair, "mk " + command);
+            var result = await ClusterCommand.RunAsync(cluster, command, time);
+            if (result.ExitCode == 0) return;
+            if (attempt == RepairAttempts) result.Require();
+        }
+    }
 
     private async Task WaitAsync(EventKind kind, string what, Func<Task<bool>> condition)
     {

@@ -68,9 +68,11 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         }
     }
 
+    /// <summary>On a busy machine a health check may fail by itself, so those get time. What a user has broken is reported at once.</summary>
     private async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
-        var problems = await ProblemsAsync(cancellationToken);
+        var isBroken = cluster.Faults.Read().Count > 0 || cluster.Processes.Any(p => p.Find() is not { IsPaused: false });
+        var problems = await LastingProblemsAsync(isBroken ? TimeSpan.Zero : RepairLimit, cancellationToken);
         if (problems.Count > 0)
             throw new CommandException(
                 $"a drill needs a healthy cluster; repair it with `mk up` first:\n  {string.Join("\n  ", problems)}");
@@ -88,15 +90,20 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     /// <summary>Waits until every process and node is healthy.</summary>
     private async Task RecoveryAsync(Timeline timeline, CancellationToken cancellationToken)
     {
-        var begin = timeline.Now;
-        while (await ProblemsAsync(cancellationToken) is { Count: > 0 } problems)
+        if (await LastingProblemsAsync(RepairLimit, cancellationToken) is { Count: > 0 } problems)
+            throw new CommandException($"the cluster does not recover:\n  {string.Join("\n  ", problems)}");
+        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.Nodes} nodes");
+    }
+
+    private async Task<IReadOnlyList<string>> LastingProblemsAsync(TimeSpan limit, CancellationToken cancellationToken)
+    {
+        var begin = time.GetTimestamp();
+        while (true)
         {
-            if (timeline.Now - begin > RepairLimit)
-                throw new CommandException($"the cluster does not recover:\n  {string.Join("\n  ", problems)}");
+            var problems = await ProblemsAsync(cancellationToken);
+            if (problems.Count == 0 || time.GetElapsedTime(begin) > limit) return problems;
             await Task.Delay(PollInterval, time, cancellationToken);
         }
-
-        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.Nodes} nodes");
     }
 
     private async Task<IReadOnlyList<string>> ProblemsAsync(CancellationToken cancellationToken)

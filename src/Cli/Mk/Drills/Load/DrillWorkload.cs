@@ -71,6 +71,10 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
                 // The namespace of an earlier drill is still being deleted.
                 (missing, url) = (e.Message, null);
             }
+            catch (Exception e) when (e is HttpRequestException or IOException)
+            {
+                missing = e.Message;
+            }
 
             if (time.GetElapsedTime(begin) > TimeLimit) throw new CommandException("the pods of the drill do not start: " + missing);
             await Task.Delay(PollInterval, time, cancellationToken);

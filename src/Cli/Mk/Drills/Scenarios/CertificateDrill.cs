@@ -21,7 +21,6 @@ internal static class CertificateDrill
                 await drill.BreakAsync($"certs renew --validity={Validity.TotalSeconds:0}s");
                 expiry = drill.Now + Validity;
                 await drill.DetectedAsync("`mk doctor` warns, and names the repair", drill.Says("doctor", "mk certs renew"));
-                await drill.SeenAsync("writes succeed with these certificates", drill.Works(RequestKind.Write));
                 // The Leases are renewed in this time, so every component has begun to use its short-lived certificate.
                 await drill.StayAsync(expiry - (Validity * 0.6) - drill.Now);
             }

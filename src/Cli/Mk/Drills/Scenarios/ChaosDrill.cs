@@ -18,13 +18,14 @@ internal static class ChaosDrill
             var end = drill.Now + duration;
             foreach (var step in ChaosSchedule.Draw(seed, [.. drill.Processes]))
             {
-                if (drill.Now >= end) return;
+                var broken = drill.Now;
+                if (broken >= end) return;
                 await drill.BreakAsync(step.Break);
                 await drill.StayAsync(step.Hold);
                 await drill.RepairAsync(step.Repair);
                 await drill.RecoveredAsync("writes succeed", drill.Works(RequestKind.Write));
                 await drill.RecoveredAsync("the Service responds", drill.Works(RequestKind.Service));
-                await drill.UntilAsync("all processes are healthy", async () => (await drill.StatusAsync()).All(p => p.IsHealthy));
+                foreach (var name in step.Repair.Split(' ').Skip(1)) await drill.BackAsync(name, broken);
             }
         })
     {

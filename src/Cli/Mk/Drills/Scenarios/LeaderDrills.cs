@@ -29,7 +29,7 @@ internal static class LeaderDrills
             var old = await DeposeAsync(drill, kind, "pause");
             // With all others paused, whatever is done for this Deployment is done by the old leader.
             var others = string.Join(' ', drill.Names(kind).Where(n => n != old));
-            var work = new App("new-work");
+            var work = new App($"work-for-{old}");
             await drill.BreakAsync($"pause {others}");
             await drill.ApplyAsync(work);
             await drill.RepairAsync($"resume {old}");

@@ -42,7 +42,7 @@ internal static class NodeProcessDrills
 
     private static async Task StartsNoPodAsync(DrillRun drill, string process, string symptom, Func<Task<bool>> isNoticed)
     {
-        var app = new App($"without-{process}") { Node = Node };
+        var (app, broken) = (new App($"without-{process}") { Node = Node }, drill.Now);
         await drill.BreakAsync($"kill {process}");
         await drill.DetectedAsync(symptom, isNoticed);
         await drill.ApplyAsync(app);
@@ -50,6 +50,7 @@ internal static class NodeProcessDrills
         drill.Check($"a new pod on {Node} does not start", !(await drill.PodsAsync(app)).Any(p => p.IsReady));
         await drill.SeenAsync("the Service responds", drill.Works(RequestKind.Service));
         await drill.RepairAsync($"start {process}");
+        await drill.BackAsync(process, broken);
         await drill.RecoveredAsync("the new pod is ready", drill.IsRolledOut(app));
     }
 }

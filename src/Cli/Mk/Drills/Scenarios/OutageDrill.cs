@@ -16,7 +16,7 @@ internal static class OutageDrill
             printf '#!/bin/sh\necho > /tmp/crash\n' > /www/cgi-bin/crash
             chmod +x /www/cgi-bin/crash
             httpd -p 8080 -h /www
-            read line < /tmp/crash
+            cat /tmp/crash
             exit 1
             """,
     };
