@@ -49,7 +49,7 @@ public static class DrillCommand
 
     private static Command Run(TimeProvider time)
     {
-        var name = new Argument<string>("NAME") { Description = "a drill that `mk drill list` shows, or all" };
+        var name = new Argument<string>("NAME") { Description = "a drill that `mk drill list` shows, several with commas, or all" };
         var outage = new Option<string>("--outage")
         {
             Description = "how long the drill \"outage\" leaves the cluster without a control plane",

@@ -29,10 +29,10 @@ public static class DrillCatalogue
         RestoreDrill.Drill,
     ];
 
-    /// <param name="name">Or <c>all</c>.</param>
+    /// <param name="names">Separated by commas, or <c>all</c>.</param>
     /// <exception cref="CommandException">There is no such drill.</exception>
-    public static IReadOnlyList<Drill> Find(string name) => name == "all"
+    public static IReadOnlyList<Drill> Find(string names) => names == "all"
         ? All
-        : [All.FirstOrDefault(d => d.Name == name)
-            ?? throw new CommandException($"drill \"{name}\" not found; see `mk drill list`")];
+        : [.. names.Split(',').Select(name => All.FirstOrDefault(d => d.Name == name)
+            ?? throw new CommandException($"drill \"{name}\" not found; see `mk drill list`"))];
 }
