@@ -10,7 +10,10 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 public sealed class StoreClient(StoreConnection connection, StoreOptions options)
 {
     private static readonly ByteString AnyKey = ByteString.CopyFromUtf8("\0");
-    private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>A server that has just started may be slow to take the history. A member that hangs is given up much earlier.</summary>
+    private static readonly TimeSpan HistoryTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan HistorySilence = TimeSpan.FromSeconds(10);
 
     public StoreHealth Health => connection.Health;
 
@@ -58,13 +61,16 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         var changes = new RecentChanges(after, through);
         if (changes.IsComplete)
             return changes;
-        using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, cancellationToken,
+        using var silence = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        silence.CancelAfter(HistorySilence);
+        using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, silence.Token,
             DateTime.UtcNow + HistoryTimeout);
         var create = new WatchCreateRequest { Key = AnyKey, RangeEnd = AnyKey, StartRevision = after + 1, PrevKv = true };
         await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
         while (await call.ResponseStream.MoveNext(cancellationToken))
         {
             WatchResponse response = call.ResponseStream.Current;
+            silence.CancelAfter(HistorySilence);
             if (response.CompactRevision > after)
                 return await ChangesAsync(response.CompactRevision, through, cancellationToken);
             foreach (Event change in response.Events)
