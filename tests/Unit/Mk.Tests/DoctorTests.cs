@@ -24,7 +24,6 @@ public sealed class DoctorTests
         Processes = Processes(new ClusterSpec()),
         Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(300) },
         ProvenBackup = Now.AddHours(-1),
-        Secrets = new StoredSecrets(2, 0),
         Machine = new MachineFacts { Limits = new Dictionary<string, long> { ["nofile"] = 20_000 } },
         Api = new ApiFacts(),
     };
