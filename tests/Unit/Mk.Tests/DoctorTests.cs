@@ -71,7 +71,7 @@ public sealed class DoctorTests
     [Fact]
     public void What_cannot_be_checked_does_not_count_as_in_order()
     {
-        var results = Examination.Of(Healthy with { Api = null, Secrets = null });
+        var results = Examination.Of(Healthy with { Api = null, ApiFailure = "refused", Secrets = null });
         Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results), StringComparison.Ordinal);
         Assert.DoesNotContain("PasswordInConfigMap", Diagnosis.Metrics(results), StringComparison.Ordinal);
         Assert.Contains("mk_doctor_findings{check=\"KubeAPIDown\"} 1\n", Diagnosis.Metrics(results), StringComparison.Ordinal);

@@ -8,7 +8,7 @@ public static class Examination
     public static IReadOnlyList<Check> Checks { get; } =
     [
         new("the control plane accepts changes", "ControlPlaneFrozen", ControlPlaneChecks.AcceptsChanges),
-        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds),
+        new("the API responds", "KubeAPIDown", ControlPlaneChecks.ApiResponds, f => HasApi(f) || f.ApiFailure.Length > 0),
         new("all processes are healthy", "TargetDown", ControlPlaneChecks.ProcessesAreHealthy),
         new("the store has several members", "etcdSingleMember", ControlPlaneChecks.StoreIsReplicated),
         new("a standby exists for every component", "ControlPlaneWithoutStandby", ControlPlaneChecks.HasStandby),

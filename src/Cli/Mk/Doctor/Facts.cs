@@ -30,7 +30,7 @@ public sealed record Facts
     /// <summary>Null if the API does not respond.</summary>
     public ApiFacts? Api { get; init; }
 
-    /// <summary>Why it does not.</summary>
+    /// <summary>Why it does not; empty if it was not waited for.</summary>
     public string ApiFailure { get; init; } = "";
 }
 

@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -15,8 +16,11 @@ namespace MiniKube.Cli.Mk.Doctor;
 /// <summary>Collects the facts about a cluster of this machine. What does not respond within seconds is left out.</summary>
 internal static class FactsReader
 {
-    /// <summary>Everything is asked at the same time, so that a frozen control plane is named within ten seconds.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(7);
+    /// <summary>Long enough for a busy machine.</summary>
+    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(30);
+
+    /// <summary>How much longer objects are waited for when the control plane is frozen: that is to be named within ten seconds.</summary>
+    private static readonly TimeSpan LimitIfFrozen = TimeSpan.FromSeconds(1);
 
     public static async Task<Facts> ReadAsync(LocalCluster cluster, TimeProvider time, CancellationToken cancellationToken)
     {
@@ -25,13 +29,15 @@ internal static class FactsReader
         var reading = ReadApiAsync(cluster, deadline.Token);
         var secrets = StoredSecrets.ReadAsync(StoreTarget.Local(cluster.Paths, user: null), deadline.Token);
         var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
+        var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
+        if (isFrozen) deadline.CancelAfter(LimitIfFrozen);
         var (api, failure) = await reading;
         return new Facts
         {
             Now = time.GetUtcNow(),
             Processes = processes,
             Api = api,
-            ApiFailure = failure,
+            ApiFailure = failure ?? (isFrozen ? "" : $"no response within {Limit.TotalSeconds:0}s"),
             Secrets = await secrets,
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
@@ -40,7 +46,8 @@ internal static class FactsReader
         };
     }
 
-    private static async Task<(ApiFacts? Facts, string Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken deadline)
+    /// <returns>Neither facts nor a failure if the deadline has passed.</returns>
+    private static async Task<(ApiFacts? Facts, string? Failure)> ReadApiAsync(LocalCluster cluster, CancellationToken deadline)
     {
         await using var client = cluster.Connect();
         // The caches are recent enough, and they respond at once when the store does not.
@@ -61,7 +68,7 @@ internal static class FactsReader
         }
         catch (Exception e) when (e is StatusException or HttpRequestException or IOException or OperationCanceledException)
         {
-            return (null, e is OperationCanceledException ? $"no response within {Limit.TotalSeconds:0}s" : e.Message);
+            return (null, e is OperationCanceledException ? null : e.Message);
         }
     }
 
