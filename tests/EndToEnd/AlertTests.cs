@@ -25,7 +25,8 @@ public sealed partial class AlertTests(LocalClusterFixture cluster)
             .Replace("rules.yaml", $"{Folder}/rules.yaml", StringComparison.Ordinal)
             .Replace("15s", "2s", StringComparison.Ordinal));
         using var prometheus = Process.Start("prometheus",
-            [$"--config.file={data}/prometheus.yaml", $"--storage.tsdb.path={data}", $"--web.listen-address={Address}", "--log.level=error"]);
+            [$"--config.file={data}/prometheus.yaml", $"--storage.tsdb.path={data}", $"--web.listen-address={Address}",
+                "--log.level=error"]);
         try
         {
             var processes = LocalClusterFixture.Cluster.Processes

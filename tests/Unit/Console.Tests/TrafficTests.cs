@@ -13,7 +13,8 @@ public sealed class TrafficTests
     public void The_connections_of_all_nodes_are_added_and_new_counters_left_out()
     {
         static Dictionary<(string, string), double> Read(params (string Node, string Endpoint, string Count)[] series) => series
-            .SelectMany(s => TrafficFeed.Counts(s.Node, $"# TYPE\nmk_proxy_endpoint_connections_total{{endpoint=\"{s.Endpoint}\"}} {s.Count}\n"))
+            .SelectMany(s => TrafficFeed.Counts(s.Node,
+                $"# TYPE\nmk_proxy_endpoint_connections_total{{endpoint=\"{s.Endpoint}\"}} {s.Count}\n"))
             .ToDictionary();
         var before = Read(("n1", "a:80", "10"), ("n2", "a:80", "5"), ("n1", "reset:80", "90"), ("n1", "bad:80", "1"));
         var now = Read(("n1", "a:80", "14"), ("n2", "a:80", "7"), ("n3", "a:80", "900"), ("n1", "reset:80", "2"), ("n1", "bad:80", "NaN"));
@@ -24,7 +25,8 @@ public sealed class TrafficTests
     public void Requests_that_fail_now_and_then_are_one_failure()
     {
         var record = new ClientRecord("Writes");
-        var entries = "..x.x..x......x".Select((c, i) => record.Add(new Outcome(DateTimeOffset.UnixEpoch.AddSeconds(i), 0, c == 'x' ? "503" : null)));
+        var entries = "..x.x..x......x"
+            .Select((c, i) => record.Add(new Outcome(DateTimeOffset.UnixEpoch.AddSeconds(i), 0, c == 'x' ? "503" : null)));
         Assert.Equal([(2, "Writes fail: 503"), (8, "Writes succeed again after 6 s; 3 failed"), (14, "Writes fail: 503")],
             entries.OfType<TimelineEntry>().Select(e => (e.Time.Second, e.Text)));
     }
@@ -43,12 +45,17 @@ public sealed class TrafficTests
         };
         var slice = new EndpointSlice
         {
-            Metadata = new ObjectMeta { Namespace = "shop", Labels = new Dictionary<string, string> { ["kubernetes.io/service-name"] = "web" } },
+            Metadata = new ObjectMeta
+            {
+                Namespace = "shop",
+                Labels = new Dictionary<string, string> { ["kubernetes.io/service-name"] = "web" },
+            },
             Ports = [new EndpointPort { Port = 8080 }],
             Endpoints = [new Endpoint { Addresses = ["10.244.1.2"], TargetRef = new ObjectReference { Name = "web-1" } }],
         };
         var shown = ServiceView.Of(
-            [Of("kube-system", "dns"), Of("shop", "db"), Of("shop", "web", 30080), Of("default", "kubernetes", hasSelector: false)], [slice]);
+            [Of("kube-system", "dns"), Of("shop", "db"), Of("shop", "web", 30080), Of("default", "kubernetes", hasSelector: false)],
+            [slice]);
         Assert.Equal(["shop/web", "shop/db", "kube-system/dns"], shown.Select(s => s.Key));
         var endpoint = Assert.Single(shown.SelectMany(s => s.Endpoints));
         Assert.Equal(("shop/web-1", "10.244.1.2:8080"), (endpoint.Pod, endpoint.Addresses.Single()));

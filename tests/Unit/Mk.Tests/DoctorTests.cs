@@ -224,7 +224,8 @@ public sealed class DoctorTests
 
     private static Facts Stores(params (string Name, double Value)[] numbers) => Healthy with
     {
-        Processes = [.. Healthy.Processes.Select(p => p.Process.Kind == ProcessKind.Store ? p with { Numbers = numbers.ToDictionary() } : p)],
+        Processes =
+            [.. Healthy.Processes.Select(p => p.Process.Kind == ProcessKind.Store ? p with { Numbers = numbers.ToDictionary() } : p)],
     };
 
     private static Pod Pod(string ns, string name, params string[] requests) => new()

@@ -121,7 +121,8 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
     }
 
     private async Task StartDrillAsync(HttpContext http) => await AcceptAsync(http.Response,
-        await drills.StartAsync(http.Request.Query["name"].ToString(), http.Connection.RemoteIpAddress?.ToString() ?? "", http.RequestAborted));
+        await drills.StartAsync(http.Request.Query["name"].ToString(), http.Connection.RemoteIpAddress?.ToString() ?? "",
+            http.RequestAborted));
 
     private static Task AcceptAsync(HttpResponse response, string? refusal) =>
         WriteAsync(response, refusal is null ? StatusCodes.Status202Accepted : StatusCodes.Status409Conflict, refusal ?? "Accepted");

@@ -10,11 +10,12 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Addons.Console.Traffic;
 
-/// <summary>Shows what clients of the cluster see, by being one. Once a second it renews a Lease of its own, reads a namespace, and connects
-/// to the node ports of the Services in the diagram, as the health check of a load balancer does.</summary>
+/// <summary>Shows what clients of the cluster see, by being one. Once a second it renews a Lease of its own, reads a namespace, and
+/// connects to the node ports of the Services in the diagram, as the health check of a load balancer does.</summary>
 internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPages pages, TimeProvider time)
 {
-    private const string LeasePath = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/mk-console?fieldManager=mk-console&force=true";
+    private const string LeasePath =
+        "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/mk-console?fieldManager=mk-console&force=true";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ApiLimit = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
@@ -71,7 +72,8 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
     private void Show(string name, ClientRecord record, Outcome outcome)
     {
         _latest[name] = outcome;
-        pages.Show("clients", JsonSerializer.Serialize(new Dictionary<string, Outcome>(_latest), ConsoleJson.Default.DictionaryStringOutcome));
+        pages.Show("clients",
+            JsonSerializer.Serialize(new Dictionary<string, Outcome>(_latest), ConsoleJson.Default.DictionaryStringOutcome));
         if (record.Add(outcome) is { } entry) pages.Append([JsonSerializer.Serialize(entry, ConsoleJson.Default.TimelineEntry)]);
     }
 
@@ -86,7 +88,8 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
         {
             isStale = await send(deadline.Token);
         }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or SocketException or OperationCanceledException)
+        catch (Exception e)
+            when (e is StatusException or HttpRequestException or IOException or SocketException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             error = e switch
@@ -108,8 +111,8 @@ internal sealed class ClientFeed(KubeClient client, ObjectFeed objects, OpenPage
             metadata: {name: mk-console}
             spec: {renewTime: "{{time.GetUtcNow():yyyy-MM-ddTHH:mm:ss.ffffff}}Z"}
             """);
-        return IsStale(await client.Raw.SendAsync(HttpMethod.Patch, LeasePath, Encoding.UTF8.GetBytes(lease), PatchMediaTypes.ApplyYaml, null,
-            cancellationToken));
+        return IsStale(await client.Raw.SendAsync(HttpMethod.Patch, LeasePath, Encoding.UTF8.GetBytes(lease), PatchMediaTypes.ApplyYaml,
+            null, cancellationToken));
     }
 
     private async Task<bool> ReadAsync(CancellationToken cancellationToken) =>

@@ -20,7 +20,7 @@ public static class Diagnosis
         return text.ToString();
     }
 
-    /// <summary>The number of findings of each check in the text format of Prometheus. Checks that were not possible are left out.</summary>
+    /// <summary>The number of findings of each check that was possible, in the text format of Prometheus.</summary>
     public static string Metrics(IReadOnlyList<CheckResult> results) =>
         "# HELP mk_doctor_findings Findings of a check of `mk doctor`.\n# TYPE mk_doctor_findings gauge\n" + string.Concat(
             results.Where(r => r.WasPossible).Select(r => $"mk_doctor_findings{{check=\"{r.Check.Alert}\"}} {r.Findings.Count}\n"));

@@ -35,7 +35,8 @@ internal static class DataChecks
         where 1 - Share(member, "diskFree", "diskSize") >= NearlyFull
         group member by member.Numbers["diskSize"] into disk
         let used = 1 - Share(disk.First(), "diskFree", "diskSize")
-        select new Finding(Severity.Warning, Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
+        select new Finding(Severity.Warning,
+            Text($"the disk of {string.Join(", ", disk.Select(m => m.Process.Name))} is {used * 100:0}% full"),
             "When it is full, the store refuses writes, while reads still work: the failure looks like one of the applications.",
             FreeSpace + ", and remove other files");
 

@@ -21,7 +21,8 @@ internal static class WorkloadChecks
 
     public static IEnumerable<Finding> ControlPlaneNodesAreFree(Facts facts) =>
         from node in ControlPlaneNodes(facts)
-        let pods = UserPods(facts).Where(p => p.Spec?.NodeName == node.Name && p.ControllerRef?.Kind is not ("DaemonSet" or "Node")).ToList()
+        let pods = UserPods(facts)
+            .Where(p => p.Spec?.NodeName == node.Name && p.ControllerRef?.Kind is not ("DaemonSet" or "Node")).ToList()
         where pods.Count > 0
         select new Finding(Severity.Warning, $"workloads run on the control-plane node {node.Name}: {Names(pods)}",
             "When they are busy, the store and the API server are slow for the whole cluster.",
