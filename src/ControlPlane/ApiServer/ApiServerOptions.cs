@@ -1,8 +1,10 @@
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer;
@@ -65,10 +67,16 @@ public sealed record ApiServerOptions
     public StoreOptions Store { get; init; } = new();
 
     [FlagGroup]
+    public EncryptionOptions Encryption { get; init; } = new();
+
+    [FlagGroup]
     public AuthenticationOptions Authentication { get; init; } = new();
 
     [FlagGroup]
     public AuthorizationOptions Authorization { get; init; } = new();
+
+    [FlagGroup]
+    public AuditOptions Audit { get; init; } = new();
 
     [FlagGroup]
     public AggregationOptions Aggregation { get; init; } = new();

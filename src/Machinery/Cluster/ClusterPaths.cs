@@ -37,6 +37,9 @@ public sealed record ClusterPaths(string Root)
     /// <summary>What the cloud controller manager's provider <c>local</c> consists of.</summary>
     public string CloudConfig => Path.Combine(Conf, "cloud.yaml");
 
+    /// <summary>The key with which the API servers encrypt Secrets.</summary>
+    public string EncryptionConfig => PkiFile("encryption.yaml");
+
     public string Binary(string name) => Path.Combine(Binaries, name);
 
     public string Log(string process) => Path.Combine(Logs, process + ".log");
@@ -50,6 +53,11 @@ public sealed record ClusterPaths(string Root)
     public string Kubeconfig(string component) => Path.Combine(Conf, component + ".conf");
 
     public string PkiFile(string name) => Path.Combine(Pki, name);
+
+    /// <summary>The state folder of a container. Those of nodes have their own, which the console has mounted; all others share this one.
+    /// </summary>
+    public ClusterPaths Of(string container) =>
+        Path.Combine(Root, "containers", container) is var own && Directory.Exists(own) ? this with { Root = own } : this;
 
     /// <summary>The folder given by <c>--state</c>, else by <c>MK_STATE</c>, else <see cref="DefaultRoot"/>, as an absolute path.</summary>
     public static ClusterPaths From(string? option) =>

@@ -11,9 +11,9 @@ namespace MiniKube.Machinery.Cluster;
 /// <returns>How many pods were removed.</returns>
 public delegate Task<int> PodRemover(string runtimeSocket, CancellationToken cancellationToken);
 
-/// <summary>A cluster on this machine. Plan it with a <see cref="ClusterSpec"/>, start it, observe it, break it, stop it. Everything it is
-/// made of lies in one state folder, so any program can open a running cluster. Nothing stays resident on its behalf in this
-/// process.</summary>
+/// <summary>A cluster on this machine, with or without containers. Plan it with a <see cref="ClusterSpec"/>, start it, observe it, break
+/// it, stop it. Everything it is made of lies in one state folder, so any program can open a running cluster. Nothing stays resident on its
+/// behalf in this process.</summary>
 public sealed class LocalCluster
 {
     private static readonly TimeSpan LeaderLimit = TimeSpan.FromSeconds(2);
@@ -38,6 +38,9 @@ public sealed class LocalCluster
     /// <summary>Cut connections, full disks and slow disks.</summary>
     public ClusterFaults Faults { get; }
 
+    /// <summary>Empty unless the cluster is that of <c>docker compose</c>.</summary>
+    internal IEnumerable<ClusterContainer> Containers => Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
+
     /// <summary>Opens the cluster that was started from a state folder.</summary>
     /// <exception cref="ClusterException">There is none.</exception>
     public static LocalCluster Open(ClusterPaths paths, TimeProvider time) =>
@@ -59,7 +62,8 @@ public sealed class LocalCluster
         NodeNumber(name) is > 0 and var node ? Processes.Where(p => p.Spec.Node == node) : [Process(name)];
 
     /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
-    public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)));
+    public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)),
+        ProcessFinder.NamespaceOf(ProcessesOf(node).First().Container is { } own ? $"/proc/{own.RequirePid()}" : "/proc/self"));
 
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);

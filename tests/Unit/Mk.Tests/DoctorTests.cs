@@ -24,7 +24,6 @@ public sealed class DoctorTests
         Processes = Processes(new ClusterSpec()),
         Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(300) },
         ProvenBackup = Now.AddHours(-1),
-        Secrets = new StoredSecrets(2, 0),
         Machine = new MachineFacts { Limits = new Dictionary<string, long> { ["nofile"] = 20_000 } },
         Api = new ApiFacts(),
     };
@@ -71,7 +70,7 @@ public sealed class DoctorTests
     [Fact]
     public void What_cannot_be_checked_does_not_count_as_in_order()
     {
-        var results = Examination.Of(Healthy with { Api = null, ApiFailure = "refused", Secrets = null });
+        var results = Examination.Of(Healthy with { Api = null, ApiFailure = "refused" });
         Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results), StringComparison.Ordinal);
         Assert.DoesNotContain("PasswordInConfigMap", Diagnosis.Metrics(results), StringComparison.Ordinal);
         Assert.Contains("mk_doctor_findings{check=\"KubeAPIDown\"} 1\n", Diagnosis.Metrics(results), StringComparison.Ordinal);
@@ -168,8 +167,11 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public void Secrets_from_before_the_encryption_are_found() =>
-        Finds("1 of 5 Secrets are not encrypted in the store", Healthy with { Secrets = new StoredSecrets(5, 1) });
+    public void Secrets_from_before_the_encryption_are_found()
+    {
+        Finds("Secrets are stored without encryption: 2", Healthy with { Api = new ApiFacts { UnencryptedSecrets = 2 } });
+        Finds("Stored objects cannot be decrypted: 1", Healthy with { Api = new ApiFacts { UndecryptableObjects = 1 } });
+    }
 
     [Fact]
     public void Control_plane_nodes_are_kept_free_of_workloads()

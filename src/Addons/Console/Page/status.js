@@ -19,7 +19,7 @@ export class Status {
     const state = outages.length ? 'Something does not work' : view.problems.length ? 'Everything works, with less reserve' : 'Everything works';
     setText(this.state, isPast ? `${state} (as of ${clock(view.time)})` : state);
     setText(this.titles, view.problems.map(p => `. ${p.title}`).join(''));
-    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view.time));
+    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view));
   }
 
   disconnected(isFinal) {
@@ -41,13 +41,13 @@ export class Status {
     return item;
   }
 
-  update(item, problem, now) {
+  update(item, problem, { time: now, shell }) {
     const { title, since, fails, works, code, button } = item.parts;
     setText(title, problem.title);
     setText(since, `since ${clock(problem.since)}, for ${span((Date.parse(now) - Date.parse(problem.since)) / 1000)}`);
     setText(fails, problem.fails);
     setText(works, problem.works);
-    setText(code, problem.repair);
+    setText(code, problem.repair.split(' && ').map(command => shell + command).join(' && '));
     set(item, 'data-outage', problem.outage);
     button.hidden = !problem.repair;
   }
@@ -55,7 +55,7 @@ export class Status {
   async repair({ code, button }) {
     button.disabled = true;
     for (const command of code.textContent.split(' && ')) {
-      const [, verb, ...names] = command.split(' ');
+      const [, verb, ...names] = command.slice(command.indexOf('mk ')).split(' ');
       await this.run(verb, names);
     }
     button.disabled = false;

@@ -51,7 +51,7 @@ public static class DrillCommand
 
     private static Command Run(TimeProvider time)
     {
-        var name = new Argument<string>("NAME") { Description = "a drill that `mk drill list` shows, or all" };
+        var name = new Argument<string>("NAME") { Description = "a drill that `mk drill list` shows, several with commas, or all" };
         var outage = new Option<string>("--outage")
         {
             Description = "how long the drill \"outage\" leaves the cluster without a control plane",
@@ -110,7 +110,7 @@ public static class DrillCommand
             if (folder is not null) ReportFiles.Write(folder, reports);
         }
 
-        await new DrillWorkload(client, time).DeleteAsync(cancellationToken);
+        await new DrillWorkload(client, cluster.Spec.Network, time).DeleteAsync(cancellationToken);
         if (reports.Count > 1)
             await text.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed");
         if (folder is not null) await text.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}");

@@ -1,5 +1,5 @@
+using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -27,7 +27,6 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ReadApiAsync(cluster, deadline.Token);
-        var secrets = StoredSecrets.ReadAsync(StoreTarget.Local(cluster.Paths, user: null), deadline.Token);
         var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
         var isFrozen = Problems.OfApi(processes).Any(p => p.IsOutage);
         if (isFrozen) deadline.CancelAfter(LimitIfFrozen);
@@ -38,7 +37,6 @@ internal static class FactsReader
             Processes = processes,
             Api = api,
             ApiFailure = failure ?? (isFrozen ? "" : $"no response within {Limit.TotalSeconds:0}s"),
-            Secrets = await secrets,
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
             ProvenBackup = ReadProvenBackup(cluster.Paths.Backups),
@@ -56,8 +54,13 @@ internal static class FactsReader
             (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0" }, deadline)).Items;
         try
         {
+            var response = await client.Raw.SendAsync(HttpMethod.Get, "/metrics", default, null, "text/plain", deadline);
+            var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
             return (new ApiFacts
             {
+                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets")
+                    ?? (await ListAsync<Secret>()).Count), // an older server
+                UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
                 Pods = await ListAsync<Pod>(),
                 ConfigMaps = await ListAsync<ConfigMap>(),
                 ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),

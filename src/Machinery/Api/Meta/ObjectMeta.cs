@@ -32,10 +32,10 @@ public sealed record ObjectMeta : ApiRecord
     public string? ResourceVersion { get; init; }
 
     [Doc("Rises with each change of what is wanted.")]
-    [JsonPropertyName("generation"), Field(7)]
+    [JsonPropertyName("generation"), Field(7, Zero = Zero.Omitted)]
     public long? Generation { get; init; }
 
-    [Doc("When the object was created.")]
+    [Doc("CreationTimestamp is a timestamp of when the object was created.")]
     [JsonPropertyName("creationTimestamp"), Field(8)]
     public Time? CreationTimestamp { get; init; }
 

@@ -11,7 +11,7 @@ using MiniKube.Machinery.Cluster;
 namespace MiniKube.Cli.Mk.Drills.Load;
 
 /// <summary>The objects that drills work with, in a namespace of their own: three web servers behind a Service.</summary>
-internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
+internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, TimeProvider time)
 {
     public const string Namespace = "mk-drill";
 
@@ -70,6 +70,10 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
             {
                 // The namespace of an earlier drill is still being deleted.
                 (missing, url) = (e.Message, null);
+            }
+            catch (Exception e) when (e is HttpRequestException or IOException)
+            {
+                missing = e.Message;
             }
 
             if (time.GetElapsedTime(begin) > TimeLimit) throw new CommandException("the pods of the drill do not start: " + missing);
@@ -130,7 +134,7 @@ internal sealed class DrillWorkload(KubeClient client, TimeProvider time)
     private async Task<Uri> UrlAsync(string name, CancellationToken cancellationToken)
     {
         var service = await client.Resource<Service>().GetAsync(Namespace, name, cancellationToken);
-        return new Uri($"http://{ClusterNetwork.NodeIp(1)}:{service.Spec!.Ports![0].NodePort}/");
+        return new Uri($"http://{network.NodeIp(1)}:{service.Spec!.Ports![0].NodePort}/");
     }
 
     private async Task ApplyAsync(string path, string manifest, CancellationToken cancellationToken) =>

@@ -3,18 +3,22 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
-/// <summary>Writes a JSON response body in the negotiated format: plain, indented or as YAML, and compressed if it is large.</summary>
+/// <summary>Writes a response body, compressed if it is large. JSON is indented or converted to YAML if the format says so; protobuf
+/// is encoded by the caller.</summary>
 public static class BodyWriter
 {
     public const int CompressFrom = 128 * 1024;
 
     public static ValueTask WriteAsync(HttpContext http, int status, ResponseFormat format, ReadOnlyMemory<byte> json)
     {
+        if (!format.Protobuf)
+            AuditedRequest.Of(http)?.SetResponse(json);
         if (format.Yaml)
             json = YamlText.From(json);
         else if (format.Pretty)

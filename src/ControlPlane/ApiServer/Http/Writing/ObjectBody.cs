@@ -17,9 +17,11 @@ public static class ObjectBody
         if (type is not ("" or "application/json" or "application/yaml" or ProtobufBody.MediaType)
             || (type == ProtobufBody.MediaType && schema.IsStructural))
             throw ApiErrors.UnsupportedMediaType(Accepted);
-        return new ApiObject(type == ProtobufBody.MediaType
+        var obj = new ApiObject(type == ProtobufBody.MediaType
             ? BodyDecoder.Decode(ProtobufBody.Decode(request.Body, schema), schema, validation, request.Context.AddWarning)
             : BodyDecoder.Decode(request.Body, type == "application/yaml", schema, validation, request.Context.AddWarning));
+        request.Context.Audit?.SetRequest(obj.Document);
+        return obj;
     }
 
     /// <summary>The content type without parameters, in lower case; empty if there is none.</summary>
@@ -28,6 +30,14 @@ public static class ObjectBody
         string type = request.Http.Request.ContentType ?? "";
         int parameters = type.IndexOf(';', StringComparison.Ordinal);
         return (parameters < 0 ? type : type[..parameters]).Trim().ToLowerInvariant();
+    }
+
+    /// <exception cref="StatusException">400: the object has no name.</exception>
+    public static void RequireName(ApiRequest request, ApiObject obj)
+    {
+        if (obj.Metadata.Name.Length == 0)
+            throw ApiErrors.BadRequest(
+                $"the name of the object ({request.Context.Name} based on URL) was undeterminable: name must be provided");
     }
 
     /// <summary>Checks that name and namespace of the object match the URL, and fills them in if they are absent.</summary>
