@@ -9,7 +9,7 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
 {
     /// <summary>The reasons of Events that tell what a failure leads to. All warnings do, too.</summary>
     private static readonly FrozenSet<string> Reasons =
-        new[] { "NodeNotReady", "NodeReady", "RegisteredNode", "RemovingNode", "ScalingReplicaSet" }.ToFrozenSet();
+        new[] { "NodeNotReady", "NodeReady", "RemovingNode", "ScalingReplicaSet" }.ToFrozenSet();
 
     private static readonly FrozenSet<string> Evictions = new[] { "TaintManagerEviction", "Evicted", "Preempted" }.ToFrozenSet();
 
