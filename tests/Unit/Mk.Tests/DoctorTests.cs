@@ -70,7 +70,7 @@ public sealed class DoctorTests
     [Fact]
     public void What_cannot_be_checked_does_not_count_as_in_order()
     {
-        var results = Examination.Of(Healthy with { Api = null, Secrets = null });
+        var results = Examination.Of(Healthy with { Api = null, ApiFailure = "refused" });
         Assert.Contains("? Secrets are encrypted (cannot be checked now)\n", Diagnosis.Text(results), StringComparison.Ordinal);
         Assert.DoesNotContain("PasswordInConfigMap", Diagnosis.Metrics(results), StringComparison.Ordinal);
         Assert.Contains("mk_doctor_findings{check=\"KubeAPIDown\"} 1\n", Diagnosis.Metrics(results), StringComparison.Ordinal);
@@ -226,7 +226,8 @@ public sealed class DoctorTests
 
     private static Facts Stores(params (string Name, double Value)[] numbers) => Healthy with
     {
-        Processes = [.. Healthy.Processes.Select(p => p.Process.Kind == ProcessKind.Store ? p with { Numbers = numbers.ToDictionary() } : p)],
+        Processes =
+            [.. Healthy.Processes.Select(p => p.Process.Kind == ProcessKind.Store ? p with { Numbers = numbers.ToDictionary() } : p)],
     };
 
     private static Pod Pod(string ns, string name, params string[] requests) => new()
