@@ -19,7 +19,8 @@ public sealed class DrillVerdictTests
         Record(ObjectRules.Set("value", "b"), Answer(200, "b", 2));
         Record(ObjectRules.Read, Answer(200, "a", 1));
 
-        Assert.StartsWith("the history of shared-1 is not linearizable", Assert.Single(_history.Finish().Violations), StringComparison.Ordinal);
+        Assert.StartsWith("the history of shared-1 is not linearizable", Assert.Single(_history.Finish().Violations),
+            StringComparison.Ordinal);
     }
 
     [Theory]

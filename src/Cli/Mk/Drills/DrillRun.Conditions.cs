@@ -8,7 +8,7 @@ namespace MiniKube.Cli.Mk.Drills;
 // What drills wait for: the state of processes, and how the load is served.
 public sealed partial class DrillRun
 {
-    /// <summary>A node is given up 40 seconds after its last heartbeat, which may be 10 seconds old, and its pods 5 seconds later.</summary>
+    /// <summary>Pods are evicted 45 seconds after their node's last heartbeat, which may be 10 seconds old.</summary>
     private static readonly TimeSpan HarmlessSilence = TimeSpan.FromSeconds(35);
 
     /// <summary>Waits until a process of the kind leads, and returns its name.</summary>

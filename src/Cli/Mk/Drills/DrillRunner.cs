@@ -68,7 +68,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         }
     }
 
-    /// <summary>On a busy machine a health check may fail by itself, so those get time. What a user has broken is reported at once.</summary>
+    /// <summary>Health checks get time, because the machine may be busy. What a user has broken is reported at once.</summary>
     private async Task RequireHealthyAsync(CancellationToken cancellationToken)
     {
         var isBroken = cluster.Faults.Read().Count > 0 || cluster.Processes.Any(p => p.Find() is not { IsPaused: false });

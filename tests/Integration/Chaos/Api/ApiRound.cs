@@ -1,7 +1,7 @@
+using MiniKube.Integration.Tests.Chaos.Members;
 using MiniKube.Machinery.Histories.Linearizability;
 using MiniKube.Machinery.Histories.Objects;
 using MiniKube.Machinery.Histories.Watches;
-using MiniKube.Integration.Tests.Chaos.Members;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;
 

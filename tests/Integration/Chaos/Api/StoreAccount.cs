@@ -2,8 +2,8 @@ using System.Text.Json.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Machinery.Histories.Objects;
 using MiniKube.Integration.Tests.Chaos.Members;
+using MiniKube.Machinery.Histories.Objects;
 using Mvccpb;
 
 namespace MiniKube.Integration.Tests.Chaos.Api;

@@ -1,8 +1,8 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Machinery.Histories.Watches;
 using MiniKube.Integration.Tests.Chaos.Members;
+using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
 

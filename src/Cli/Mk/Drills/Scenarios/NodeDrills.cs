@@ -1,5 +1,7 @@
 using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -20,7 +22,7 @@ internal static class NodeDrills
             await drill.BreakAsync($"kill {node}");
             await ReplacedAsync(drill, node);
             await drill.RepairAsync($"heal {node}", $"start {node}");
-            await RemovedAsync(drill, node);
+            await ReturnedAsync(drill, node);
         })
     {
         NeedsSeveral = ProcessKind.Kubelet,
@@ -37,7 +39,7 @@ internal static class NodeDrills
             await ReplacedAsync(drill, node);
             await drill.SeenAsync($"the pod on {node} is Terminating", () => IsTerminatingAsync(drill, node));
             await drill.RepairAsync($"heal {node}");
-            await RemovedAsync(drill, node);
+            await ReturnedAsync(drill, node);
         })
     {
         NeedsSeveral = ProcessKind.Kubelet,
@@ -60,8 +62,15 @@ internal static class NodeDrills
         await drill.SeenAsync("the Service responds", drill.Works(RequestKind.Service));
     }
 
-    private static Task RemovedAsync(DrillRun drill, string node) =>
-        drill.SeenAsync("the kubelet has removed the old pod", async () => !await IsTerminatingAsync(drill, node));
+    /// <summary>The restarts of the node's pods must have been reported before the next drill counts them.</summary>
+    private static async Task ReturnedAsync(DrillRun drill, string node)
+    {
+        await drill.SeenAsync("the kubelet has removed the old pod", async () => !await IsTerminatingAsync(drill, node));
+        var onNode = new ListOptions { FieldSelector = $"spec.nodeName={node}" };
+        await drill.SeenAsync($"the add-ons on {node} are ready", async () =>
+            (await drill.Client.Resource<Pod>().ListAsync("kube-system", onNode, drill.CancellationToken)).Items
+                .All(p => p.IsReady || p.Status?.Phase is "Succeeded" or "Failed"));
+    }
 
     private static async Task<bool> IsTerminatingAsync(DrillRun drill, string node) =>
         (await drill.PodsAsync(App.Web)).Any(p => p.Spec?.NodeName == node && p.Metadata?.DeletionTimestamp is not null);

@@ -1,4 +1,5 @@
 using MiniKube.Cli.Mk.Drills.Load;
+using MiniKube.Cli.Mk.Printing;
 
 namespace MiniKube.Cli.Mk.Drills.Scenarios;
 
@@ -23,7 +24,7 @@ internal static class OutageDrill
 
     public static Drill Drill { get; } = Of(TimeSpan.FromMinutes(10));
 
-    public static Drill Of(TimeSpan outage) => new("outage", $"No control plane for {outage.TotalMinutes:0.#} min, while a container crashes", """
+    public static Drill Of(TimeSpan outage) => new("outage", $"No control plane for {Age.Short(outage)}, while a container crashes", """
         A kubelet needs nobody to restart a container, and the Services keep their rules. When the control plane is
         back, all heartbeats are old. It must not take this for a failure of all nodes and evict their pods.
         """,
@@ -55,6 +56,7 @@ internal static class OutageDrill
         var (start, crash) = (new Uri(url, "start"), new Uri(url, "cgi-bin/crash"));
         var before = await drill.ReadAsync("the container responds", () => drill.GetAsync(start));
         await drill.BreakAsync($"curl {crash}", () => drill.GetAsync(crash));
-        await drill.SeenAsync("the kubelet has restarted the container", async () => await drill.GetAsync(start) is { } now && now != before);
+        await drill.SeenAsync("the kubelet has restarted the container",
+            async () => await drill.GetAsync(start) is { } now && now != before);
     }
 }

@@ -62,7 +62,8 @@ public static class StoreDrills
         {
             var leader = await drill.LeaderAsync(ProcessKind.Store);
             await drill.BreakAsync($"slow-disk {leader}");
-            await drill.DetectedAsync("its writes take more than 100 ms", async () => await NumberAsync(drill, leader, "diskSeconds") > 0.1);
+            await drill.DetectedAsync("its writes take more than 100 ms",
+                async () => await NumberAsync(drill, leader, "diskSeconds") > 0.1);
             await drill.RecoveredAsync("writes succeed", drill.Works(RequestKind.Write));
             await drill.StayAsync(TimeSpan.FromSeconds(5));
             await drill.RepairAsync($"heal {leader}");
