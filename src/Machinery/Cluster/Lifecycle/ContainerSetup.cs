@@ -3,8 +3,8 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <summary>What <c>mk up</c> does for a cluster in containers instead of installing packages and creating networks.</summary>
 internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Docker may still be starting the containers.</summary>

@@ -9,7 +9,7 @@ internal sealed class ClusterContainer(string name, ClusterPaths paths, TimeProv
     /// <summary>The network device of every container.</summary>
     public const string Device = "eth0";
 
-    private static readonly TimeSpan ReplyLimit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ReplyLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private readonly ProcessFinder _finder = new();
 

@@ -174,7 +174,7 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
         if (stat is null && failed is null) throw new ClusterException($"{Name} ended immediately after its start; see {Spec.LogFile}");
     }
 
-    /// <summary>Only one program at a time may start processes, or two that find one dead would both start it.</summary>
+    /// <summary>Only one program at a time may start the process, or two that find it dead would both start it.</summary>
     private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
-        StateLock.TakeAsync(Path.Combine(RunFolder, "starting"), time, cancellationToken);
+        StateLock.TakeAsync(Path.Combine(RunFolder, Name + ".starting"), time, cancellationToken);
 }
