@@ -38,9 +38,10 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
 
     private async Task NodesAreKeptOutAsync()
     {
-        var keys = (await compose.ExecAsync("node-1", "find /var/lib/mk -maxdepth 3 -name '*.key' -o -maxdepth 3 -name admin.conf")).MustSucceed();
+        var keys = (await compose.ExecAsync("node-1", "find /var/lib/mk -maxdepth 3 -name '*.key' -o -name admin.conf")).MustSucceed();
         Assert.Equal("/var/lib/mk/pki/kubelet-node-1.key", keys.Output.Trim());
-        var connection = await compose.ExecAsync("node-1", $"bash -c ': </dev/tcp/{ComposeFixture.ControlPlaneAddress}/{ComposeFixture.ConsolePort}'");
+        var connection = await compose.ExecAsync("node-1",
+            $"bash -c ': </dev/tcp/{ComposeFixture.ControlPlaneAddress}/{ComposeFixture.ConsolePort}'");
         Assert.Contains("Connection refused", connection.Error, StringComparison.Ordinal);
     }
 

@@ -39,7 +39,8 @@ public sealed class LocalCluster
     public ClusterFaults Faults { get; }
 
     /// <summary>Empty unless the cluster is that of <c>docker compose</c>.</summary>
-    internal IEnumerable<ClusterContainer> Containers => Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
+    internal IEnumerable<ClusterContainer> Containers =>
+        Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
 
     /// <summary>Opens the cluster that was started from a state folder.</summary>
     /// <exception cref="ClusterException">There is none.</exception>

@@ -57,7 +57,8 @@ public sealed partial class ContainerTests : IDisposable
         new ClusterPki(_paths, TimeProvider.System).Ensure(plan);
         new ClusterPki(_paths, TimeProvider.System).Renew(plan);
         var files = Directory.GetFiles(node, "*", SearchOption.AllDirectories).Select(f => Path.GetRelativePath(node, f)).ToList();
-        Assert.Equal(["conf/kubelet-node-2.conf", "conf/proxy-node-2.conf", "pki/ca.crt", "pki/kubelet-node-2.crt", "pki/kubelet-node-2.key"],
+        Assert.Equal(
+            ["conf/kubelet-node-2.conf", "conf/proxy-node-2.conf", "pki/ca.crt", "pki/kubelet-node-2.crt", "pki/kubelet-node-2.key"],
             files.Order(StringComparer.Ordinal));
         Assert.All(files, f => Assert.Equal(File.ReadAllText(Path.Combine(_paths.Root, f)), File.ReadAllText(Path.Combine(node, f))));
     }

@@ -60,7 +60,7 @@ internal static class DiskThrottle
     private static string Limit(string folder, int? writes) =>
         IsOld ? $"{DiskOf(folder)} {writes ?? 0}" : $"{DiskOf(folder)} wiops={(object?)writes ?? "max"}";
 
-    /// <summary>A container has a cgroup already, and sees it as the root. It is made writable in a copy of the container's mounts.</summary>
+    /// <summary>A container sees its own cgroup as the root. That is made writable in a copy of the container's mounts.</summary>
     private static async Task LimitContainerAsync(int container, string limit, CancellationToken cancellationToken) =>
         (await Tool.RunInAsync([$"--target={container}", "--mount", "--pid"],
             ["unshare", "--mount", "sh", "-c", $"mount -o remount,bind,rw {Hierarchy} && echo {limit} >{Hierarchy}/{LimitFile}"], null,

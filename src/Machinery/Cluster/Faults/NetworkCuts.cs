@@ -62,7 +62,8 @@ internal sealed class NetworkCuts(LocalCluster cluster)
         {
             var exists = await InAsync(network, $"iptables -w -C {rule}", null, cancellationToken).ConfigureAwait(false) is { ExitCode: 0 };
             if (exists != isConnected) continue;
-            (await InAsync(network, $"iptables -w {(exists ? "-D" : "-I")} {rule}", null, cancellationToken).ConfigureAwait(false))?.Require();
+            var change = isConnected ? "-D" : "-I";
+            (await InAsync(network, $"iptables -w {change} {rule}", null, cancellationToken).ConfigureAwait(false))?.Require();
         }
     }
 

@@ -13,7 +13,7 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (cluster.Spec.HasContainers)
-            throw new ClusterException("this cluster runs in containers; stop it with `docker compose down`, and add -v to delete its data");
+            throw new ClusterException("this cluster runs in containers; stop it with `docker compose down`; -v also deletes its data");
         await StepAsync("node agents", kind => kind is ProcessKind.Kubelet or ProcessKind.Proxy, cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("pods", () => RemovePodsAsync(cancellationToken), n => $"{n} removed").ConfigureAwait(false);
         await StepAsync("control plane", kind => kind is not (ProcessKind.Containerd or ProcessKind.Store),

@@ -15,7 +15,8 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
         while (string.Join(", ", cluster.Containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
         {
             var waited = time.GetElapsedTime(begin);
-            if (waited > Timeout) throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
+            if (waited > Timeout)
+                throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
             if (waited > Patience && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
             isReported = waited > Patience;
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
