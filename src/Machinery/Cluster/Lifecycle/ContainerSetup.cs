@@ -3,8 +3,8 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <summary>What <c>mk up</c> does for a cluster in containers instead of installing packages and creating networks.</summary>
 internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Docker may still be starting the containers.</summary>
@@ -15,7 +15,8 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
         while (string.Join(", ", cluster.Containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
         {
             var waited = time.GetElapsedTime(begin);
-            if (waited > Timeout) throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
+            if (waited > Timeout)
+                throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
             if (waited > Patience && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
             isReported = waited > Patience;
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
