@@ -11,6 +11,23 @@ public sealed class OwnershipTests
     private const string Deployment = "/apis/apps/v1/namespaces/default/deployments/web";
 
     [Fact]
+    public async Task APodThatIsStoredWithZeroValuesCanBeChanged()
+    {
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        await server.SendAsync(HttpMethod.Post, $"{Namespace}/serviceaccounts", JsonNode.Parse("""{"metadata":{"name":"default"}}"""));
+        JsonObject pod = (await server.SendAsync(HttpMethod.Post, $"{Namespace}/pods",
+            JsonNode.Parse("""{"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}"""))).Body;
+        pod["spec"]!["hostNetwork"] = false;
+        (await Etcdctl.RunAsync([$"--endpoints={etcd.Address}", "put", "/registry/pods/default/p", pod.ToJsonString()])).Require();
+
+        Answer labelled = await server.SendAsync(HttpMethod.Patch, $"{Namespace}/pods/p",
+            JsonNode.Parse("""{"metadata":{"labels":{"a":"b"}}}"""), "application/merge-patch+json");
+
+        Assert.Equal((200, (long?)pod["metadata"]!["generation"]), (labelled.Code, (long?)labelled.Body["metadata"]!["generation"]));
+    }
+
+    [Fact]
     public async Task AWriterOwnsWhatItHasSentAndNotWhatTheServerHasAdded()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();

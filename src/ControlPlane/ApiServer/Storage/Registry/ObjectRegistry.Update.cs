@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
@@ -23,6 +24,9 @@ public sealed partial class ObjectRegistry
         if (old is null)
             return await CreateOnUpdateAsync(c, request, admission, cancellationToken);
         ApiObject obj = await request.Change(old.Copy());
+        // A stored object may still contain zero values. Removing them is no change, so it must not be refused or count as a generation.
+        if (ZeroValues.Normalize(old.Document, c.Resource.Schema))
+            old.Edit();
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.Default(c.Resource, obj);

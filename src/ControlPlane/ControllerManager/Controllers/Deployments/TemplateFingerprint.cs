@@ -2,12 +2,13 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 
 /// <summary>Compares pod templates and computes their <c>pod-template-hash</c>. The label of
-/// that name, the order of keys, and empty lists do not matter.</summary>
+/// that name, the order of keys, empty lists and zero values do not matter.</summary>
 public static class TemplateFingerprint
 {
     public const string HashLabel = "pod-template-hash";
@@ -35,6 +36,7 @@ public static class TemplateFingerprint
             (metadata["labels"] as JsonObject)?.Remove(HashLabel);
             metadata.Remove("creationTimestamp");
         }
+        ZeroValues.Normalize(node, SchemaRegistry.For<PodTemplateSpec>());
         foreach (var container in ContainersOf(node).Where(c => c["resources"] is JsonObject { Count: 0 })) container.Remove("resources");
         return Sorted(node)?.ToJsonString() ?? "";
     });
