@@ -17,7 +17,8 @@ public sealed class WebhookTokens : ITokenAuthenticator
     public WebhookTokens(ConfiguredServer server, AuthenticationOptions options, TimeProvider time)
     {
         (_server, _options) = (server, options);
-        _cache = new ReviewCache<TokenResult>(AskAsync, TokenResult.Failure("too many calls to the token webhook are pending"), time);
+        _cache = new ReviewCache<TokenResult>(AskAsync, TokenResult.Failure("too many calls to the token webhook are pending"),
+            result => result.User is null, time);
     }
 
     public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,

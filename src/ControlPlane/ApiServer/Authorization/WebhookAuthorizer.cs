@@ -39,7 +39,7 @@ internal sealed partial class WebhookAuthorizer : IAuthorizer
         (_server, _settings, _log) = (server, settings, instruments.Log);
         _failure = new AuthorizationDecision(settings.DeniesOnFailure ? AuthorizationVerdict.Deny : AuthorizationVerdict.NoOpinion,
             $"the authorization webhook \"{settings.Name}\" failed");
-        _cache = new ReviewCache<AuthorizationDecision>(AskAsync, _failure, instruments.Time);
+        _cache = new ReviewCache<AuthorizationDecision>(AskAsync, _failure, decision => !decision.IsAllowed, instruments.Time);
     }
 
     public bool IsExternal => true;

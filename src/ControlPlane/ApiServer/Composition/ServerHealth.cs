@@ -42,10 +42,12 @@ public static class ServerHealth
     {
         // Several versions of a resource have caches of the same objects.
         IEnumerable<KindCache> Stored() => caches.All.DistinctBy(c => c.Folder, StringComparer.Ordinal);
-        int WithOldKey(KindCache cache)
+        // Operators remove a key when this is 0, so what is not known must not count as 0.
+        double WithOldKey(KindCache cache)
         {
+            if (!caches.Encryption.Covers(cache.Resource)) return 0;
             string current = caches.Encryption.CurrentKey(cache.Resource);
-            return caches.Encryption.Covers(cache.Resource) ? cache.CountByKey(key => key != current) : 0;
+            return cache.IsLoaded ? cache.CountByKey(key => key != current) + cache.UnreadableCount : double.NaN;
         }
 
         metrics.Observe("mk_apiserver_unencrypted_secrets", "Secrets that are stored without encryption.",

@@ -6,7 +6,9 @@ namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 /// share one call, which does not end if they leave. Thread-safe.</summary>
 /// <param name="ask">Must end in a limited time. A failure is an answer too, with a lifetime of zero.</param>
 /// <param name="busy">The answer while too many calls are pending.</param>
-internal sealed class ReviewCache<T>(Func<byte[], Task<(T Answer, TimeSpan Lifetime)>> ask, T busy, TimeProvider time)
+/// <param name="isRefusal">Anybody can cause refusals, so they are dropped first when the cache is full.</param>
+internal sealed class ReviewCache<T>(
+    Func<byte[], Task<(T Answer, TimeSpan Lifetime)>> ask, T busy, Func<T, bool> isRefusal, TimeProvider time)
 {
     private const int MaxAnswers = 10_000;
     private const int MaxPending = 500;
@@ -38,7 +40,7 @@ internal sealed class ReviewCache<T>(Func<byte[], Task<(T Answer, TimeSpan Lifet
             var (answer, lifetime) = await ask(question);
             lock (_gate)
             {
-                if (_answers.Count >= MaxAnswers) _answers.Clear();
+                if (_answers.Count >= MaxAnswers) MakeRoom();
                 if (lifetime > TimeSpan.Zero) _answers[key] = (answer, time.GetTimestamp(), lifetime);
             }
             return answer;
@@ -47,5 +49,13 @@ internal sealed class ReviewCache<T>(Func<byte[], Task<(T Answer, TimeSpan Lifet
         {
             lock (_gate) _pending.Remove(key);
         }
+    }
+
+    private void MakeRoom()
+    {
+        foreach (var (key, known) in _answers)
+            if (isRefusal(known.Answer) || time.GetElapsedTime(known.At) >= known.Lifetime)
+                _answers.Remove(key);
+        if (_answers.Count > MaxAnswers * 9 / 10) _answers.Clear();
     }
 }

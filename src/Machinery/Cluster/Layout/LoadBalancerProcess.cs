@@ -3,8 +3,8 @@ using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>HAProxy in TCP mode in front of the API servers. Its health check leaves out the store, because an API server still responds to
-/// reads when the store has no quorum. A server that fails the check loses all its connections, so a busy one has time to respond: the TLS
+/// <summary>HAProxy in TCP mode in front of the API servers. Its health check leaves out the store and KMS plugins, because an API server
+/// still serves reads without them. A server that fails the check loses all its connections, so a busy one has time to respond: the TLS
 /// handshake of the check must be complete within both <c>timeout connect</c> and <c>inter</c>.</summary>
 public static class LoadBalancerProcess
 {
@@ -54,7 +54,7 @@ public static class LoadBalancerProcess
             backend apiservers
               balance leastconn
               option httpchk
-              http-check send meth GET uri "/readyz?exclude=etcd" ver HTTP/1.1 hdr Host localhost
+              http-check send meth GET uri "/readyz?exclude=etcd&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
               http-check expect status 200
               default-server check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1 observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
 

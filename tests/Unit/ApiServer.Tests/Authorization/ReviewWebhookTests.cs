@@ -33,6 +33,19 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Refusals_do_not_displace_other_answers()
+    {
+        int calls = 0;
+        var cache = new ReviewCache<bool>(question => Task.FromResult((question.Length == 0 && ++calls > 0, TimeSpan.FromMinutes(1))),
+            false, isKnown => !isKnown, _files.Time);
+        await cache.GetAsync([], default);
+        for (int i = 0; i < 10_100; i++) await cache.GetAsync(BitConverter.GetBytes(i), default);
+
+        Assert.True(await cache.GetAsync([], default));
+        Assert.Equal(1, calls);
+    }
+
+    [Fact]
     public async Task A_token_is_reviewed_once_in_a_while_and_a_failure_is_not_cached()
     {
         var tokens = new WebhookTokens(WebhookKubeconfig.Load("flag", _hook.Kubeconfig(_files), _files.Time),
@@ -106,7 +119,8 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
     public async Task Equal_questions_share_a_call_and_pending_calls_are_limited()
     {
         var (answer, calls) = (new TaskCompletionSource<(string, TimeSpan)>(), 0);
-        var cache = new ReviewCache<string>(_ => Interlocked.Increment(ref calls) > 0 ? answer.Task : null!, "busy", _files.Time);
+        var cache = new ReviewCache<string>(_ => Interlocked.Increment(ref calls) > 0 ? answer.Task : null!, "busy", _ => false,
+            _files.Time);
 
         var asked = Enumerable.Range(0, 1200).Select(i => cache.GetAsync(BitConverter.GetBytes(i / 2), default).AsTask()).ToList();
         answer.SetResult(("yes", TimeSpan.Zero));
