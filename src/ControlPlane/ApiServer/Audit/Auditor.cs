@@ -61,11 +61,12 @@ public sealed class Auditor : IDisposable
         .RunAsync(cancellationToken);
 
     /// <summary>To be called when the user is known, before impersonation.</summary>
+    /// <param name="isAnswered">Health checks are answered first, and cannot be refused any more.</param>
     /// <exception cref="StatusException">500: the mode is blocking-strict, and the event was not written.</exception>
-    public async ValueTask BeginAsync(HttpContext http, RequestTrace trace, UserInfo user)
+    public async ValueTask BeginAsync(HttpContext http, RequestTrace trace, UserInfo user, bool isAnswered = false)
     {
         if (Select(http, trace, user) is not { } request) return;
-        if (!await RecordAsync(http, request, AuditStage.RequestReceived))
+        if (!await RecordAsync(http, request, AuditStage.RequestReceived) && !isAnswered)
         {
             _rejected.Increment();
             throw ApiErrors.InternalError("failed to store audit event");

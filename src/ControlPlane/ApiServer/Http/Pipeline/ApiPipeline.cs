@@ -89,7 +89,7 @@ public sealed class ApiPipeline
         if (IsOpen(http.Request.Path) && await Paths.TryOpenAsync(http))
         {
             if (Auditor is not null)
-                await Auditor.BeginAsync(http, trace, UserInfo.Anonymous);
+                await Auditor.BeginAsync(http, trace, UserInfo.Anonymous, isAnswered: true);
             return;
         }
         UserInfo user = await IdentifyAsync(http, trace);

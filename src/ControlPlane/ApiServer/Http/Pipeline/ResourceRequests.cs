@@ -54,6 +54,9 @@ public sealed class ResourceRequests(
             return null;
         if (verb is not ("list" or "watch") || info.Subresource.Length > 0)
             throw ApiErrors.BadRequest("projection is only supported for list and watch");
+        // A selector would reveal the values of other fields.
+        if (ListQuery.Text(request.Query, "fieldSelector").Length > 0)
+            throw ApiErrors.BadRequest("projection cannot be combined with fieldSelector");
         return resource.Projections.FirstOrDefault(p => p.Name == name) ?? throw ApiErrors.BadRequest(
             $"unsupported projection of {resource.Resource}; supported values: {string.Join(", ", resource.Projections.Select(p => p.Name))}");
     }

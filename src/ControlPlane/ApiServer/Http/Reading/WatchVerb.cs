@@ -25,8 +25,6 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         KindCache cache = caches.For(request.Resource);
         long? since = query.Revision;
         await FreshenAsync(request, cache, query, since);
-        if (since > 0 && query.SendInitialEvents != true)
-            await caches.BackfillAsync(cache, since.Value, request.Aborted);
         TimeSpan timeout =
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
@@ -35,6 +33,8 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         output.Begin();
         try
         {
+            if (since > 0 && query.SendInitialEvents != true)
+                await caches.BackfillAsync(cache, since.Value, stop.Token);
             using CacheWatcher watcher = Start(cache, filter, query, since, out IEnumerable<WatchItem> first, out long listed);
             if (request.Resource.StoredAs?.Converter is not null)
             {
@@ -48,6 +48,10 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             await output.FlushAsync();
             request.Admitted?.Dispose();
             await PumpAsync(watcher, output, query, cache, stop.Token);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // The watch has ended before its first events.
         }
         catch (StatusException e)
         {
