@@ -9,6 +9,15 @@ namespace MiniKube.Console.Tests;
 
 public sealed class TrafficTests
 {
+    [Theory]
+    [InlineData("10.89.0.11", "10.89.0.11")]
+    [InlineData("[::1]:80", "")]
+    [InlineData("127.1", "")]
+    [InlineData("169.254.169.254", "")]
+    public void A_node_cannot_send_the_console_to_its_own_machine(string reported, string used) => Assert.Equal(used,
+        NodeView.Of(new Node { Status = new NodeStatus { Addresses = [new NodeAddress { Type = "InternalIP", Address = reported }] } })
+            .Address);
+
     [Fact]
     public void The_connections_of_all_nodes_are_added_and_new_counters_left_out()
     {

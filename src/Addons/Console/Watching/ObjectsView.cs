@@ -25,7 +25,13 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 {
     public static NodeView Of(Node node) => new(node.Name,
         node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown", node.Spec?.Unschedulable == true,
-        node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP" && IPAddress.TryParse(a.Address, out _))?.Address ?? "");
+        node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address)).FirstOrDefault(a => a is not null) ?? "");
+
+    /// <summary>The node reports its address itself, and the console connects to it.</summary>
+    private static string? Reachable(string? text) =>
+        IPAddress.TryParse(text, out var address) && address.GetAddressBytes() is [not (0 or 127), _, _, _] and not [169, 254, ..]
+            ? address.ToString()
+            : null;
 }
 
 /// <param name="Node">Empty while the pod is not scheduled.</param>

@@ -27,7 +27,12 @@ internal sealed class ClusterContainer(string name, ClusterPaths paths, TimeProv
     /// <summary>What to say if it is not running.</summary>
     public string NotRunning => $"the container {name} is not running; start it with `docker compose start {name}`";
 
-    private ProcessRecord? Record => ProcessRecord.Load(Path.Combine(Paths.Run, name + ".container"));
+    private ProcessRecord? Record => Load(Path.Combine(Paths.Run, name + ".container"));
+
+    /// <summary>A record in the container's folder. A node writes its own records, so one that names a process of the console or of the
+    /// machine is ignored.</summary>
+    public ProcessRecord? Load(string file) => ProcessRecord.Load(file) is { } record
+        && (Paths == paths || (record.PidNamespace ?? ProcessFinder.OwnNamespace) != ProcessFinder.OwnNamespace) ? record : null;
 
     /// <exception cref="ClusterException">It is not running.</exception>
     public int RequirePid() => Pid ?? throw new ClusterException(NotRunning);

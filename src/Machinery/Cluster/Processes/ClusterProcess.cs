@@ -45,7 +45,7 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     public ProcessStat? Find() => _finder.Find(ReadRecord());
 
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
-    public ProcessRecord? ReadRecord() => ProcessRecord.Load(RecordFile);
+    public ProcessRecord? ReadRecord() => Container is null ? ProcessRecord.Load(RecordFile) : Container.Load(RecordFile);
 
     /// <summary>Starts the process unless it is running. Returns whether it was started.</summary>
     /// <exception cref="ClusterException">The program could not be started.</exception>
