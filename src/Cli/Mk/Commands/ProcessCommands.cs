@@ -40,13 +40,15 @@ public static class ProcessCommands
         var command = Build("kill", "Kill processes, or nodes with their containers, without warning (SIGKILL); they stay down until `mk start`", time,
             (process, result, _) =>
             {
-                var text = result.GetValue(signal)!;
-                var parsed = Signals.Parse(text) ?? throw new CommandException($"unknown signal \"{text}\"");
+                var parsed = Parse(result);
                 var ends = parsed is Signal.Kill or Signal.Terminate or Signal.Interrupt or Signal.Quit or Signal.Abort;
                 return Sent(process, ends ? process.Kill(parsed) : process.Send(parsed), $"received signal {(int)parsed}");
-            });
+            }, killsContainers: result => Parse(result) == Signal.Kill);
         command.Options.Add(signal);
         return command;
+
+        Signal Parse(ParseResult result) =>
+            Signals.Parse(result.GetValue(signal)!) ?? throw new CommandException($"unknown signal \"{result.GetValue(signal)}\"");
     }
 
     /// <summary>Called by the shells that wait for the processes, not by users.</summary>
@@ -73,7 +75,7 @@ public static class ProcessCommands
     private static CommandException NotRunning(ClusterProcess process) => new($"{process.Name} is not running");
 
     private static Command Build(string verb, string description, TimeProvider time,
-        Func<ClusterProcess, ParseResult, CancellationToken, Task<string>> act)
+        Func<ClusterProcess, ParseResult, CancellationToken, Task<string>> act, Func<ParseResult, bool>? killsContainers = null)
     {
         var names = new Argument<string[]>("NAME")
         {
@@ -87,7 +89,7 @@ public static class ProcessCommands
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             foreach (var process in result.GetValue(names)!.SelectMany(cluster.ProcessesOf).ToList())
                 await Console.Out.WriteLineAsync($"{process.Name} {await act(process, result, cancellationToken)}");
-            foreach (var node in result.GetValue(names)!.Where(n => verb == "kill" && cluster.NodeNumber(n) > 0))
+            foreach (var node in result.GetValue(names)!.Where(n => killsContainers?.Invoke(result) == true && cluster.NodeNumber(n) > 0))
                 await Console.Out.WriteLineAsync($"{node} lost {cluster.KillContainers(node)} pods");
             return 0;
         });

@@ -15,8 +15,10 @@ public sealed record CpuLimit(double Cores, string File)
         from line in read($"/proc/{pid}/cgroup")?.Split('\n') ?? []
         let fields = line.Split(':', 3)
         where fields.Length == 3 && (fields[1].Length == 0 || fields[1].Split(',').Contains("cpu"))
-        from cgroup in WithAncestors(fields[2])
-        select fields[1].Length == 0 ? Version2("/sys/fs/cgroup" + cgroup, read) : Version1("/sys/fs/cgroup/cpu" + cgroup, read))
+        let controller = fields[1].Length == 0 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/cpu"
+        // The cgroup of another container is not visible here, but it is the root of what that container sees.
+        from folder in WithAncestors(fields[2]).Select(cgroup => controller + cgroup).Append($"/proc/{pid}/root{controller}")
+        select fields[1].Length == 0 ? Version2(folder, read) : Version1(folder, read))
         .OfType<CpuLimit>().MinBy(l => l.Cores);
 
     private static IEnumerable<string> WithAncestors(string cgroup)

@@ -19,7 +19,7 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     /// <exception cref="ClusterException">The cut is not possible.</exception>
     public void Require(Fault cut)
     {
-        if (NodeNumber(cut.Target) > 0)
+        if (cluster.NodeNumber(cut.Target) > 0)
         {
             if (cut.From is not null) throw new ClusterException($"{cut.Target} can only be cut off from everything, without --from");
             cluster.Containers.FirstOrDefault(c => c.Name == cut.Target)?.RequirePid();
@@ -39,8 +39,8 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     /// <summary>Replaces the cuts of one moment by those of another.</summary>
     public async Task ReplaceAsync(IReadOnlyList<Fault> before, IReadOnlyList<Fault> after, CancellationToken cancellationToken)
     {
-        foreach (var fault in before.Concat(after).Where(f => NodeNumber(f.Target) > 0).Distinct())
-            await ConnectAsync(NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
+        foreach (var fault in before.Concat(after).Where(f => cluster.NodeNumber(f.Target) > 0).Distinct())
+            await ConnectAsync(cluster.NodeNumber(fault.Target), !after.Contains(fault), cancellationToken).ConfigureAwait(false);
         var (old, now) = (ByNetwork(before), ByNetwork(after));
         foreach (var network in old.Select(g => g.Key).Union(now.Select(g => g.Key)))
         {
@@ -68,14 +68,10 @@ internal sealed class NetworkCuts(LocalCluster cluster)
     }
 
     private ILookup<string, ProcessCut> ByNetwork(IEnumerable<Fault> cuts) => cuts
-        .Where(f => NodeNumber(f.Target) == 0)
+        .Where(f => cluster.NodeNumber(f.Target) == 0)
         .ToLookup(f => cluster.Process(f.Target).Spec.NetworkNamespace ?? "", f => new ProcessCut(
             TrafficGroup.Number(cluster.Process(f.Target).Spec),
             f.From is null ? null : TrafficGroup.Number(cluster.Process(f.From).Spec)));
-
-    /// <summary>0 if the name is not that of a node.</summary>
-    private int NodeNumber(string name) =>
-        Enumerable.Range(1, cluster.Spec.Nodes).FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
 
     private async Task AddAsync(string network, IReadOnlyList<ProcessCut> cuts, CancellationToken cancellationToken)
     {

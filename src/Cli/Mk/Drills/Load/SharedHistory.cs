@@ -80,7 +80,7 @@ public sealed class SharedHistory
         _open.Remove(name, out var part);
         var violations = ObjectHistories.Check(part!.Operations).Values
             .Where(v => v.Judgement != Judgement.Linearizable)
-            .Select(v => $"the history of {name} is not linearizable: {v}");
+            .Select(v => $"the history of {name} {(v.Judgement == Judgement.Undecided ? "was not decided" : "is not linearizable")}: {v}");
         _result = new HistoryResult(_result.Operations + part.Operations.Count, _result.Unanswered + part.Unanswered,
             [.. _result.Violations.Concat(violations).Take(MostViolations)]);
     }

@@ -46,8 +46,9 @@ internal static class NodeProcessDrills
         await drill.BreakAsync($"kill {process}");
         await drill.DetectedAsync(symptom, isNoticed);
         await drill.ApplyAsync(app);
+        await drill.SeenAsync("a new pod is created", async () => (await drill.PodsAsync(app)).Count > 0);
         await drill.StayAsync(Wait);
-        drill.Check($"a new pod on {Node} does not start", !(await drill.PodsAsync(app)).Any(p => p.IsReady));
+        drill.Check($"it does not start on {Node}", !(await drill.PodsAsync(app)).Any(p => p.IsReady));
         await drill.SeenAsync("the Service responds", drill.Works(RequestKind.Service));
         await drill.RepairAsync($"start {process}");
         await drill.BackAsync(process, broken);
