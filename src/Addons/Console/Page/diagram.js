@@ -106,7 +106,7 @@ export class Diagram {
   updatePod(item, pod, traffic) {
     const [, name, note] = item.children;
     setText(name, pod.name);
-    setText(note, pod.state !== 'Running' ? pod.state : !pod.ready ? 'not ready' : traffic ? `${rate(traffic)}/s` : '');
+    setText(note, pod.state !== 'Running' ? pod.state : !pod.ready ? 'not ready' : traffic >= 0.05 ? `${rate(traffic)}/s` : '');
     set(item, 'data-system', pod.namespace === 'kube-system');
     set(item, 'title', `${pod.namespace}/${pod.name}: ${pod.state}${pod.restarts ? `, restarted ${plural(pod.restarts, 'time')}` : ''}`);
     set(item, 'data-state', pod.ready || pod.state === 'Succeeded' ? 'ok' : /Running|Pending|Creating|Terminating/.test(pod.state) ? 'warning' : 'down');
