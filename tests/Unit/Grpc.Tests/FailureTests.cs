@@ -200,6 +200,18 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public async Task A_slow_handshake_gets_its_allowance()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        using var slow = GrpcChannels.Open($"https://{silent.LocalEndpoint}",
+            new ChannelSettings { ConnectTimeout = TimeSpan.FromSeconds(1), HandshakeAllowance = TimeSpan.FromMinutes(5) });
+        var options = new CallOptions(deadline: DateTime.UtcNow + TimeSpan.FromSeconds(1.5));
+        using var call = slow.CreateCallInvoker().AsyncUnaryCall(Echo.Unary, null, options, new Text("x"));
+        Assert.Equal(StatusCode.DeadlineExceeded, (await Assert.ThrowsAsync<RpcException>(() => call.ResponseAsync)).StatusCode);
+    }
+
+    [Fact]
     public async Task A_server_that_comes_back_is_found_at_once()
     {
         using var port = new TcpListener(IPAddress.Loopback, 0);

@@ -19,6 +19,7 @@ public sealed class StoreMember : IDisposable
         {
             Tls = Tls(endpoint, options, time),
             ConnectTimeout = TimeSpan.FromSeconds(1),
+            HandshakeAllowance = TimeSpan.FromSeconds(10),
             MaxReceiveMessageSize = null,
             PingInterval = TimeSpan.FromSeconds(10),
             PingTimeout = TimeSpan.FromSeconds(3),

@@ -15,6 +15,12 @@ public sealed record ChannelSettings
     /// <summary>The time allowed for a new connection, TLS handshake included.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>
+    /// Additional time for the TLS handshake, once the server's kernel has accepted the connection. Without it, processes that start on an
+    /// overloaded machine can spend all their time on handshakes that are given up before they end.
+    /// </summary>
+    public TimeSpan HandshakeAllowance { get; init; }
+
     /// <summary>In bytes; null for no limit.</summary>
     public int? MaxReceiveMessageSize { get; init; } = DefaultMaxReceiveMessageSize;
 
@@ -63,13 +69,13 @@ public static class GrpcChannels
             EnableMultipleHttp2Connections = true,
             PooledConnectionIdleTimeout = Timeout.InfiniteTimeSpan,
             InitialHttp2StreamWindowSize = 1024 * 1024,
-            ConnectTimeout = settings.ConnectTimeout,
+            ConnectTimeout = settings.ConnectTimeout + settings.HandshakeAllowance,
 
             // Without a callback of its own the channel would manage connections itself: ping idle ones, and back off for up to two minutes
             // after a failure.
             ConnectCallback = isUnix
                 ? (_, cancellationToken) => ConnectUnixAsync(address.LocalPath, cancellationToken)
-                : (context, cancellationToken) => ConnectTcpAsync(context.DnsEndPoint, cancellationToken),
+                : (context, cancellationToken) => ConnectTcpAsync(context.DnsEndPoint, settings, cancellationToken),
         };
         if (settings.Tls is not null) handler.SslOptions = settings.Tls;
         if (isUnix || settings.PingInterval is not { } interval) return handler;
@@ -79,8 +85,21 @@ public static class GrpcChannels
         return handler;
     }
 
-    private static ValueTask<Stream> ConnectTcpAsync(System.Net.DnsEndPoint server, CancellationToken cancellationToken) =>
-        ConnectAsync(new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true }, server, cancellationToken);
+    private static async ValueTask<Stream> ConnectTcpAsync(System.Net.DnsEndPoint server, ChannelSettings settings,
+        CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        if (settings.HandshakeAllowance > TimeSpan.Zero) limit.CancelAfter(settings.ConnectTimeout);
+        try
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            return await ConnectAsync(socket, server, limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new SocketException((int)SocketError.TimedOut);
+        }
+    }
 
     private static async ValueTask<Stream> ConnectUnixAsync(string path, CancellationToken cancellationToken)
     {

@@ -167,6 +167,7 @@ public sealed class GrpcPeers(PeerOptions options) : IPeerTransport
         MaxReceiveMessageSize = MaxMessageBytes,
         Tls = options.Trust is null ? null : ClientTls.Options(options.Trust, options.Certificate),
         ConnectTimeout = TimeSpan.FromSeconds(2),
+        HandshakeAllowance = TimeSpan.FromSeconds(10),
         PingInterval = null,
     });
 

@@ -27,6 +27,9 @@ internal sealed partial class PeerStream : IDisposable
     private const int SocketOutputQueueSize = 0x5411;
     private const int MaxAnswerBytes = 64 << 10;
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>For TLS and the peer's answer. Members that start on an overloaded machine must not give up every handshake.</summary>
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan SlowestWrite = TimeSpan.FromSeconds(30);
 
@@ -50,7 +53,7 @@ internal sealed partial class PeerStream : IDisposable
     public static async Task<PeerStream> OpenAsync(Uri url, PeerOptions options, PeerBatch hello, CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(ConnectTimeout);
+        timeout.CancelAfter(OpenTimeout);
         PeerStream stream = await ConnectAsync(url, options, timeout.Token);
         try
         {
@@ -93,7 +96,9 @@ internal sealed partial class PeerStream : IDisposable
         Stream? stream = null;
         try
         {
-            await socket.ConnectAsync(url.DnsSafeHost, url.Port, cancellationToken);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(ConnectTimeout);
+            await socket.ConnectAsync(url.DnsSafeHost, url.Port, timeout.Token);
             Span<byte> silence = stackalloc byte[4];
             BinaryPrimitives.WriteInt32LittleEndian(silence, (int)Silence.TotalMilliseconds);
             if (OperatingSystem.IsLinux()) socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpUserTimeout, silence);
