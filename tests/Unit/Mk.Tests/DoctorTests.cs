@@ -24,7 +24,6 @@ public sealed class DoctorTests
         Processes = Processes(new ClusterSpec()),
         Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(300) },
         ProvenBackup = Now.AddHours(-1),
-        Secrets = new StoredSecrets(2, 0),
         Machine = new MachineFacts { Limits = new Dictionary<string, long> { ["nofile"] = 20_000 } },
         Api = new ApiFacts(),
     };
@@ -168,8 +167,11 @@ public sealed class DoctorTests
     }
 
     [Fact]
-    public void Secrets_from_before_the_encryption_are_found() =>
-        Finds("1 of 5 Secrets are not encrypted in the store", Healthy with { Secrets = new StoredSecrets(5, 1) });
+    public void Secrets_from_before_the_encryption_are_found()
+    {
+        Finds("Secrets are stored without encryption: 2", Healthy with { Api = new ApiFacts { UnencryptedSecrets = 2 } });
+        Finds("Stored objects cannot be decrypted: 1", Healthy with { Api = new ApiFacts { UndecryptableObjects = 1 } });
+    }
 
     [Fact]
     public void Control_plane_nodes_are_kept_free_of_workloads()

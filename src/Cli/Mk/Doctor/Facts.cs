@@ -19,9 +19,6 @@ public sealed record Facts
     /// <summary>When the newest backup that a drill has restored was taken; null if there is none.</summary>
     public DateTimeOffset? ProvenBackup { get; init; }
 
-    /// <summary>Null if no member of the store responds.</summary>
-    public StoredSecrets? Secrets { get; init; }
-
     /// <summary>The processes of the control plane that have a limit, by name.</summary>
     public IReadOnlyDictionary<string, CpuLimit> CpuLimits { get; init; } = new Dictionary<string, CpuLimit>();
 
@@ -52,6 +49,12 @@ public sealed record ApiFacts
     public IReadOnlyList<ConfigMap> ConfigMaps { get; init; } = [];
 
     public IReadOnlyList<ClusterRoleBinding> ClusterRoleBindings { get; init; } = [];
+
+    /// <summary>The number of Secrets that are stored without encryption.</summary>
+    public int UnencryptedSecrets { get; init; }
+
+    /// <summary>The number of objects whose key the API server does not have.</summary>
+    public int UndecryptableObjects { get; init; }
 
     public IReadOnlyList<Node> Nodes { get; init; } = [];
 

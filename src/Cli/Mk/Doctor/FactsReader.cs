@@ -1,5 +1,5 @@
+using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Rbac;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Pki;
 
 namespace MiniKube.Cli.Mk.Doctor;
@@ -23,7 +24,6 @@ internal static class FactsReader
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         deadline.CancelAfter(Limit);
         var reading = ReadApiAsync(cluster, deadline.Token);
-        var secrets = StoredSecrets.ReadAsync(StoreTarget.Local(cluster.Paths, user: null), deadline.Token);
         var processes = await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken);
         var (api, failure) = await reading;
         return new Facts
@@ -32,7 +32,6 @@ internal static class FactsReader
             Processes = processes,
             Api = api,
             ApiFailure = failure,
-            Secrets = await secrets,
             CpuLimits = MachineReader.CpuLimits(processes),
             Certificates = CertificateInventory.Read(cluster.Paths).ToDictionary(c => c.Name, c => c.Expires),
             ProvenBackup = ReadProvenBackup(cluster.Paths.Backups),
@@ -49,8 +48,13 @@ internal static class FactsReader
             (await client.Resource<T>().ListAsync(null, new ListOptions { ResourceVersion = "0" }, deadline)).Items;
         try
         {
+            var response = await client.Raw.SendAsync(HttpMethod.Get, "/metrics", default, null, "text/plain", deadline);
+            var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
             return (new ApiFacts
             {
+                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets")
+                    ?? (await ListAsync<Secret>()).Count), // an older server
+                UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
                 Pods = await ListAsync<Pod>(),
                 ConfigMaps = await ListAsync<ConfigMap>(),
                 ClusterRoleBindings = await ListAsync<ClusterRoleBinding>(),

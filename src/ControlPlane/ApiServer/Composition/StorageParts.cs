@@ -1,7 +1,10 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -11,17 +14,22 @@ public sealed class StorageParts : IDisposable
     public StorageParts(ApiServerOptions options, TimeProvider time, ILoggerFactory logs)
     {
         ILogger log = logs.CreateLogger("storage");
+        Encryption = new StoreEncryption(options.Encryption, new Instruments(time, Metrics, log));
         Keys = new StorageKeys(options.Store.Prefix);
         Connection = new StoreConnection(options.Store, time, start: Environment.ProcessId);
         Client = new StoreClient(Connection, options.Store);
-        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, time, log);
+        Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
         Leases = new LeasePool(Client, time);
-        Fields = new FieldTracking(time);
-        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time) { Fields = Fields };
+        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time);
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, time, log);
     }
+
+    /// <summary>Those of the whole server.</summary>
+    public MetricRegistry Metrics { get; } = new();
+
+    public StoreEncryption Encryption { get; }
 
     public StorageKeys Keys { get; }
 
@@ -35,7 +43,7 @@ public sealed class StorageParts : IDisposable
 
     public LeasePool Leases { get; }
 
-    public FieldTracking Fields { get; }
+    public FieldTracking Fields => Registry.Fields;
 
     public ObjectRegistry Registry { get; }
 
@@ -45,6 +53,7 @@ public sealed class StorageParts : IDisposable
 
     public void Dispose()
     {
+        Encryption.Dispose();
         Leases.Dispose();
         Connection.Dispose();
     }

@@ -32,13 +32,17 @@ internal static partial class SecurityChecks
 
     public static IEnumerable<Finding> SecretsAreEncrypted(Facts facts)
     {
-        if (facts.Secrets is not { Unencrypted: > 0 } secrets) yield break;
-        const string Rewrite = "kubectl get secrets -A -o json | kubectl replace -f -";
-        var isConfigured = facts.Processes.SelectMany(p => p.Process.Arguments)
-            .Any(a => a.StartsWith("--encryption-provider-config=", StringComparison.Ordinal));
-        yield return new Finding(Severity.Warning, $"{secrets.Unencrypted} of {secrets.Total} Secrets are not encrypted in the store",
-            "Whoever gets a disk of the store or a backup can read them. A Secret is encrypted when it is written.",
-            isConfigured ? Rewrite : $"start the API servers with --encryption-provider-config, and then run `{Rewrite}`");
+        if (facts.Api!.UndecryptableObjects is > 0 and var lost)
+        {
+            yield return new Finding(Severity.Error, $"Stored objects cannot be decrypted: {lost}",
+                "Their key is missing or they are damaged. Every list that could include one of them fails.",
+                "add the key that they were written with to pki/encryption.yaml in the state folder; `mk logs apiserver-1` names them");
+        }
+
+        if (facts.Api!.UnencryptedSecrets == 0) yield break;
+        yield return new Finding(Severity.Warning, $"Secrets are stored without encryption: {facts.Api.UnencryptedSecrets}",
+            "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
+            "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");
     }
 
     /// <summary>The name of a value that is a secret itself.</summary>

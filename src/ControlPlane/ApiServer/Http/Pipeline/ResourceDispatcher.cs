@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -32,7 +33,24 @@ public sealed class ResourceDispatcher
     public required HandledSubresource Handled { get; init; }
 
     /// <exception cref="StatusException">405: the resource does not support the verb; and the errors of the verb.</exception>
-    public Task DispatchAsync(ApiRequest request, WriteQuery? write)
+    public Task DispatchAsync(ApiRequest request, WriteQuery? write) =>
+        write is null ? RouteAsync(request, null) : WriteAsync(request, write);
+
+    /// <summary>A refusal has the warnings too: an unknown field is often its cause.</summary>
+    private async Task WriteAsync(ApiRequest request, WriteQuery? write)
+    {
+        try
+        {
+            await RouteAsync(request, write);
+        }
+        catch (StatusException) when (!request.Http.Response.HasStarted)
+        {
+            ObjectResponse.AddWarnings(request.Http, request.Context);
+            throw;
+        }
+    }
+
+    private Task RouteAsync(ApiRequest request, WriteQuery? write)
     {
         if (request.Context.Subresource.Length > 0)
             return DispatchSubresourceAsync(request, write);
@@ -78,6 +96,8 @@ public sealed class ResourceDispatcher
     private async Task DeleteAsync(ApiRequest request, bool collection)
     {
         DeleteOptions options = DeleteOptionsBody.Read(request);
+        if (request.Body.Length > 0)
+            request.Context.Audit?.SetRequest(ApiJson.ToDocument(options));
         if (options.DryRun is { Count: > 0 } && !request.Context.DryRun)
             request = request with { Context = request.Context.AsDryRun() };
         if (collection)

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>GET of a collection.</summary>
-public sealed class ListVerb(CacheSet caches)
+public sealed class ListVerb(CacheSet caches, Compactor compactor)
 {
     private const string ContinueExpired =
         "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue "
@@ -42,7 +42,7 @@ public sealed class ListVerb(CacheSet caches)
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } warning)
             request.Context.AddWarning(warning);
         ObjectSnapshot snapshot = cache.Snapshot();
-        return ListPage.Cut(filter, snapshot.Items, null, snapshot.Revision, query.PageSize);
+        return ListPage.Cut(filter, snapshot.For(filter), null, snapshot.Revision, query.PageSize);
     }
 
     private async ValueTask<ListPage> ContinueAsync(KindCache cache, ObjectFilter filter, ListQuery query,
@@ -55,10 +55,12 @@ public sealed class ListVerb(CacheSet caches)
         {
             await caches.CatchUpAsync(cache, cancellationToken);
             ObjectSnapshot snapshot = cache.Snapshot();
-            return ListPage.Cut(filter, snapshot.Items, token.Start, snapshot.Revision, query.PageSize);
+            return ListPage.Cut(filter, snapshot.For(filter), token.Start, snapshot.Revision, query.PageSize);
         }
         try
         {
+            if (token.Revision < compactor.Expired)
+                throw ApiErrors.Expired(ContinueExpired);
             return await ExactAsync(cache, filter, token.Revision, token.Start, query.PageSize, cancellationToken);
         }
         catch (StatusException e) when (e.IsExpired)

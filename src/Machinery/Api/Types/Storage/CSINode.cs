@@ -18,7 +18,7 @@ public sealed record CSINode : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CSINodeSpec? Spec { get; init; }
 }
 
@@ -27,7 +27,8 @@ public sealed record CSINodeSpec : ApiRecord
 {
     [Doc("The drivers that have registered themselves. Clients send null for none.")]
     [Default("[]")]
-    [JsonPropertyName("drivers"), Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"])]
+    [JsonPropertyName("drivers"),
+        Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"], Zero = Zero.Implied)]
     public IReadOnlyList<CSINodeDriver> Drivers { get => field ?? []; init; }
 }
 
