@@ -26,6 +26,9 @@ public sealed record ProxyOptions
     [Flag("metrics-bind-address", "IP:port on which metrics are served; empty switches it off.")]
     public string MetricsBindAddress { get; init; } = "127.0.0.1:10249";
 
+    [Flag("metrics-clients", "The only IP addresses that may read metrics; empty allows all. Pods can reach every address of a node.")]
+    public IReadOnlyList<string> MetricsClients { get; init; } = [];
+
     /// <summary>
     /// A write costs its changed chains only, some 20 ms; a pod that ends is given traffic for up to this long after it left its Service.
     /// </summary>
@@ -51,6 +54,8 @@ public sealed record ProxyOptions
         if (!IPNetwork.TryParse(ClusterCidr, out _)) return $"--cluster-cidr: \"{ClusterCidr}\" is not a valid CIDR";
         if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out _)) is { } wrong)
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid CIDR";
+        if (MetricsClients.FirstOrDefault(c => !IPAddress.TryParse(c, out _)) is { } client)
+            return $"--metrics-clients: \"{client}\" is not a valid IP address";
         foreach (var address in (string[])[HealthzBindAddress, MetricsBindAddress])
         {
             if (address.Length > 0 && !IPEndPoint.TryParse(address, out _)) return $"\"{address}\" is not a valid IP:port";

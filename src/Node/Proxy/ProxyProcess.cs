@@ -44,8 +44,11 @@ internal static class ProxyProcess
         await using var health = options.HealthzBindAddress.Length == 0 ? null
             : await HealthServer.StartAsync(At(options.HealthzBindAddress), checks, null, logs, cancellationToken);
         await using var metrics = options.MetricsBindAddress.Length == 0 ? null
-            : await HealthServer.StartAsync(At(options.MetricsBindAddress) with { BeforeMetrics = connections.RefreshAsync }, checks,
-                registry, logs, cancellationToken);
+            : await HealthServer.StartAsync(At(options.MetricsBindAddress) with
+            {
+                MetricsClients = [.. options.MetricsClients.Select(IPAddress.Parse)],
+                BeforeMetrics = connections.RefreshAsync,
+            }, checks, registry, logs, cancellationToken);
         await new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("policies", policies.RunAsync)
             .RunAsync(cancellationToken);
     }

@@ -84,6 +84,18 @@ public sealed class HealthAndMetricsTests
         await Assert.ThrowsAsync<HttpRequestException>(() => deceived.GetStringAsync(new Uri(server.Address, "/livez")));
     }
 
+    [Theory]
+    [InlineData("127.0.0.1", HttpStatusCode.OK)]
+    [InlineData("127.0.0.2", HttpStatusCode.Forbidden)]
+    public async Task Metrics_can_be_limited_to_an_address(string allowed, HttpStatusCode expected)
+    {
+        var options = new HealthServerOptions { Port = 0, Tls = false, MetricsClients = [IPAddress.Parse(allowed)] };
+        await using var server = await HealthServer.StartAsync(options, new HealthChecks(), new MetricRegistry(),
+            NullLoggerFactory.Instance, default);
+        using var http = new HttpClient();
+        Assert.Equal(expected, (await http.GetAsync(new Uri(server.Address, "/metrics"))).StatusCode);
+    }
+
     [Fact]
     public void A_certificate_without_its_key_is_refused() => Assert.Throws<FlagException>(
         () => HealthServerOptions.From(new SecureServingFlags { CertFile = "server.crt" }, 0, NullLogger.Instance));

@@ -29,6 +29,7 @@ public static class ProxyProcess
                 $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
                 $"--healthz-bind-address={address}",
                 $"--metrics-bind-address={spec.Network.NodeIp(n)}:10249",
+                $"--metrics-clients={spec.Network.ControlPlane}",
             ],
         };
     }

@@ -30,6 +30,9 @@ public sealed record HealthServerOptions
     /// <summary>Authorities of the clients that may read metrics; null lets anyone who reaches the port.</summary>
     public Func<X509Certificate2Collection>? ClientTrust { get; init; }
 
+    /// <summary>The only addresses from which metrics may be read; empty allows all.</summary>
+    public IReadOnlyList<IPAddress> MetricsClients { get; init; } = [];
+
     /// <summary>Updates metrics that are too costly to keep up to date while nobody reads them.</summary>
     public Func<CancellationToken, Task>? BeforeMetrics { get; init; }
 
@@ -130,6 +133,11 @@ public sealed class HealthServer : IAsyncDisposable
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             await http.Response.WriteAsync("404 page not found\n", http.RequestAborted);
+        }
+        else if (options.MetricsClients.Count > 0 && !options.MetricsClients.Contains(http.Connection.RemoteIpAddress))
+        {
+            http.Response.StatusCode = StatusCodes.Status403Forbidden;
+            await http.Response.WriteAsync("Forbidden\n", http.RequestAborted);
         }
         else if (options.ClientTrust is not null && !Known(http.Connection.ClientCertificate, options.ClientTrust()))
         {
