@@ -46,6 +46,7 @@ services:
     command: console
     environment: {NET: "${MK_NET:-172.30.0}", API_PORT: "${MK_PORT:-6443}", CONSOLE_PORT: "${MK_CONSOLE_PORT:-8080}"}
     init: false
+    cpu_shares: 8192 # not a limit: on a busy machine, `mk` must get enough time to observe all other containers
     pid: host
     cap_add: [NET_ADMIN, SYS_ADMIN, SYS_PTRACE]
     security_opt: ["apparmor=unconfined"]

@@ -41,7 +41,7 @@ public sealed partial class ContainerTests : IDisposable
     }
 
     [Fact]
-    public void No_container_has_a_CPU_limit() => Assert.DoesNotContain("cpu", ComposeFile, StringComparison.OrdinalIgnoreCase);
+    public void No_container_has_a_CPU_limit() => Assert.DoesNotMatch("cpu(?!_shares)", ComposeFile);
 
     [Fact]
     public void No_flag_names_an_address_of_the_cluster_without_containers() =>
