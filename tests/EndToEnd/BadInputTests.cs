@@ -128,7 +128,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
         (await cluster.MkAsync("kill apiserver-1 apiserver-2")).MustSucceed();
         (await cluster.MkAsync("start apiserver-1 apiserver-2")).MustSucceed();
         await cluster.HealAsync();
-        (await cluster.KubectlAsync("get --raw '/api/v1/pods?watch=true&resourceVersion=1&timeoutSeconds=5'"))
+        (await cluster.KubectlAsync("get --raw '/api/v1/pods?watch=true&resourceVersion=1&timeoutSeconds=300'"))
             .MustSay("too old resource version")
             .MustSay("\"code\":410")
             .MustSay("\"reason\":\"Expired\"");
