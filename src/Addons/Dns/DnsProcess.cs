@@ -32,7 +32,7 @@ internal static class DnsProcess
 
         var handler = new QueryHandler(() => watcher.HasSynced ? watcher.Records : null, forwarder, metrics, TimeProvider.System);
         var address = new IPEndPoint(IPAddress.Parse(options.BindAddress), options.Port);
-        using var udp = new UdpServer(handler, log);
+        using var udp = new UdpServer(handler, TimeProvider.System, log);
         using var tcp = new TcpServer(udp.Bind(address), handler, log);
         tcp.Bind();
         log.Serving(watcher.Records.Domain, address.ToString(), servers.Count == 0 ? "no name servers" : string.Join(", ", servers));

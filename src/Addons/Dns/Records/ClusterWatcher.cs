@@ -20,8 +20,8 @@ public sealed class ClusterWatcher
     public ClusterWatcher(InformerFactory informers, string domain)
     {
         _records = new ClusterRecords(domain);
-        _services = informers.For<Service>();
-        _slices = informers.For<EndpointSlice>();
+        _services = informers.For<Service, Service>(Kept);
+        _slices = informers.For<EndpointSlice, EndpointSlice>(Kept);
         _slices.AddIndex(ByService, s => ServiceOf(s) is { } service ? [service] : []);
         _services.AddHandler(s => Update(s.Key), (_, s) => Update(s.Key), s => Update(s.Key));
         _slices.AddHandler(s => Update(ServiceOf(s)), SliceChanged, s => Update(ServiceOf(s)));
@@ -33,6 +33,33 @@ public sealed class ClusterWatcher
 
     public Task WaitForSyncAsync(CancellationToken cancellationToken) =>
         Task.WhenAll(_services.WaitForSyncAsync(cancellationToken), _slices.WaitForSyncAsync(cancellationToken));
+
+    /// <summary>The server's memory is limited, and any user can write objects of a megabyte. So it keeps only what records need.</summary>
+    private static Service Kept(Service service) => new()
+    {
+        Metadata = Kept(service.Metadata),
+        Spec = new ServiceSpec
+        {
+            Type = service.Spec?.Type,
+            ExternalName = service.Spec?.ExternalName,
+            ClusterIP = service.Spec?.ClusterIP,
+            ClusterIPs = service.Spec?.ClusterIPs,
+            Ports = service.Spec?.ClusterIP == "None" ? null
+                : service.Spec?.Ports?.Select(p => new ServicePort { Name = p.Name, Protocol = p.Protocol, Port = p.Port }).ToList(),
+        },
+    };
+
+    private static EndpointSlice Kept(EndpointSlice slice) => new()
+    {
+        Metadata = Kept(slice.Metadata) with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
+        AddressType = slice.AddressType,
+        Ports = slice.Ports?.Select(p => p with { AppProtocol = null }).ToList(),
+        Endpoints = slice.Endpoints?
+            .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname, Conditions = e.Conditions }).ToList(),
+    };
+
+    private static ObjectMeta Kept(ObjectMeta? metadata) =>
+        new() { Namespace = metadata?.Namespace, Name = metadata?.Name, Uid = metadata?.Uid, ResourceVersion = metadata?.ResourceVersion };
 
     private static string? ServiceOf(EndpointSlice slice) =>
         slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;

@@ -3,6 +3,7 @@ using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
+using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
 
@@ -11,8 +12,11 @@ public sealed class ServiceRecords
 {
     private readonly Dictionary<string, List<DnsRecord>> _names = new(StringComparer.Ordinal);
     private readonly List<DnsRecord> _pointers = [];
-    private readonly HashSet<(string Port, int Number, string Target)> _ports = [];
+
+    /// <summary>Each port has an SRV record for each host. There can be millions, so they are created when they are asked for.</summary>
+    private readonly List<(IReadOnlyList<EndpointPort> Ports, IReadOnlyList<string> Hosts)> _ports = [];
     private readonly string _name;
+    private int _weight = 100;
 
     private ServiceRecords(string name) => _name = name;
 
@@ -37,7 +41,7 @@ public sealed class ServiceRecords
     }
 
     /// <summary>The records of a name; empty if there are only names below it, and null if it does not exist.</summary>
-    public IReadOnlyList<DnsRecord>? Find(string name) => _names.GetValueOrDefault(name);
+    public IReadOnlyList<DnsRecord>? Find(string name) => _names.GetValueOrDefault(name) ?? FindPort(name);
 
     /// <summary>An address is not a name, so it cannot be the target of an alias. Neither can a name that does not fit into a message, which
     /// the API server accepts.</summary>
@@ -65,40 +69,47 @@ public sealed class ServiceRecords
         }
 
         if (_names.Count == 0) return;
-        foreach (var port in spec.Ports ?? []) AddPort(port.Name, port.Protocol, port.Port, 100, _name);
+        _ports.Add(([.. (spec.Ports ?? []).Select(p => new EndpointPort { Name = p.Name, Protocol = p.Protocol, Port = p.Port })], [_name]));
     }
 
     private void AddEndpoints(IReadOnlyList<EndpointSlice> slices, bool isHeadless)
     {
         var ready = slices.SelectMany(s => (s.Endpoints ?? []).Where(e => e.Conditions?.Ready != false)
             .SelectMany(e => e.Addresses.Select(a => (Slice: s, Host: HostOf(e, a), Address: IPAddress.Parse(a))))).ToList();
-        var weight = Math.Max(1, 100 / Math.Max(1, ready.Count));
         HashSet<(string, IPAddress)> known = [];
-        foreach (var (slice, host, address) in ready)
+        foreach (var (_, host, address) in ready)
         {
             if (known.Add((host, address))) Add(DnsRecord.Address(host, address));
-            if (!isHeadless) continue;
-            if (known.Add((_name, address)))
-            {
-                Add(DnsRecord.Address(_name, address));
-                _pointers.Add(DnsRecord.Pointer(ReverseName.Of(address), host));
-            }
-
-            foreach (var port in slice.Ports ?? []) AddPort(port.Name, port.Protocol, port.Port ?? 0, weight, host);
+            if (!isHeadless || !known.Add((_name, address))) continue;
+            Add(DnsRecord.Address(_name, address));
+            _pointers.Add(DnsRecord.Pointer(ReverseName.Of(address), host));
         }
+
+        if (!isHeadless) return;
+        _weight = Math.Max(1, 100 / Math.Max(1, ready.Count));
+        foreach (var hosts in ready.GroupBy(e => e.Slice.Ports ?? [], e => e.Host)) _ports.Add((hosts.Key, [.. hosts]));
     }
 
     /// <summary>An endpoint without a host name is named after its address.</summary>
     private string HostOf(Endpoint endpoint, string address) =>
         $"{(endpoint.Hostname is { Length: > 0 } name ? name : address.Replace('.', '-').Replace(':', '-'))}.{_name}";
 
-    private void AddPort(string? port, string? protocol, int number, int weight, string target)
+    /// <summary>The records of <c>_port._protocol.service</c>. The name <c>_protocol.service</c> exists too, without records.</summary>
+    private List<DnsRecord>? FindPort(string name)
     {
-        if (string.IsNullOrEmpty(port)) return;
-        var parent = $"_{(protocol ?? "TCP").ToLowerInvariant()}.{_name}";
-        _names.TryAdd(parent, []);
-        var name = $"_{port}.{parent}";
-        if (_ports.Add((name, number, target))) Add(DnsRecord.Service(name, number, weight, target));
+        if (!name.EndsWith($".{_name}", StringComparison.Ordinal)) return null;
+        var labels = name[..^(_name.Length + 1)].Split('.');
+        if (labels.Length > 2 || !labels.All(l => l.StartsWith('_'))) return null;
+        var (protocol, wanted) = (labels[^1][1..], labels[0][1..]);
+        var ports =
+            from known in _ports
+            from port in known.Ports
+            where !string.IsNullOrEmpty(port.Name) && protocol.Equals(port.Protocol ?? "TCP", StringComparison.OrdinalIgnoreCase)
+            select (port.Name, Number: port.Port ?? 0, known.Hosts);
+        if (labels.Length == 1) return ports.Any() ? [] : null;
+        List<DnsRecord> records = [.. ports.Where(p => p.Name == wanted).SelectMany(p => p.Hosts.Select(host => (p.Number, Host: host)))
+            .Distinct().Select(target => DnsRecord.Service(name, target.Number, _weight, target.Host))];
+        return records.Count > 0 ? records : null;
     }
 
     private void Add(DnsRecord record)

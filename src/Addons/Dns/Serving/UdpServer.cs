@@ -6,7 +6,7 @@ namespace MiniKube.Addons.Dns.Serving;
 
 /// <summary>Serves DNS over UDP. Names of the cluster are answered one after another, which takes microseconds; forwarded queries do not
 /// block the others, and the forwarder limits their number.</summary>
-public sealed class UdpServer(QueryHandler handler, ILogger log) : IDisposable
+public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger log) : IDisposable
 {
     private const int LargestQuery = 4096;
     private const int ReceiveBuffer = 1 << 20;
@@ -27,10 +27,15 @@ public sealed class UdpServer(QueryHandler handler, ILogger log) : IDisposable
     {
         var buffer = new byte[LargestQuery];
         var client = new SocketAddress(AddressFamily.InterNetwork);
+        var busiest = new BusiestClients(time);
         while (true)
         {
-            var length = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
-            var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, cancellationToken);
+            var receiving = _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
+            var wasWaiting = receiving.IsCompleted;
+            var length = await receiving;
+            var address = ((IPEndPoint)AnyClient.Create(client)).Address;
+            if (busiest.ShouldDrop(address, wasWaiting)) continue;
+            var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, address, cancellationToken);
             if (answer.IsCompleted) await answer;
             else client = new SocketAddress(AddressFamily.InterNetwork);
         }
@@ -38,11 +43,10 @@ public sealed class UdpServer(QueryHandler handler, ILogger log) : IDisposable
 
     public void Dispose() => _socket.Dispose();
 
-    private async Task RespondAsync(byte[] packet, SocketAddress client, CancellationToken cancellationToken)
+    private async Task RespondAsync(byte[] packet, SocketAddress client, IPAddress address, CancellationToken cancellationToken)
     {
         try
         {
-            var address = ((IPEndPoint)AnyClient.Create(client)).Address;
             if (await handler.AnswerAsync(packet, address, isUdp: true, cancellationToken) is { } response)
                 _socket.SendTo(response, SocketFlags.None, client);
         }

@@ -1,0 +1,49 @@
+using System.Net;
+using MiniKube.Addons.Dns.Serving;
+using MiniKube.Addons.Dns.Wire;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
+
+namespace MiniKube.Dns.Tests;
+
+public sealed class HostileTenantTests
+{
+    [Fact]
+    public void The_memory_of_a_Service_does_not_grow_with_its_ports_times_its_endpoints()
+    {
+        var service = new Service
+        {
+            Metadata = new ObjectMeta { Name = "s", Namespace = "n" },
+            Spec = new ServiceSpec { ClusterIP = "None" },
+        };
+        var slice = new EndpointSlice
+        {
+            AddressType = "IPv4",
+            Endpoints = [.. Enumerable.Range(1, 100).Select(n => new Endpoint { Addresses = [$"10.244.0.{n}"] })],
+            Ports = [.. Enumerable.Range(1, 1000).Select(n => new EndpointPort { Name = $"p{n}", Port = n })],
+        };
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var records = SmallCluster.Of(service, slice);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+        Assert.Equal(100, records.Find("_p7._tcp.s.n.svc.cluster.local")!.Count(r => r.Type == RecordType.SRV));
+    }
+
+    [Fact]
+    public void A_server_that_is_behind_drops_only_the_queries_of_a_flood()
+    {
+        var (clients, flood, other) = (new BusiestClients(new StoppedClock()), IPAddress.Parse("10.244.0.1"), IPAddress.Parse("10.244.0.2"));
+
+        Assert.Equal(1000, Enumerable.Range(0, 5000).Count(_ => !clients.ShouldDrop(flood, wasWaiting: true)));
+        Assert.False(clients.ShouldDrop(other, wasWaiting: true));
+        Assert.False(clients.ShouldDrop(flood, wasWaiting: false));
+    }
+
+    private sealed class StoppedClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+    }
+}
