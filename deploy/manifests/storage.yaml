@@ -18,9 +18,9 @@ kind: ClusterRole
 metadata: {name: "system:mk-local-provisioner"}
 rules:
   - {apiGroups: [""], resources: [persistentvolumes], verbs: [create, delete, get, list, update, watch]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, update, watch]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch, watch]}
   - {apiGroups: [""], resources: [nodes], verbs: [list, watch]}
-  - {apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [update]}
+  - {apiGroups: [""], resources: [persistentvolumeclaims/status], verbs: [patch]}
   - {apiGroups: [storage.k8s.io], resources: [storageclasses], verbs: [list, watch]}
   - {apiGroups: [""], resources: [events], verbs: [create, patch]}
 ---

@@ -1,4 +1,6 @@
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -33,7 +35,8 @@ internal sealed class LocalProvisioner
     {
         (_options, _client, _informers, _events, _log) = (options, client, informers, events, log);
         (_folders, _queue) = (new VolumeFolders(options.VolumesDir), new WorkQueue<string>(time));
-        var (claims, volumes) = (informers.For<PersistentVolumeClaim>(), informers.For<PersistentVolume>());
+        var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
+        var volumes = informers.For<PersistentVolume>();
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
         _nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName).Lister;
         claims.AddHandler(c => _queue.Add(c.Key), (_, c) => _queue.Add(c.Key));
@@ -114,11 +117,18 @@ internal sealed class LocalProvisioner
     }
 
     /// <summary>Lets the scheduler choose another node, because this one cannot have the volume.</summary>
-    private Task RejectNodeAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken)
+    private Task RejectNodeAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken) =>
+        PatchAsync(claim, null, new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["annotations"] = new JsonObject { [VolumeAnnotations.SelectedNode] = null } },
+        }, cancellationToken);
+
+    /// <summary>Changes the claim unless somebody else has changed it since it was read.</summary>
+    private Task PatchAsync(PersistentVolumeClaim claim, string? subresource, JsonObject patch, CancellationToken cancellationToken)
     {
-        var annotations = claim.Annotations.Where(a => a.Key != VolumeAnnotations.SelectedNode).ToDictionary();
-        return _client.Resource<PersistentVolumeClaim>().UpdateAsync(
-            claim with { Metadata = claim.Metadata! with { Annotations = annotations } }, cancellationToken);
+        (patch["metadata"] ??= new JsonObject())["resourceVersion"] = claim.ResourceVersion;
+        return _client.Resource<PersistentVolumeClaim>()
+            .PatchAsync(claim.Namespace, claim.Name, PatchKind.Merge, patch, subresource, cancellationToken);
     }
 
     /// <summary>Deletes the new folder if the volume is on another node.</summary>
@@ -137,8 +147,8 @@ internal sealed class LocalProvisioner
             volume = await _client.Resource<PersistentVolume>().UpdateAsync(
                 volume with { Spec = volume.Spec! with { Capacity = size } }, cancellationToken);
         if (status.Capacity?.GetValueOrDefault("storage") is { Text: not null } known && known >= claim.RequestedStorage) return;
-        await _client.Resource<PersistentVolumeClaim>().UpdateStatusAsync(
-            claim with { Status = status with { Capacity = volume.Spec!.Capacity } }, cancellationToken);
+        var grown = new PersistentVolumeClaim { Status = new PersistentVolumeClaimStatus { Capacity = volume.Spec!.Capacity } };
+        await PatchAsync(claim, "status", ApiJson.ToDocument(grown), cancellationToken);
         _events.Event(claim, "Normal", "VolumeResizeSuccessful", $"Resized volume {volume.Name} to {claim.RequestedStorage}");
     }
 

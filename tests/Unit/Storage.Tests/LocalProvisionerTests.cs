@@ -36,6 +36,21 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
     }
 
     [Fact]
+    public void Little_is_kept_of_a_large_claim()
+    {
+        var large = new string('x', 100_000);
+        var map = new Dictionary<string, string> { [VolumeAnnotations.SelectedNode] = large, ["other"] = large };
+        var kept = KeptClaim.Of(new PersistentVolumeClaim
+        {
+            Metadata = new ObjectMeta { Name = "c", Labels = map, Annotations = map, Finalizers = [large] },
+            Spec = new PersistentVolumeClaimSpec { Selector = new LabelSelector { MatchLabels = map }, VolumeName = large },
+        });
+
+        Assert.InRange(Machinery.Api.ApiJson.Serialize(kept).Length, 1, 1000);
+        Assert.Equal("claim.Spec.Selector is not supported", VolumePlan.WhyImpossible(kept, new StorageClass()));
+    }
+
+    [Fact]
     public async Task A_volume_is_created_on_the_selected_node_grows_and_is_deleted_with_its_data()
     {
         await StartAsync("n1", "n2");
