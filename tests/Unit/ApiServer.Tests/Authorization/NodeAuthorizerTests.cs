@@ -8,6 +8,16 @@ public class NodeAuthorizerTests
 {
     private readonly InMemoryObjects _objects = new InMemoryObjects()
         .With("", "persistentvolumeclaims", """{"metadata":{"name":"data","namespace":"default"},"spec":{"volumeName":"pv-1"}}""")
+        .With("", "persistentvolumes", """{"metadata":{"name":"pv-1"},"spec":{"claimRef":{"namespace":"default","name":"data"}}}""")
+        .With("", "persistentvolumeclaims", """{"metadata":{"name":"greedy","namespace":"default"},"spec":{"volumeName":"pv-2"}}""")
+        .With("", "persistentvolumes", """
+            {"metadata":{"name":"pv-2"},"spec":{"claimRef":{"namespace":"bank","name":"data"},
+             "csi":{"nodePublishSecretRef":{"namespace":"bank","name":"csi"}}}}
+            """)
+        .With("", "pods", """
+            {"metadata":{"name":"q","namespace":"default"},
+             "spec":{"nodeName":"n1","volumes":[{"name":"c","persistentVolumeClaim":{"claimName":"greedy"}}]}}
+            """)
         .With("", "pods", """
             {"metadata":{"name":"p","namespace":"default"},"spec":{"nodeName":"n1","serviceAccountName":"web","imagePullSecrets":[{"name":"pull"}],
             "containers":[{"name":"a","env":[{"name":"X","valueFrom":{"secretKeyRef":{"name":"env","key":"k"}}}],"envFrom":[{"configMapRef":{"name":"from"}}]}],
@@ -25,6 +35,8 @@ public class NodeAuthorizerTests
     [InlineData("n1", "get", "", "persistentvolumes", "", "", "pv-1", true)]
     [InlineData("n1", "create", "", "serviceaccounts", "token", "default", "web", true)]
     [InlineData("n1", "get", "", "pods", "", "default", "p", true)]
+    [InlineData("n1", "get", "", "persistentvolumes", "", "", "pv-2", false)]
+    [InlineData("n1", "get", "", "secrets", "", "bank", "csi", false)]
     [InlineData("n2", "get", "", "secrets", "", "default", "vol", false)]
     [InlineData("n2", "get", "", "pods", "", "default", "p", false)]
     [InlineData("n1", "get", "", "secrets", "", "default", "stolen", false)]

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
@@ -34,8 +35,9 @@ internal sealed class NodeGraph
     private void AddVolume(PersistentVolumeClaim? claim, ObjectSnapshot volumes)
     {
         if (claim?.Spec?.VolumeName is not { Length: > 0 } name) return;
+        // Users choose the name in their claim, so the volume has to name the claim too.
+        if (volumes.Find("", name)?.As<PersistentVolume>() is not { Spec: { } volume } found || !found.IsReservedFor(claim)) return;
         _edges.Add(("persistentvolumes", "", name));
-        if (volumes.Find("", name)?.As<PersistentVolume>().Spec is not { } volume) return;
         foreach (var (ns, secret) in MountSecrets(volume))
         {
             if (!string.IsNullOrEmpty(secret)) _edges.Add(("secrets", string.IsNullOrEmpty(ns) ? claim.Namespace : ns, secret));
