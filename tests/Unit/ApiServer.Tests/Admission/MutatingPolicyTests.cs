@@ -55,11 +55,13 @@ public sealed class MutatingPolicyTests
     }
 
     /// <summary>Each list contains the one before twice.</summary>
-    [Fact]
-    public async Task An_object_that_would_fill_the_memory()
+    [Theory]
+    [InlineData("[JSONPatch{op: 'add', path: '/metadata/annotations', value: variables.v40}]")]
+    [InlineData("[1, 2, 3, 4].map(n, JSONPatch{op: 'add', path: '/metadata/annotations', value: variables.v15})")]
+    public async Task An_object_that_would_fill_the_memory(string patch)
     {
         var variables = Enumerable.Range(1, 40).Select(i => $$"""{"name":"v{{i}}","expression":"[variables.v{{i - 1}}, variables.v{{i - 1}}]"}""");
-        Policy(Patch("[JSONPatch{op: 'add', path: '/metadata/annotations', value: variables.v40}]"),
+        Policy(Patch(patch),
             $$""" "variables":[{"name":"v0","expression":"['x']"},{{string.Join(',', variables)}}], """);
         var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync());
         Assert.EndsWith("the object that the expression creates is too large", error.Message, StringComparison.Ordinal);

@@ -44,6 +44,21 @@ public sealed class ProtobufBodyTests
         Assert.Throws<DecodeException>(() => ProtobufReader.Read(nested, SchemaRegistry.For<JSONSchemaProps>()));
     }
 
+    [Fact]
+    public void ValuesAreCountedWhileTheyAreRead()
+    {
+        const byte OwnerReferences = (13 << 3) | 2;
+        byte[] metadata = [.. Enumerable.Repeat<byte[]>([OwnerReferences, 0], 200_001).SelectMany(owner => owner)];
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(Message(o => Bytes(o, 1, metadata)), SchemaRegistry.For<ConfigMap>()));
+    }
+
+    [Fact]
+    public void NanosecondsHaveARange()
+    {
+        byte[] metadata = Message(o => Bytes(o, 8, Message(t => Number(t, 1, 253402300799), t => Number(t, 2, int.MaxValue))));
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(Message(o => Bytes(o, 1, metadata)), SchemaRegistry.For<ConfigMap>()));
+    }
+
     [Theory]
     [InlineData("{}")]
     [InlineData("k8s\0\u00ff\u00ff\u00ff")]

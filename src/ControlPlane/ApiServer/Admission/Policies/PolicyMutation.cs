@@ -64,14 +64,14 @@ internal sealed class PolicyMutation(AdmissionAttributes a, PolicyAuthorizer aut
     {
         if (operations.AsList.Count > ApiLimits.PatchOperations)
             throw new FormatException($"a JSON patch can have at most {ApiLimits.PatchOperations} operations");
-        var patch = new JsonArray();
+        var (patch, writer) = (new JsonArray(), new DocumentWriter());
         foreach (var operation in operations.AsList.ToArray())
         {
             if (operation.Kind != CelKind.Map) throw new FormatException($"{operation} is not a JSONPatch");
             var members = new JsonObject();
             foreach (var name in operation.AsMap.Keys)
             {
-                if (operation.AsMap.TryGet(name, out var value)) members[name.ToString()] = DocumentWriter.Write(value);
+                if (operation.AsMap.TryGet(name, out var value)) members[name.ToString()] = writer.Add(value);
             }
 
             patch.Add(members);

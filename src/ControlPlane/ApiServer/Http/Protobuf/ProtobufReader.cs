@@ -13,6 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 public sealed class ProtobufReader
 {
     private int _depth;
+    private int _values;
 
     private ProtobufReader()
     {
@@ -64,7 +65,7 @@ public sealed class ProtobufReader
                 break;
             default:
                 if (ReadValue(input, field.Node) is { } value && !ZeroValues.IsOmitted(value, field))
-                    obj[field.Name] = value;
+                    obj[field.Name] = Counted(value);
                 break;
         }
     }
@@ -75,12 +76,12 @@ public sealed class ProtobufReader
             && WireFormat.GetTagWireType(tag) == WireFormat.WireType.LengthDelimited;
         if (!packed)
         {
-            list.Add(ReadValue(input, element));
+            list.Add(Counted(ReadValue(input, element)));
             return;
         }
         var values = new CodedInputStream(input.ReadBytes().ToByteArray());
         while (!values.IsAtEnd)
-            list.Add(ReadValue(values, element));
+            list.Add(Counted(ReadValue(values, element)));
     }
 
     private void ReadEntry(byte[] entry, SchemaNode element, JsonObject map)
@@ -95,16 +96,16 @@ public sealed class ProtobufReader
             else
                 value = element.Type == SchemaType.List ? ReadStrings(input.ReadBytes().ToByteArray()) : ReadValue(input, element);
         }
-        map[key] = value ?? (element.IsContainer ? new JsonObject() : "");
+        map[key] = Counted(value ?? (element.IsContainer ? new JsonObject() : ""));
     }
 
     /// <summary>The value of a map to lists (<c>extra</c> of an identity): a message with one repeated string.</summary>
-    private static JsonArray ReadStrings(byte[] message)
+    private JsonArray ReadStrings(byte[] message)
     {
         var input = new CodedInputStream(message);
         JsonArray list = [];
         for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
-            list.Add(input.ReadString());
+            list.Add(Counted(input.ReadString()));
         return list;
     }
 
@@ -124,6 +125,17 @@ public sealed class ProtobufReader
         _ => ReadObject(input.ReadBytes().ToByteArray(), node),
     };
 
+    /// <summary>Two bytes can stand for an object, so the limit applies while the document is built.</summary>
+    private JsonNode? Counted(JsonNode? value) =>
+        ++_values <= ApiLimits.ObjectValues ? value : throw new DecodeException($"more than {ApiLimits.ObjectValues} values");
+
+    private JsonNode? WithContentCounted(JsonNode? value)
+    {
+        foreach (JsonNode? item in value as JsonArray ?? (value as JsonObject)?.Select(m => m.Value) ?? [])
+            Counted(WithContentCounted(item));
+        return value;
+    }
+
     /// <summary>A message whose first field is a string.</summary>
     private static string? ReadText(byte[] message)
     {
@@ -131,7 +143,7 @@ public sealed class ProtobufReader
         return input.ReadTag() != 0 ? input.ReadString() : null;
     }
 
-    private static JsonNode? ReadRaw(byte[] message, SchemaNode node)
+    private JsonNode? ReadRaw(byte[] message, SchemaNode node)
     {
         if (node.ApiName == UntypedValues.SubresourceStatus)
             return new JsonObject();
@@ -140,7 +152,7 @@ public sealed class ProtobufReader
             return null;
         try
         {
-            return JsonTree.Parse(input.ReadBytes().Span);
+            return WithContentCounted(JsonTree.Parse(input.ReadBytes().Span));
         }
         catch (System.Text.Json.JsonException e)
         {
@@ -160,7 +172,7 @@ public sealed class ProtobufReader
             if (hasFlag && isFirst)
                 value = JsonValue.Create(input.ReadBool());
             else if (!isFirst && value is JsonArray list)
-                list.Add(ReadObject(input.ReadBytes().ToByteArray(), node));
+                list.Add(Counted(ReadObject(input.ReadBytes().ToByteArray(), node)));
             else
                 value = ReadObject(input.ReadBytes().ToByteArray(), node);
         }
@@ -204,6 +216,8 @@ public sealed class ProtobufReader
         }
         if (seconds is < -62135596799 or > 253402300799) // the zero time of Go, or no date at all
             return null;
+        if (nanos is < 0 or > 999_999_999)
+            throw new DecodeException("the nanoseconds of a time are out of range");
         return DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanos / 100).UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
     }
 

@@ -10,7 +10,10 @@ public sealed class DocumentWriter
     private long _characters;
 
     /// <exception cref="FormatException">JSON has no such value, or the name of a created object does not say where it is.</exception>
-    public static JsonNode? Write(in CelValue value) => new DocumentWriter().Write(value, (value.AsObject as CreatedObject)?.Type ?? "", 1);
+    public static JsonNode? Write(in CelValue value) => new DocumentWriter().Add(value);
+
+    /// <summary>Writes one of several values, which share the limits.</summary>
+    public JsonNode? Add(in CelValue value) => Write(value, (value.AsObject as CreatedObject)?.Type ?? "", 1);
 
     /// <param name="path">The type that an object has at this place.</param>
     private JsonNode? Write(in CelValue value, string path, int depth)
