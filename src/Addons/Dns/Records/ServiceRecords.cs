@@ -69,7 +69,8 @@ public sealed class ServiceRecords
         }
 
         if (_names.Count == 0) return;
-        _ports.Add(([.. (spec.Ports ?? []).Select(p => new EndpointPort { Name = p.Name, Protocol = p.Protocol, Port = p.Port })], [_name]));
+        var ports = (spec.Ports ?? []).Select(p => new EndpointPort { Name = p.Name, Protocol = p.Protocol, Port = p.Port });
+        _ports.Add(([.. ports], [_name]));
     }
 
     private void AddEndpoints(IReadOnlyList<EndpointSlice> slices, bool isHeadless)
