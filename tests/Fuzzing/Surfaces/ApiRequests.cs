@@ -59,6 +59,7 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         Request("PUT /apis/apps/v1/namespaces/default/deployments/web/scale",
             "{\"apiVersion\":\"autoscaling/v1\",\"kind\":\"Scale\",\"metadata\":{\"name\":\"web\"},\"spec\":{\"replicas\":2}}"),
         Request("GET /openapi/v3/api/v1", ""),
+        Request($"POST {Objects}pods?dryRun=All", Samples.Pod, "application/yaml", accept: "application/vnd.kubernetes.protobuf"),
     ];
 
     public IReadOnlyList<string> Words { get; } =
@@ -66,6 +67,7 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         .. Samples.Words, "GET ", "POST ", "PUT ", "PATCH ", "DELETE ", "pods", "services", "secrets", "nodes", "namespaces", "/status",
         "/scale", "/binding", "/eviction", "/finalize", "/api/v1/", "/apis/", "?watch=1", "&dryRun=All",
         "content-type: application/yaml\n", "content-type: application/vnd.kubernetes.protobuf\n",
+        "accept: application/vnd.kubernetes.protobuf\n", "&projection=network",
         "content-type: application/apply-patch+yaml\n", "accept: application/yaml\n",
         "accept: application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1\n",
         "impersonate-user: ann\n", "impersonate-extra-a%2fb: c\n", "%2f", "%00", "%e2%82",
