@@ -20,6 +20,9 @@ public sealed class StoreTarget
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
 
+    /// <summary>The first handshake of a process also loads the TLS library, which takes seconds on a busy machine.</summary>
+    private static readonly TimeSpan HandshakePatience = TimeSpan.FromSeconds(5);
+
     private readonly SslClientAuthentication? _tls;
 
     private StoreTarget(ClusterPaths paths, IReadOnlyList<StoreEndpoint> members, SslClientAuthentication? tls) =>
@@ -87,8 +90,13 @@ public sealed class StoreTarget
     public Task<StoreSession> OpenAsync(StoreEndpoint member, CancellationToken cancellationToken) =>
         StoreSession.OpenAsync(Channel(member), User, cancellationToken);
 
-    private GrpcChannel Channel(StoreEndpoint member) =>
-        GrpcChannels.Open(member.Url, new ChannelSettings { Tls = _tls?.Options, ConnectTimeout = Patience, MaxReceiveMessageSize = null });
+    private GrpcChannel Channel(StoreEndpoint member) => GrpcChannels.Open(member.Url, new ChannelSettings
+    {
+        Tls = _tls?.Options,
+        ConnectTimeout = Patience,
+        HandshakeAllowance = HandshakePatience,
+        MaxReceiveMessageSize = null,
+    });
 
     /// <summary>An HTTP client for what a member offers besides etcd's protocol. The caller disposes it.</summary>
     public HttpClient OpenHttp(StoreEndpoint member)
