@@ -25,7 +25,8 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 {
     public static NodeView Of(Node node) => new(node.Name,
         node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown", node.Spec?.Unschedulable == true,
-        node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address)).FirstOrDefault(a => a is not null) ?? "");
+        node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
+            .FirstOrDefault(a => a is not null) ?? "");
 
     /// <summary>The node reports its address itself, and the console connects to it.</summary>
     private static string? Reachable(string? text) =>

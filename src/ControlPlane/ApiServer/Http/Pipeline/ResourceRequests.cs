@@ -58,7 +58,7 @@ public sealed class ResourceRequests(
         if (ListQuery.Text(request.Query, "fieldSelector").Length > 0)
             throw ApiErrors.BadRequest("projection cannot be combined with fieldSelector");
         return resource.Projections.FirstOrDefault(p => p.Name == name) ?? throw ApiErrors.BadRequest(
-            $"unsupported projection of {resource.Resource}; supported values: {string.Join(", ", resource.Projections.Select(p => p.Name))}");
+            $"unsupported projection; supported values: {string.Join(", ", resource.Projections.Select(p => p.Name))}");
     }
 
     /// <summary>A watch needs seats until its first events are sent. Other requests that last long need none.</summary>
