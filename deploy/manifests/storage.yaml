@@ -51,17 +51,33 @@ spec:
     expression: request.resource.resource == 'persistentvolumes'
   - name: selectedNode
     expression: oldObject.metadata.?annotations[?'volume.kubernetes.io/selected-node'].orValue('')
-  - name: nextNode
-    expression: object.metadata.?annotations[?'volume.kubernetes.io/selected-node'].orValue('')
+  - name: annotations
+    expression: object.metadata.?annotations.orValue({})
+  - name: oldAnnotations
+    expression: oldObject.metadata.?annotations.orValue({})
   validations:
   - expression: >-
       !variables.isVolume || [dyn(object), dyn(oldObject)].all(v, v == null
       || v.spec.?local.path.orValue('') == '$(VOLUMES_DIR)/' + variables.node + '/' + v.metadata.name
-      && v.metadata.?annotations[?'pv.kubernetes.io/provisioned-by'].hasValue())
+      && v.metadata.?annotations[?'pv.kubernetes.io/provisioned-by'].orValue('') == 'mk.dev/local')
     message: the provisioner of a node can only change its own volumes
+  # A volume that is free, or that claims to be on other nodes too, would attract the pods of others.
   - expression: >-
-      variables.isVolume || variables.selectedNode in ['', variables.node] && variables.nextNode in ['', variables.selectedNode]
-      && object.spec == oldObject.spec
+      !variables.isVolume || request.operation != 'CREATE'
+      || object.metadata.name == 'pvc-' + object.spec.?claimRef.?uid.orValue('') && object.metadata.name != 'pvc-'
+      && object.spec.?nodeAffinity.?required.nodeSelectorTerms.orValue([]).map(t, t.?matchExpressions.orValue([])
+      .exists(e, e.key == 'kubernetes.io/hostname' && e.operator == 'In' && e.values == [variables.node])) == [true]
+    message: the provisioner of a node can only create volumes on that node, each for one claim
+  - expression: >-
+      !variables.isVolume || request.operation != 'UPDATE'
+      || object.spec.?claimRef == oldObject.spec.?claimRef && object.spec.?nodeAffinity == oldObject.spec.?nodeAffinity
+    message: the provisioner of a node can only keep the claim and the node of a volume
+  - expression: >-
+      variables.isVolume || variables.selectedNode in ['', variables.node]
+      && variables.annotations.all(k, k in variables.oldAnnotations && variables.annotations[k] == variables.oldAnnotations[k])
+      && variables.oldAnnotations.all(k, k in variables.annotations || k == 'volume.kubernetes.io/selected-node')
+      && object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels
+      && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
       && object.metadata.?finalizers == oldObject.metadata.?finalizers && object.?status.phase == oldObject.?status.phase
     message: the provisioner of a node can only reject claims for the node and report their size
 ---

@@ -173,6 +173,16 @@ public sealed class VolumeBindingTests
         Assert.NotEqual("v1", Plan(Claim()).Claim?.Spec?.VolumeName);
     }
 
+    [Theory]
+    [InlineData("yes", true)]
+    [InlineData("example.com/disk", false)]
+    public void A_claim_gets_no_volume_that_another_provisioner_has_created_for_it(string provisioner, bool isBound)
+    {
+        _classes.Set(Class("", provisioner));
+        _volumes.Set(Volume("v1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy));
+        Assert.Equal(isBound, Plan(Claim()).Claim?.Spec?.VolumeName == "v1");
+    }
+
     [Fact]
     public void A_claim_without_a_class_gets_a_later_default_class()
     {

@@ -9,7 +9,11 @@ namespace MiniKube.ApiServer.Tests.Admission;
 /// node.</summary>
 public sealed class ProvisionerPolicyTests
 {
-    private const string Mine = """{"metadata":{"name":"pvc-1","annotations":{"pv.kubernetes.io/provisioned-by":"mk.dev/local"}},"spec":{"local":{"path":"/volumes/node-1/pvc-1"}}}""";
+    private const string Mine = """
+        {"metadata":{"name":"pvc-1","annotations":{"pv.kubernetes.io/provisioned-by":"mk.dev/local"}},
+         "spec":{"local":{"path":"/volumes/node-1/pvc-1"},"claimRef":{"name":"c","uid":"1"},"nodeAffinity":{"required":{"nodeSelectorTerms":[
+          {"matchExpressions":[{"key":"kubernetes.io/hostname","operator":"In","values":["node-1"]}]}]}}}}
+        """;
 
     private const string Selected = "\"annotations\":{\"volume.kubernetes.io/selected-node\":\"node-1\"}";
 
@@ -36,6 +40,22 @@ public sealed class ProvisionerPolicyTests
     public Task Volumes(string? now, string? old, bool isAllowed) => CheckAsync("persistentvolumes", now, old, isAllowed);
 
     [Theory]
+    [InlineData("\"claimRef\":{\"name\":\"c\",\"uid\":\"1\"},", "")]
+    [InlineData(",\"uid\":\"1\"", "")]
+    [InlineData("[\"node-1\"]", "[\"node-1\",\"node-2\"]")]
+    [InlineData("\"nodeSelectorTerms\":[", "\"nodeSelectorTerms\":[{},")]
+    [InlineData("mk.dev/local", "example.com/disk")]
+    public async Task A_volume_cannot_be_offered_to_other_claims_or_nodes(string part, string replacement)
+    {
+        var trap = Mine.Replace(part, replacement, StringComparison.Ordinal);
+        await CheckAsync("persistentvolumes", trap, null, isAllowed: false);
+        await CheckAsync("persistentvolumes", trap, Mine, isAllowed: false);
+    }
+
+    [Theory]
+    [InlineData("""{"metadata":{"name":"a","ownerReferences":[{"uid":"none"}]},"spec":{}}""", """{"metadata":{"name":"a"},"spec":{}}""", false)]
+    [InlineData("""{"metadata":{"name":"a","labels":{"a":"b"}},"spec":{}}""", """{"metadata":{"name":"a"},"spec":{}}""", false)]
+    [InlineData("""{"metadata":{"name":"a"},"spec":{}}""", """{"metadata":{"name":"a","annotations":{"a":"b"}},"spec":{}}""", false)]
     [InlineData("{\"metadata\":{\"name\":\"a\"},\"spec\":{}}", "{\"metadata\":{\"name\":\"a\"," + Selected + "},\"spec\":{}}", true)]
     [InlineData("{\"metadata\":{\"name\":\"a\"},\"spec\":{\"volumeName\":\"x\"}}", "{\"metadata\":{\"name\":\"a\"," + Selected + "},\"spec\":{}}", false)]
     [InlineData("{\"metadata\":{\"name\":\"a\"},\"spec\":{}}", "{\"metadata\":{\"name\":\"a\",\"finalizers\":[\"x/y\"]},\"spec\":{}}", false)]

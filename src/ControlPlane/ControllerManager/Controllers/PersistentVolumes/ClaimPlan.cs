@@ -25,7 +25,7 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
         var waits = storageClass?.WaitsForFirstConsumer == true;
         var volume = waits
             ? VolumeMatch.FindReserved(claim, volumes.List().Where(v => IsWhereSelected(claim, v)))
-            : VolumeMatch.Find(claim, volumes.List());
+            : VolumeMatch.Find(claim, [.. volumes.List().Where(v => !IsUnrequested(v, storageClass))]);
         if (volume is not null) return BindingPlan.Bind(claim, volume);
         if (claim.StorageClass.Length == 0) return WithoutClass(claim);
         if (storageClass is null)
@@ -40,6 +40,10 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
     private bool IsWhereSelected(PersistentVolumeClaim claim, PersistentVolume volume) => !volume.IsProvisioned
         || (claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var name) && nodes.Get(null, name) is { } node
             && volume.IsReachableFrom(node));
+
+    /// <summary>The same goes for a volume that names the claim, but was created by another provisioner than that of its class.</summary>
+    private static bool IsUnrequested(PersistentVolume volume, StorageClass? storageClass) => volume.Spec?.ClaimRef is not null
+        && volume.Annotations.TryGetValue(VolumeAnnotations.ProvisionedBy, out var creator) && creator != storageClass?.Provisioner;
 
     private static BindingPlan Explain(BindingEvent why) => new() { Event = why };
 
