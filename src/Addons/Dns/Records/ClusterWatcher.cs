@@ -41,7 +41,7 @@ public sealed class ClusterWatcher
         Spec = new ServiceSpec
         {
             Type = service.Spec?.Type,
-            ExternalName = service.Spec?.ExternalName,
+            ExternalName = service.Spec?.ExternalName?.TrimEnd('.'),
             ClusterIP = service.Spec?.ClusterIP,
             ClusterIPs = service.Spec?.ClusterIPs,
             Ports = service.Spec?.ClusterIP == "None" ? null

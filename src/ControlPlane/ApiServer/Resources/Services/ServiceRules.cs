@@ -54,7 +54,8 @@ internal static class ServiceRules
         if (string.IsNullOrEmpty(spec.ExternalName))
             errors.Required(path.Child("externalName"));
         else
-            errors.Rule(path.Child("externalName"), spec.ExternalName, NameRules.Dns1123Subdomain(spec.ExternalName.TrimEnd('.')));
+            errors.Rule(path.Child("externalName"), spec.ExternalName,
+                NameRules.Dns1123Subdomain(spec.ExternalName.EndsWith('.') ? spec.ExternalName[..^1] : spec.ExternalName));
         if (spec.ClusterIPs is { Count: > 0 } || !string.IsNullOrEmpty(spec.ClusterIP))
             errors.Forbidden(path.Child("clusterIPs"), "may not be set for ExternalName services");
     }
