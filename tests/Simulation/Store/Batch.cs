@@ -90,7 +90,7 @@ public sealed record Finding(StoreSettings Settings, Exception Failure)
         try
         {
             StoreWorld.Run(Settings, lines);
-            lines.Add("the second run passed: the simulation is not deterministic");
+            lines.Add($"the second run passed: the simulation is not deterministic. The first run of seed {Settings.Seed}: {Failure}");
         }
         catch (Exception again)
         {

@@ -18,7 +18,8 @@ public sealed class PlantedBugTests
     {
         Finding? found = new Batch(0, MostSeeds, seed => StoreSettings.ForBug(bug, seed)).Run();
         Assert.True(found is not null, $"{bug} was not found within {MostSeeds} seeds");
-        Assert.StartsWith("again: ", found.Replay()[^1], StringComparison.Ordinal);
+        string replayed = found.Replay()[^1];
+        Assert.True(replayed.StartsWith("again: ", StringComparison.Ordinal), replayed);
         StoreWorld.Run(found.Settings with { Bug = StoreBug.None });
     }
 }
