@@ -38,7 +38,7 @@ public sealed class LocalCluster
     /// <summary>Cut connections, full disks and slow disks.</summary>
     public ClusterFaults Faults { get; }
 
-    /// <summary>Empty unless the cluster is that of <c>docker compose</c>.</summary>
+    /// <summary>Empty unless the cluster was started with <c>docker compose</c>.</summary>
     internal IEnumerable<ClusterContainer> Containers =>
         Processes.Select(p => p.Container).OfType<ClusterContainer>().DistinctBy(c => c.Name);
 

@@ -13,7 +13,7 @@ internal sealed record Outcome(DateTimeOffset Sent, double Seconds, string? Erro
 /// <param name="requests">What they are called, in the plural: <c>Writes to the API</c>.</param>
 internal sealed class ClientRecord(string requests)
 {
-    /// <summary>When only some requests fail, a success does not mean that it is over.</summary>
+    /// <summary>How many requests in a row must succeed before a failure counts as ended.</summary>
     private const int SuccessesInARow = 5;
 
     private DateTimeOffset _failingSince;

@@ -63,7 +63,7 @@ internal static class AuditEvent
 
     private static JsonNode? UserAgent(string text) => Text(text.Length > MaxUserAgent ? text[..MaxUserAgent] + "...TRUNCATED" : text);
 
-    /// <summary>Only the last address is certain: the client or a proxy has written the others.</summary>
+    /// <summary>Only the last address can be trusted. The others come from headers that the client or a proxy set.</summary>
     private static IEnumerable<string> SourceAddresses(HttpContext http)
     {
         string[] claimed =

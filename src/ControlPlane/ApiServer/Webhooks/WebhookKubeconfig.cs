@@ -25,7 +25,7 @@ internal sealed record WebhookKubeconfig
 
     public string CurrentContext { get => field ?? ""; init; }
 
-    /// <summary>Written by kubectl, and only about its output.</summary>
+    /// <summary>Output settings of kubectl. They have no effect on a webhook.</summary>
     public JsonNode? Preferences { get; init; }
 
     /// <exception cref="ConfigurationException">The file cannot be read, or has a mistake.</exception>

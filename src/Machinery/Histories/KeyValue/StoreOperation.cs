@@ -28,7 +28,7 @@ public sealed record Guard(string Key, long ModRevision);
 /// <param name="Seen">Keys as the answer showed them, null where absent. Of a write: as they were before it.</param>
 public sealed record StoreAnswer(long Revision, bool Applied, IReadOnlyDictionary<string, KeyVersion?> Seen);
 
-/// <summary>One operation of a client, as it saw it. Without an answer the outcome is unknown.</summary>
+/// <summary>One operation as its client observed it. If there was no response, the outcome is unknown.</summary>
 public sealed record StoreOperation
 {
     /// <summary>Who called.</summary>

@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// <param name="Reason">Of the answer: Unauthorized, Forbidden, Invalid or RequestEntityTooLarge.</param>
 internal sealed record PolicyViolation(string Message, string Reason = "Invalid")
 {
-    /// <summary>Of the validation that has failed.</summary>
+    /// <summary>The index of the validation that failed.</summary>
     public int Index { get; init; }
 
     public Status ResponseTo(AdmissionAttributes a)
