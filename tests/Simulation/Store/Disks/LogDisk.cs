@@ -11,7 +11,8 @@ internal sealed class LogDisk(Machine machine, MemoryWalDisk disk) : IWalDisk
     public IWalFile Create(string name, long size, bool throttled = false) =>
         machine.Do<IWalFile>(() => new LogFile(machine, disk.Create(name, size)));
 
-    public IWalFile Open(string name) => machine.Do<IWalFile>(() => new LogFile(machine, disk.Open(name)));
+    /// <summary>Does not count towards a power cut: how often the log reads its entries again depends on the garbage collector.</summary>
+    public IWalFile Open(string name) => machine.IsOff ? throw new Engine.PowerCutException() : new LogFile(machine, disk.Open(name));
 
     public void Rename(string from, string to) => machine.Do(() => disk.Rename(from, to));
 
