@@ -64,7 +64,8 @@ spec:
   # A volume that is free, or that claims to be on other nodes too, would attract the pods of others.
   - expression: >-
       !variables.isVolume || request.operation != 'CREATE'
-      || object.metadata.name == 'pvc-' + object.spec.?claimRef.?uid.orValue('') && object.metadata.name != 'pvc-'
+      || object.spec.?claimRef.?uid.orValue('').size() == 36
+      && object.metadata.name in ['pvc-' + object.spec.claimRef.uid, 'pvc-' + object.spec.claimRef.uid + '-' + variables.node]
       && object.spec.?nodeAffinity.?required.nodeSelectorTerms.orValue([]).map(t, t.?matchExpressions.orValue([])
       .exists(e, e.key == 'kubernetes.io/hostname' && e.operator == 'In' && e.values == [variables.node])) == [true]
     message: the provisioner of a node can only create volumes on that node, each for one claim

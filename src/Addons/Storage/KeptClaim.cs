@@ -19,12 +19,8 @@ internal static class KeptClaim
     {
         ApiVersion = claim.ApiVersion,
         Kind = claim.Kind,
-        Metadata = new ObjectMeta
+        Metadata = claim.Identity with
         {
-            Namespace = claim.Namespace,
-            Name = claim.Name,
-            Uid = claim.Uid,
-            ResourceVersion = claim.ResourceVersion,
             DeletionTimestamp = claim.Metadata?.DeletionTimestamp,
             Annotations = Annotations.Where(claim.Annotations.ContainsKey).ToDictionary(a => a, a => Cut(claim.Annotations[a])!),
         },

@@ -36,7 +36,7 @@ internal sealed class LocalProvisioner
         (_options, _client, _informers, _events, _log) = (options, client, informers, events, log);
         (_folders, _queue) = (new VolumeFolders(options.VolumesDir), new WorkQueue<string>(time));
         var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
-        var volumes = informers.For<PersistentVolume>();
+        var volumes = informers.For<PersistentVolume, PersistentVolume>(v => HasOurPath(v) ? v : new() { Metadata = v.Identity });
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
         _nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName).Lister;
         claims.AddHandler(c => _queue.Add(c.Key), (_, c) => _queue.Add(c.Key));
@@ -64,33 +64,35 @@ internal sealed class LocalProvisioner
     /// <summary>Whether this process created the volume. The path is checked too, because folders are deleted by it.</summary>
     private bool IsOurs(PersistentVolume volume, Node node) =>
         volume.Annotations.GetValueOrDefault(VolumeAnnotations.ProvisionedBy) == _options.Provisioner
-            && volume.IsReachableFrom(node) && volume.Spec?.Local?.Path == _folders.PathOf(volume.Name);
+            && volume.IsReachableFrom(node) && HasOurPath(volume);
+
+    private bool HasOurPath(PersistentVolume volume) => volume.Spec?.Local?.Path == _folders.PathOf(volume.Name);
 
     /// <summary>Creates a volume for a claim that the scheduler wants on this node. If no node is selected because the class does not wait
     /// for a consumer, each node tries, and the first one gets the claim.</summary>
     private async Task ProvisionAsync(PersistentVolumeClaim claim, Node node, CancellationToken cancellationToken)
     {
-        if (_classes.Get(claim.StorageClass) is not { } storageClass || !IsFor(claim, storageClass, node)
-            || _volumes.Get(VolumePlan.NameFor(claim)) is not null)
-            return;
+        if (_classes.Get(claim.StorageClass) is not { } storageClass || !IsFor(claim, storageClass, node)) return;
+        var name = NameFor(claim, node);
+        if (_volumes.Get(name) is not null) return;
         if (VolumePlan.WhyImpossible(claim, storageClass) is { } why)
         {
             Refuse(why);
             return;
         }
 
-        var name = VolumePlan.NameFor(claim);
         try
         {
             _folders.Create(name);
             await _client.Resource<PersistentVolume>().CreateAsync(
-                VolumePlan.Create(claim, storageClass, node, _folders.PathOf(name)), cancellationToken);
+                VolumePlan.Create(name, claim, storageClass, node, _folders.PathOf(name)), cancellationToken);
             _log.Created(name, claim.Key);
             _events.Event(claim, "Normal", "ProvisioningSucceeded", $"Successfully provisioned volume {name}");
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
             await YieldAsync(name, node, cancellationToken);
+            _queue.AddAfter(claim.Key, TimeSpan.FromSeconds(1));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StatusException)
         {
@@ -101,6 +103,14 @@ internal sealed class LocalProvisioner
 
         void Refuse(string reason) => _events.Event(claim, "Warning", "ProvisioningFailed",
             $"failed to provision volume with StorageClass \"{claim.StorageClass}\": {reason}");
+    }
+
+    /// <summary>Another node may have taken the usual name: one that was selected before, or a stolen one.</summary>
+    private string NameFor(PersistentVolumeClaim claim, Node node)
+    {
+        var usual = "pvc-" + claim.Uid;
+        var isTaken = _volumes.Get(usual) is { } other && !HasOurPath(other);
+        return isTaken && claim.Annotations.ContainsKey(VolumeAnnotations.SelectedNode) ? $"{usual}-{node.Name}" : usual;
     }
 
     /// <summary>Whether this process creates the claim's volume. Users can write the claim's annotations, so the class decides too.

@@ -15,8 +15,6 @@ internal static class VolumePlan
 
     private static readonly string[] Modes = ["ReadWriteOnce", "ReadWriteOncePod"];
 
-    public static string NameFor(PersistentVolumeClaim claim) => "pvc-" + claim.Uid;
-
     /// <summary>Why a folder on one node cannot be what the claim or its class asks for, or null.</summary>
     public static string? WhyImpossible(PersistentVolumeClaim claim, StorageClass storageClass)
     {
@@ -32,27 +30,28 @@ internal static class VolumePlan
     }
 
     /// <param name="path">The folder of the volume on the node.</param>
-    public static PersistentVolume Create(PersistentVolumeClaim claim, StorageClass storageClass, Node node, string path) => new()
-    {
-        Metadata = new ObjectMeta
+    public static PersistentVolume Create(string name, PersistentVolumeClaim claim, StorageClass storageClass, Node node,
+        string path) => new()
         {
-            Name = NameFor(claim),
-            Annotations = new Dictionary<string, string> { [VolumeAnnotations.ProvisionedBy] = storageClass.Provisioner },
-            Finalizers = [Finalizer],
-        },
-        Spec = new PersistentVolumeSpec
-        {
-            Capacity = new Dictionary<string, Quantity> { ["storage"] = claim.RequestedStorage },
-            AccessModes = claim.Spec?.AccessModes,
-            VolumeMode = "Filesystem",
-            PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
-            StorageClassName = storageClass.Name,
-            MountOptions = storageClass.MountOptions,
-            Local = new LocalVolumeSource { Path = path },
-            NodeAffinity = new VolumeNodeAffinity { Required = Only(node) },
-            ClaimRef = ObjectReferences.To(claim),
-        },
-    };
+            Metadata = new ObjectMeta
+            {
+                Name = name,
+                Annotations = new Dictionary<string, string> { [VolumeAnnotations.ProvisionedBy] = storageClass.Provisioner },
+                Finalizers = [Finalizer],
+            },
+            Spec = new PersistentVolumeSpec
+            {
+                Capacity = new Dictionary<string, Quantity> { ["storage"] = claim.RequestedStorage },
+                AccessModes = claim.Spec?.AccessModes,
+                VolumeMode = "Filesystem",
+                PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
+                StorageClassName = storageClass.Name,
+                MountOptions = storageClass.MountOptions,
+                Local = new LocalVolumeSource { Path = path },
+                NodeAffinity = new VolumeNodeAffinity { Required = Only(node) },
+                ClaimRef = ObjectReferences.To(claim),
+            },
+        };
 
     private static NodeSelector Only(Node node) => new()
     {

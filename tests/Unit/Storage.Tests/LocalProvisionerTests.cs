@@ -108,6 +108,15 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Another_node_cannot_block_a_claim_by_taking_the_name_of_its_volume()
+    {
+        var usual = "pvc-" + (await ClaimAsync("data", "standard", "n1")).Uid;
+        await _client.Resource<PersistentVolume>().CreateAsync(new() { Metadata = new ObjectMeta { Name = usual } }, default);
+        await StartAsync("n1");
+        await _api.UntilAsync(() => Volume(usual + "-n1") is not null, "a volume with another name");
+    }
+
+    [Fact]
     public async Task What_a_folder_cannot_be_is_refused()
     {
         await StartAsync("n1");

@@ -37,7 +37,7 @@ public sealed class ClusterWatcher
     /// <summary>The server's memory is limited, and any user can write objects of a megabyte. So it keeps only what records need.</summary>
     private static Service Kept(Service service) => new()
     {
-        Metadata = Kept(service.Metadata),
+        Metadata = service.Identity,
         Spec = new ServiceSpec
         {
             Type = service.Spec?.Type,
@@ -51,15 +51,12 @@ public sealed class ClusterWatcher
 
     private static EndpointSlice Kept(EndpointSlice slice) => new()
     {
-        Metadata = Kept(slice.Metadata) with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
+        Metadata = slice.Identity with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
         AddressType = slice.AddressType,
         Ports = slice.Ports?.Select(p => p with { AppProtocol = null }).ToList(),
         Endpoints = slice.Endpoints?
             .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname, Conditions = e.Conditions }).ToList(),
     };
-
-    private static ObjectMeta Kept(ObjectMeta? metadata) =>
-        new() { Namespace = metadata?.Namespace, Name = metadata?.Name, Uid = metadata?.Uid, ResourceVersion = metadata?.ResourceVersion };
 
     private static string? ServiceOf(EndpointSlice slice) =>
         slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -17,6 +16,7 @@ internal sealed class ScrapeLoop(KubeClient client, UsageStore store, MetricsOpt
     private static readonly TimeSpan SecondSample = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, KubeletReader> _kubelets = new(StringComparer.Ordinal);
+    private readonly ObjectNames _names = new(client);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -39,6 +39,7 @@ internal sealed class ScrapeLoop(KubeClient client, UsageStore store, MetricsOpt
 
     public async ValueTask DisposeAsync()
     {
+        _names.Dispose();
         foreach (var kubelet in _kubelets.Values) await kubelet.DisposeAsync();
     }
 
@@ -66,10 +67,8 @@ internal sealed class ScrapeLoop(KubeClient client, UsageStore store, MetricsOpt
     {
         try
         {
-            var pods = await client.Metadata(BuiltInResources.Of<Pod>()).ListAsync(null,
-                new ListOptions { ResourceVersion = "0", FieldSelector = $"spec.nodeName={node}" }, cancellationToken);
-            var names = pods.Items.Select(p => (p.Metadata.Namespace ?? "", p.Metadata.Name ?? "")).ToHashSet();
-            store.Add(node, await kubelet.ReadAsync(names, cancellationToken));
+            var pods = await _names.ListAsync<Pod>(null, new ListOptions { FieldSelector = $"spec.nodeName={node}" }, cancellationToken);
+            store.Add(node, await kubelet.ReadAsync(pods, cancellationToken));
         }
         catch (Exception e) when (IsTemporary(e, cancellationToken))
         {

@@ -1,7 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.Addons.Metrics.Scraping;
 using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -11,7 +10,7 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.Addons.Metrics.Serving;
 
 /// <summary>Answers <c>/apis/metrics.k8s.io/v1beta1</c>.</summary>
-internal sealed class MetricsApi(UsageStore usage, KubeClient client, FrontProxyTrust trust)
+internal sealed class MetricsApi(UsageStore usage, ObjectNames names, FrontProxyTrust trust)
 {
     public const string Root = "/apis/" + NodeMetrics.ApiVersion;
 
@@ -49,7 +48,6 @@ internal sealed class MetricsApi(UsageStore usage, KubeClient client, FrontProxy
         {
             LabelSelector = request.Query["labelSelector"].ToString(),
             FieldSelector = request.Query["fieldSelector"].ToString(),
-            ResourceVersion = "0",
         };
         if (request.Query["watch"].ToString() is "1" or "true") throw ApiErrors.MethodNotAllowed();
         return path[(Root.Length + 1)..].Split('/') switch
@@ -77,9 +75,8 @@ internal sealed class MetricsApi(UsageStore usage, KubeClient client, FrontProxy
         string? ns, ListOptions selection, CancellationToken cancellationToken)
     {
         if (selection is { LabelSelector.Length: 0, FieldSelector.Length: 0 }) return all;
-        var selected = await client.Metadata(BuiltInResources.Of<TObject>()).ListAsync(ns, selection, cancellationToken);
-        var names = selected.Items.Select(o => (o.Metadata.Namespace ?? "", o.Metadata.Name)).ToHashSet();
-        return [.. all.Where(m => names.Contains((metadata(m).Namespace ?? "", metadata(m).Name)))];
+        var selected = await names.ListAsync<TObject>(ns, selection, cancellationToken);
+        return [.. all.Where(m => selected.Contains((metadata(m).Namespace ?? "", metadata(m).Name ?? "")))];
     }
 
     private static byte[] List<T>(string kind, IReadOnlyList<T> items) =>

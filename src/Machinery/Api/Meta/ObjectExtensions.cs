@@ -24,6 +24,11 @@ public static class ObjectExtensions
         /// <summary>The cache key <c>namespace/name</c>, or <c>name</c> for a cluster-scoped object.</summary>
         public string Key => string.IsNullOrEmpty(o.Metadata?.Namespace) ? o.Name : $"{o.Namespace}/{o.Name}";
 
+        /// <summary>No more metadata than a cache needs. The rest can be a megabyte, and any user can write it.</summary>
+        public ObjectMeta Identity => o.Metadata is { } all
+            ? new() { Namespace = all.Namespace, Name = all.Name, Uid = all.Uid, ResourceVersion = all.ResourceVersion }
+            : new();
+
         /// <summary>The owner reference with <c>controller: true</c>, if there is one.</summary>
         public OwnerReference? ControllerRef => o.Metadata?.OwnerReferences?.FirstOrDefault(r => r.Controller == true);
     }

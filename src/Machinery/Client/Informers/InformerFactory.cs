@@ -26,11 +26,12 @@ public sealed class InformerFactory(KubeClient client, ILoggerFactory logs, Time
             For(new ReflectorScope(ns, fieldSelector, labelSelector), () => client.Resource<T>(_reader));
 
     /// <summary>An informer that keeps another form of each object, for programs that need little of very many objects.</summary>
-    /// <param name="convert">Called for each object that was read. It must keep name, namespace, UID and resource version.</param>
+    /// <param name="convert">Called for each object that was read. It must keep the <c>Identity</c>.</param>
     /// <param name="projection">See <see cref="ListOptions.Projection"/>.</param>
     public SharedInformer<TKept> For<T, TKept>(Func<T, TKept> convert, string? projection = null)
         where T : class, IKubeObject
-        where TKept : class, IKubeObject => For(new ReflectorScope { Projection = projection }, () => client.Resource(_reader, convert));
+        where TKept : class, IKubeObject =>
+            For(new ReflectorScope { Projection = projection }, () => client.Resource<T>(_reader).Keeping(convert));
 
     private SharedInformer<T> For<T>(ReflectorScope scope, Func<ResourceClient<T>> resource)
         where T : class, IKubeObject

@@ -54,12 +54,6 @@ public sealed class KubeClient : IAsyncDisposable
     internal ResourceClient<T> Resource<T>(ObjectReader reader)
         where T : class, IKubeObject => new(Raw, BuiltInResources.Of<T>(), new ObjectFormat<T>(reader.Read<T>));
 
-    /// <summary>A client that converts each object as soon as it has been read.</summary>
-    internal ResourceClient<TKept> Resource<T, TKept>(ObjectReader reader, Func<T, TKept> convert)
-        where T : class, IKubeObject
-        where TKept : class, IKubeObject =>
-            new(Raw, BuiltInResources.Of<T>(), new ObjectFormat<TKept>(json => convert(reader.Read<T>(json))));
-
     public ValueTask DisposeAsync()
     {
         _transport.Dispose();

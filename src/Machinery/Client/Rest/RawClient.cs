@@ -9,6 +9,9 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>Sends requests by path, with bytes as body. Responses are returned whatever their status.</summary>
 public sealed class RawClient
 {
+    /// <summary>Of a stream that is refused. Streams are also requested from kubelets, which are not trusted.</summary>
+    private const int MaxErrorBytes = 256 * 1024;
+
     private readonly KubeTransport _transport;
     private readonly KubeClientOptions _options;
     private readonly ILogger _log;
@@ -72,6 +75,7 @@ public sealed class RawClient
             if (response.IsSuccessStatusCode) return new RawStream(response, await response.Content.ReadAsStreamAsync(limit.Token));
             using (response)
             {
+                await response.Content.LoadIntoBufferAsync(MaxErrorBytes, limit.Token);
                 var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
                 throw ResponseErrors.From(response.StatusCode, bytes, response.Headers.RetryAfter);
             }

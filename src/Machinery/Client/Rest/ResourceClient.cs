@@ -21,6 +21,10 @@ public sealed class ResourceClient<T>
 
     public ResourceType Type { get; }
 
+    /// <summary>A client that converts each object as soon as it has been read, so that a list never holds the whole objects.</summary>
+    public ResourceClient<TKept> Keeping<TKept>(Func<T, TKept> convert)
+        where TKept : class, IKubeObject => new(_raw, Type, new ObjectFormat<TKept>(json => convert(_format.Decode(json)), _format.Form));
+
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
 

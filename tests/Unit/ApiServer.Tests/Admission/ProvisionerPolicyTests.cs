@@ -10,9 +10,10 @@ namespace MiniKube.ApiServer.Tests.Admission;
 public sealed class ProvisionerPolicyTests
 {
     private const string Mine = """
-        {"metadata":{"name":"pvc-1","annotations":{"pv.kubernetes.io/provisioned-by":"mk.dev/local"}},
-         "spec":{"local":{"path":"/volumes/node-1/pvc-1"},"claimRef":{"name":"c","uid":"1"},"nodeAffinity":{"required":{"nodeSelectorTerms":[
-          {"matchExpressions":[{"key":"kubernetes.io/hostname","operator":"In","values":["node-1"]}]}]}}}}
+        {"metadata":{"name":"pvc-UID","annotations":{"pv.kubernetes.io/provisioned-by":"mk.dev/local"}},
+         "spec":{"local":{"path":"/volumes/node-1/pvc-UID"},"claimRef":{"name":"c","uid":"UID"},
+          "nodeAffinity":{"required":{"nodeSelectorTerms":[
+           {"matchExpressions":[{"key":"kubernetes.io/hostname","operator":"In","values":["node-1"]}]}]}}}}
         """;
 
     private const string Selected = "\"annotations\":{\"volume.kubernetes.io/selected-node\":\"node-1\"}";
@@ -40,8 +41,8 @@ public sealed class ProvisionerPolicyTests
     public Task Volumes(string? now, string? old, bool isAllowed) => CheckAsync("persistentvolumes", now, old, isAllowed);
 
     [Theory]
-    [InlineData("\"claimRef\":{\"name\":\"c\",\"uid\":\"1\"},", "")]
-    [InlineData(",\"uid\":\"1\"", "")]
+    [InlineData("\"claimRef\":{\"name\":\"c\",\"uid\":\"UID\"},", "")]
+    [InlineData(",\"uid\":\"UID\"", "")]
     [InlineData("[\"node-1\"]", "[\"node-1\",\"node-2\"]")]
     [InlineData("\"nodeSelectorTerms\":[", "\"nodeSelectorTerms\":[{},")]
     [InlineData("mk.dev/local", "example.com/disk")]
@@ -51,6 +52,13 @@ public sealed class ProvisionerPolicyTests
         await CheckAsync("persistentvolumes", trap, null, isAllowed: false);
         await CheckAsync("persistentvolumes", trap, Mine, isAllowed: false);
     }
+
+    [Theory]
+    [InlineData("pvc-UID", "pvc-UID-node-1", true)]
+    [InlineData("pvc-UID", "pvc-UID-node-2", false)]
+    [InlineData("UID", "UID-node-2", false)]
+    public Task A_volume_cannot_take_the_name_that_another_node_would_use(string part, string replacement, bool isAllowed) =>
+        CheckAsync("persistentvolumes", Mine.Replace(part, replacement, StringComparison.Ordinal), null, isAllowed);
 
     [Theory]
     [InlineData("""{"metadata":{"name":"a","ownerReferences":[{"uid":"none"}]},"spec":{}}""", """{"metadata":{"name":"a"},"spec":{}}""", false)]
@@ -75,5 +83,6 @@ public sealed class ProvisionerPolicyTests
     }
 
     private static string? WithKind(string? obj, string resource) => obj is null ? null
-        : $"{{\"apiVersion\":\"v1\",\"kind\":\"{(resource == "persistentvolumes" ? "PersistentVolume" : "PersistentVolumeClaim")}\",{obj[1..]}";
+        : $"{{\"apiVersion\":\"v1\",\"kind\":\"{(resource == "persistentvolumes" ? "PersistentVolume" : "PersistentVolumeClaim")}\",{obj[1..]}"
+            .Replace("UID", "11111111-2222-3333-4444-555555555555", StringComparison.Ordinal);
 }

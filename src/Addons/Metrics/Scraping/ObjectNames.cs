@@ -1,0 +1,32 @@
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Client.Rest;
+
+namespace MiniKube.Addons.Metrics.Scraping;
+
+/// <summary>Asks the API server which objects exist. Users decide how large the objects are and how often metrics are requested, so only
+/// names are kept, and only a few lists are read at a time. Thread-safe.</summary>
+internal sealed class ObjectNames(KubeClient client) : IDisposable
+{
+    private const int Concurrent = 4;
+
+    private readonly SemaphoreSlim _turns = new(Concurrent);
+
+    public async Task<HashSet<(string Namespace, string Name)>> ListAsync<T>(string? ns, ListOptions selection,
+        CancellationToken cancellationToken)
+    {
+        await _turns.WaitAsync(cancellationToken);
+        try
+        {
+            var list = await client.Metadata(BuiltInResources.Of<T>()).Keeping(o => o with { Metadata = o.Identity })
+                .ListAsync(ns, selection with { ResourceVersion = "0" }, cancellationToken);
+            return [.. list.Items.Select(o => (o.Namespace, o.Name))];
+        }
+        finally
+        {
+            _turns.Release();
+        }
+    }
+
+    public void Dispose() => _turns.Dispose();
+}
