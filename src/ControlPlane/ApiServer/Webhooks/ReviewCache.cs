@@ -6,7 +6,8 @@ namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 /// share one call, which does not end if they leave. Thread-safe.</summary>
 /// <param name="ask">Must end in a limited time. A failure is an answer too, with a lifetime of zero.</param>
 /// <param name="busy">The answer while too many calls are pending.</param>
-/// <param name="isRefusal">Anybody can cause refusals, so they are dropped first when the cache is full.</param>
+/// <param name="isRefusal">Anybody can cause refusals. So they are dropped first when the cache is full, and some calls are reserved for
+/// questions that were accepted before.</param>
 internal sealed class ReviewCache<T>(
     Func<byte[], Task<(T Answer, TimeSpan Lifetime)>> ask, T busy, Func<T, bool> isRefusal, TimeProvider time)
 {
@@ -25,7 +26,8 @@ internal sealed class ReviewCache<T>(
             if (_answers.TryGetValue(key, out var known) && time.GetElapsedTime(known.At) < known.Lifetime) return new(known.Answer);
             if (!_pending.TryGetValue(key, out Task<T>? call))
             {
-                if (_pending.Count >= MaxPending) return new(busy);
+                var wasAccepted = known.Lifetime > TimeSpan.Zero && !isRefusal(known.Answer);
+                if (_pending.Count >= (wasAccepted ? 2 * MaxPending : MaxPending)) return new(busy);
                 _pending[key] = call = AskAsync(key, question);
             }
             return new(call.WaitAsync(cancellationToken));
@@ -53,9 +55,7 @@ internal sealed class ReviewCache<T>(
 
     private void MakeRoom()
     {
-        foreach (var (key, known) in _answers)
-            if (isRefusal(known.Answer) || time.GetElapsedTime(known.At) >= known.Lifetime)
-                _answers.Remove(key);
-        if (_answers.Count > MaxAnswers * 9 / 10) _answers.Clear();
+        var leastUseful = _answers.OrderByDescending(a => isRefusal(a.Value.Answer)).ThenBy(a => a.Value.At).Take(MaxAnswers / 10);
+        foreach (var (key, _) in leastUseful.ToList()) _answers.Remove(key);
     }
 }

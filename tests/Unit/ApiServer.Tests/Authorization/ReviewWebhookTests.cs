@@ -129,6 +129,23 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_flood_of_refusals_does_not_lock_out_who_was_accepted_before()
+    {
+        var (slow, minute) = (new TaskCompletionSource<(string, TimeSpan)>(), TimeSpan.FromMinutes(1));
+        var cache = new ReviewCache<string>(q => q.Length == 8 ? slow.Task : Task.FromResult((q.Length == 1 ? "yes" : "no", minute)),
+            "busy", answer => answer == "no", _files.Time);
+        await cache.GetAsync([1], default);
+        _files.Time.Advance(2 * minute);
+
+        for (var i = 0; i < 12_000; i++) await cache.GetAsync(BitConverter.GetBytes(i), default);
+        var pending = Enumerable.Range(0, 500).Select(i => cache.GetAsync(BitConverter.GetBytes((long)i), default).AsTask()).ToList();
+
+        Assert.Equal(("yes", "busy"), (await cache.GetAsync([1], default), await cache.GetAsync([2], default)));
+        slow.SetResult(("no", minute));
+        await Task.WhenAll(pending);
+    }
+
+    [Fact]
     public void What_would_be_ignored_is_refused()
     {
         string Mistake(Action load) => Assert.Throws<ConfigurationException>(load).Message;

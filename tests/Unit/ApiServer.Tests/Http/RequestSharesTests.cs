@@ -19,6 +19,20 @@ public sealed class RequestSharesTests
     }
 
     [Fact]
+    public void ANodeHasOneShareAndCannotUseThatOfOtherNodes()
+    {
+        static string Key(string name, string group, string extra, string value) => RequestShares.KeyOf(Requests.User(name, group) with
+        {
+            Extra = new Dictionary<string, IReadOnlyList<string>> { ["authentication.kubernetes.io/" + extra] = [value] },
+        });
+        static string Kubelet(string certificate) => Key("system:node:a", "system:nodes", "credential-id", certificate);
+        static string Dns(string node) => Key("system:serviceaccount:kube-system:dns", "system:serviceaccounts:kube-system", "node-name", node);
+
+        Assert.Equal(Kubelet("X509SHA256=1"), Kubelet("X509SHA256=2"));
+        Assert.NotEqual(Dns("a"), Dns("b"));
+    }
+
+    [Fact]
     public void WhoIsOverTheShareIsToldWhenToComeBack()
     {
         Assert.Equal(ApiLimits.UserStreams, EnterAll(Account("x")));

@@ -10,6 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 public sealed class RequestShares
 {
     private const string AccountPrefix = "system:serviceaccount:";
+    private const string NodeOfToken = "authentication.kubernetes.io/node-name";
     private readonly Lock _gate = new();
     private readonly Dictionary<string, UserLoad> _users = new(StringComparer.Ordinal);
 
@@ -42,16 +43,20 @@ public sealed class RequestShares
         }
     }
 
-    /// <summary>Whose share a request counts towards: the certificate's or the user's. The proxies of all nodes are one user, and a stolen
-    /// certificate must not use up what the others need. All service accounts of a namespace count as one user, because anyone who may edit
-    /// the namespace can use any number of them.</summary>
+    /// <summary>Whose share a request counts towards. The proxy and the add-ons are the same users on all nodes, and a stolen node must not
+    /// use up what the others need, so their certificates and nodes are told apart. A node can get any number of certificates, and whoever
+    /// may edit a namespace any number of service accounts, so these count as one user.</summary>
     public static string KeyOf(UserInfo user)
     {
+        if (user.InGroup(NodeIdentity.Group))
+            return user.Name;
         if (user.Extra.TryGetValue(UserInfo.CredentialId, out IReadOnlyList<string>? id) && id is [['X', '5', '0', '9', ..] certificate])
             return certificate;
-        return !IsComponent(user) && user.Name.StartsWith(AccountPrefix, StringComparison.Ordinal)
-            ? user.Name[..user.Name.LastIndexOf(':')]
-            : user.Name;
+        if (!user.Name.StartsWith(AccountPrefix, StringComparison.Ordinal))
+            return user.Name;
+        if (!IsComponent(user))
+            return user.Name[..user.Name.LastIndexOf(':')];
+        return user.Extra.GetValueOrDefault(NodeOfToken) is [var node] ? $"{user.Name}@{node}" : user.Name;
     }
 
     public static bool IsComponent(UserInfo user) =>
