@@ -16,6 +16,15 @@ public static class ApiLimits
     /// <summary>The objects, lists and scalars in a body. An empty one takes two bytes to send and hundreds to keep.</summary>
     public const int ObjectValues = 200_000;
 
+    /// <summary>The containers of a pod, of all kinds. The scheduler and every node work on each pod in one shared loop.</summary>
+    public const int PodContainers = 250;
+
+    /// <summary>The different resources, such as <c>cpu</c>, that the containers of a pod name.</summary>
+    public const int PodResourceNames = 100;
+
+    /// <summary>The keys and values of a label selector. They are compared with every object.</summary>
+    public const int SelectorTerms = 2000;
+
     /// <summary>The number of validation errors reported for one object.</summary>
     public const int FieldErrors = 200;
 

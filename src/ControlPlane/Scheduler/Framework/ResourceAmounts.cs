@@ -38,7 +38,7 @@ public sealed record ResourceAmounts
         if (list is null || list.Count == 0) return None;
         var amounts = None;
         foreach (var (name, quantity) in list)
-            amounts = amounts.With(name, Math.Min(name == Cpu ? quantity.MilliValue : quantity.Value, PodResources.LargestAmount));
+            amounts = amounts.With(name, Math.Clamp(name == Cpu ? quantity.MilliValue : quantity.Value, 0, PodResources.LargestAmount));
         return amounts;
     }
 

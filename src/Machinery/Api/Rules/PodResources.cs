@@ -67,9 +67,14 @@ public static class PodResources
             (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(
                 s => s.Name == container.Name);
         if (status is null) return requests;
-        if (status.AllocatedResources is not null && pod.Condition("PodResizePending")?.Reason == "Infeasible") requests = None;
-        return Combine(Combine(requests, Valid(status.Resources?.Requests), Max), Valid(status.AllocatedResources), Max);
+        var has = Combine(Reported(status.Resources?.Requests, requests), Reported(status.AllocatedResources, requests), Max);
+        var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending")?.Reason == "Infeasible";
+        return isInfeasible ? has : Combine(requests, has, Max);
     }
+
+    /// <summary>A node can write any number of resources into a status, so only those count that the container can have.</summary>
+    private static ResourceList Reported(ResourceList? reported, ResourceList requested) => reported is null ? None
+        : Valid(reported.Where(r => r.Key is "cpu" or "memory" || requested.ContainsKey(r.Key)).ToDictionary(StringComparer.Ordinal));
 
     private static ResourceList Sum(PodSpec spec, Func<Container, ResourceList> amountsOf) => PodDemand.Total(
         (spec.Containers ?? []).Select(amountsOf), (spec.InitContainers ?? []).Select(c => (amountsOf(c), c.IsSidecar())), None,

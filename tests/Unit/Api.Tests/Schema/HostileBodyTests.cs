@@ -30,6 +30,7 @@ public class HostileBodyTests
             "excessive aliasing" },
         { "a: &a {k: xxxxxxxxxxxxxxxxxxxxxxxxxxxxx}\nb: [" + string.Join(',', Enumerable.Repeat("{<<: *a}", 200_000)) + "]",
             "excessive aliasing" },
+        { $"%TAG !a! !{new string('a', 1000)}\n---\n- !a!x 1\n", "%TAG is too long" },
     };
 
     [Theory]

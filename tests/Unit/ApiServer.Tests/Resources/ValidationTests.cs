@@ -56,6 +56,23 @@ public sealed class ValidationTests
         Assert.Equal(expected, await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod));
     }
 
+    [Theory]
+    [InlineData(250, 100, 1999, "")]
+    [InlineData(251, 1, 1, "spec.containers: Too many: 251: must have at most 250 items")]
+    [InlineData(1, 101, 1, "spec.containers: Forbidden: may not name more than 100 different resources")]
+    [InlineData(1, 1, 2000, "spec.topologySpreadConstraints[0].labelSelector: Forbidden: may not have more than 2000 keys and values")]
+    public async Task What_multiplies_the_work_of_others_is_limited(int containers, int resources, int values, string expected)
+    {
+        static string Many(int count, string text) => string.Join(',', Enumerable.Range(0, count).Select(i => text.Replace("#", $"{i}")));
+        var container = $$$"""{"name":"c#","image":"i","resources":{"limits":{ {{{Many(resources, "\"a.io/r#\":\"1\"")}}} }} }""";
+        var pod = JsonNode.Parse($$$"""
+            {"metadata":{"name":"p","namespace":"default"},"spec":{"containers":[{{{Many(containers, container)}}}],
+             "topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"zone","whenUnsatisfiable":"DoNotSchedule",
+              "labelSelector":{"matchExpressions":[{"key":"a","operator":"In","values":[{{{Many(values, "\"v#\"")}}}]}]}}]}}
+            """)!.AsObject();
+        Assert.Equal(expected, await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod));
+    }
+
     [Fact]
     public async Task Init_containers_can_use_the_host_ports_of_other_containers()
     {

@@ -13,6 +13,10 @@ internal static class JobRules
 {
     private const int MaxIndexedParallelism = 100_000;
 
+    /// <summary>With more completions, the lists of indexes in the status are kept short by further limits.</summary>
+    private const int HighCompletions = 100_000;
+    private const int MostWithHighCompletions = 10_000;
+
     public static void Check(JobSpec spec, FieldPath path, FieldErrors errors)
     {
         errors.NonNegative(path.Child("parallelism"), spec.Parallelism);
@@ -75,6 +79,18 @@ internal static class JobRules
             errors.Invalid(path.Child("maxFailedIndexes"), spec.MaxFailedIndexes, "must be less than or equal to completions");
         if (spec.MaxFailedIndexes is not null && spec.BackoffLimitPerIndex is null)
             errors.Required(path.Child("backoffLimitPerIndex"), "when maxFailedIndexes is specified");
+        if (spec is { CompletionMode: "Indexed", Completions: > HighCompletions, BackoffLimitPerIndex: not null })
+            ManyIndexes(spec, path, errors);
+    }
+
+    private static void ManyIndexes(JobSpec spec, FieldPath path, FieldErrors errors)
+    {
+        string when = $"when completions are above {HighCompletions} and used with backoff limit per index";
+        if (spec.MaxFailedIndexes is null)
+            errors.Required(path.Child("maxFailedIndexes"), $"must be specified when completions is above {HighCompletions}");
+        foreach ((string name, int? value) in new[] { ("parallelism", spec.Parallelism), ("maxFailedIndexes", spec.MaxFailedIndexes) })
+            if (value > MostWithHighCompletions)
+                errors.Invalid(path.Child(name), value, $"must be less than or equal to {MostWithHighCompletions} {when}");
     }
 
     private static void Template(JobSpec spec, FieldPath path, FieldErrors errors)

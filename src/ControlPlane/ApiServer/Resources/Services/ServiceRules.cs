@@ -17,6 +17,9 @@ internal static class ServiceRules
     /// <summary>Each port needs several packet filter rules on every node.</summary>
     private const int MaxPorts = 1000;
 
+    /// <summary>Each source range needs a rule for each port.</summary>
+    private const int MaxRangeRules = 5000;
+
     public static void Check(ServiceSpec spec, FieldPath path, FieldErrors errors)
     {
         IReadOnlyList<ServicePort> ports = spec.Ports ?? [];
@@ -93,6 +96,7 @@ internal static class ServiceRules
                 errors.Duplicate(at, JsonEquality.ToNode(new ServicePort { Port = port.Port, Protocol = port.Protocol }));
             if (port.NodePort is null or 0)
                 continue;
+            errors.Port(at.Child("nodePort"), port.NodePort.Value);
             if (spec.Type == "ClusterIP")
                 errors.Forbidden(at.Child("nodePort"), "may not be used when `type` is 'ClusterIP'");
             else if (!nodePorts.Add((port.Protocol, port.NodePort.Value)))
@@ -128,6 +132,8 @@ internal static class ServiceRules
         FieldPath ranges = path.Child("LoadBalancerSourceRanges"); // spelled as in Kubernetes' messages
         if (spec.LoadBalancerSourceRanges?.Count > 0 && spec.Type != "LoadBalancer")
             errors.Forbidden(ranges, "may only be used when `type` is 'LoadBalancer'");
+        if (MaxRangeRules / Math.Max(1, spec.Ports?.Count ?? 0) is var most && spec.LoadBalancerSourceRanges?.Count > most)
+            errors.Add(FieldError.TooMany(ranges, spec.LoadBalancerSourceRanges.Count, most));
         errors.Each(ranges, spec.LoadBalancerSourceRanges, (at, range) => errors.Rule(at, range, NameRules.Cidr(range.Trim())));
     }
 }

@@ -1,6 +1,8 @@
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
@@ -12,6 +14,8 @@ public static class SelectorRules
 
     public static void Check(LabelSelector? selector, FieldPath path, FieldErrors errors)
     {
+        if (selector?.Terms > ApiLimits.SelectorTerms)
+            errors.Forbidden(path, $"may not have more than {ApiLimits.SelectorTerms} keys and values");
         Labels(selector?.MatchLabels, path.Child("matchLabels"), errors);
         IReadOnlyList<LabelSelectorRequirement> expressions = selector?.MatchExpressions ?? [];
         for (int i = 0; i < expressions.Count; i++)

@@ -10,6 +10,8 @@ namespace MiniKube.Machinery.Api.Schema.Yaml;
 /// (<c>yes</c> is true, <c>0644</c> is octal). Depth and the growth by aliases are bounded.</summary>
 public static class YamlDocuments
 {
+    private const int LongestTagPrefix = 256;
+
     /// <summary>The first document as JSON; <c>null</c> for an empty stream.</summary>
     /// <param name="repeated">Receives a message for each key that a mapping has more than once. The JSON repeats it too.</param>
     /// <exception cref="DecodeException">The text is not YAML, has no JSON form, or exceeds a limit.</exception>
@@ -44,8 +46,10 @@ public static class YamlDocuments
             var documents = new List<byte[]>();
             var parser = new Parser(new StringReader(text));
             parser.Consume<StreamStart>();
-            while (documents.Count < mostDocuments && parser.TryConsume<DocumentStart>(out _))
+            while (documents.Count < mostDocuments && parser.TryConsume<DocumentStart>(out var start))
             {
+                // The parser copies the prefix for each value that uses it.
+                if (start.Tags?.Any(t => t.Prefix.Length > LongestTagPrefix) == true) throw Fault("the prefix of a %TAG is too long");
                 documents.Add(new YamlConversion(parser, repeated).Run());
                 parser.Consume<DocumentEnd>();
             }
