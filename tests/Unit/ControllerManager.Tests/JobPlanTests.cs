@@ -40,6 +40,23 @@ public sealed class JobPlanTests
     }
 
     [Fact]
+    public void TwoBillionIndexesNeedNoMemory()
+    {
+        var world = new JobWorld(new JobSpec
+        {
+            CompletionMode = "Indexed",
+            Completions = int.MaxValue,
+            Parallelism = 2,
+            BackoffLimitPerIndex = 1,
+            SuccessPolicy = new SuccessPolicy { Rules = [new() { SucceededIndexes = "0-2147483646", SucceededCount = 2 }] },
+        });
+        world.Step();
+        world.End("Succeeded");
+        world.Settle();
+        Assert.Equal(("0,1", "SuccessPolicy"), (world.Job.Status!.CompletedIndexes, world.Job.Status.Conditions![0].Reason));
+    }
+
+    [Fact]
     public void EveryPodIsCountedOnceEvenIfItVanishesBetweenTheSteps()
     {
         var world = new JobWorld(new JobSpec { Completions = 2, Parallelism = 2, BackoffLimit = 6 });
@@ -243,6 +260,7 @@ public sealed class JobPlanTests
     [Theory]
     [InlineData("0,2-4,6,7", 10, "0,2-4,6,7")]
     [InlineData("0,1,2", 10, "0-2")]
+    [InlineData("7,1-4,2-5,x,9-8", 10, "1-5,7")]
     [InlineData("3-9", 5, "3,4")]
     [InlineData("", 5, "")]
     public void IndexSetsKeepKubernetesForm(string text, int limit, string expected) =>

@@ -235,4 +235,12 @@ public sealed class VolumeBindingTests
         Assert.Equal((reserved, null), (plan.Volume!.Spec!.ClaimRef?.Name, plan.Volume.Spec.ClaimRef?.Uid));
         Assert.Equal("Available", plan.VolumeStatus!.Status!.Phase);
     }
+
+    [Fact]
+    public void A_volume_that_was_provisioned_in_vain_is_not_offered_to_others()
+    {
+        var volume = Volume("v", uid: "u1", annotations: [VolumeAnnotations.BoundByController, VolumeAnnotations.ProvisionedBy]);
+        var plan = VolumePlan.For(volume, Claim(volume: "other", annotations: VolumeAnnotations.BindCompleted));
+        Assert.Equal((null, "Released"), (plan.Volume, plan.VolumeStatus!.Status!.Phase));
+    }
 }

@@ -37,11 +37,11 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 
 /// <param name="Node">Empty while the pod is not scheduled.</param>
 /// <param name="State">The phase, or what happens to it: <c>Terminating</c>, <c>CrashLoopBackOff</c>.</param>
-internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, int Restarts)
+internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, long Restarts)
 {
     public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", StateOf(pod),
         pod.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true,
-        pod.Status?.ContainerStatuses?.Sum(c => c.RestartCount) ?? 0);
+        pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0);
 
     private static string StateOf(Pod pod) => pod.Metadata?.DeletionTimestamp is not null ? "Terminating"
         : pod.Status?.ContainerStatuses?.Select(c => c.State?.Waiting?.Reason).FirstOrDefault(r => r is not null)

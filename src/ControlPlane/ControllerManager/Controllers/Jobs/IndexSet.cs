@@ -1,63 +1,49 @@
 using System.Globalization;
-using System.Text;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 
-/// <summary>A set of completion indexes, with the text form of Kubernetes: <c>0,2-4</c>.</summary>
+/// <summary>A set of completion indexes, with the text form of Kubernetes: <c>0,2-4</c>. It keeps ranges, because a short text can name
+/// two billion indexes.</summary>
 public sealed class IndexSet
 {
-    private readonly SortedSet<int> _indexes;
+    /// <summary>In order, and with a gap after each.</summary>
+    private readonly List<(int First, int Last)> _ranges = [];
 
-    private IndexSet(SortedSet<int> indexes) => _indexes = indexes;
+    private IndexSet(IEnumerable<(int First, int Last)> ranges)
+    {
+        foreach (var (first, last) in ranges.Where(r => r.First <= r.Last).Order())
+        {
+            if (_ranges is [.., var before] && first - 1 <= before.Last) _ranges[^1] = (before.First, Math.Max(before.Last, last));
+            else _ranges.Add((first, last));
+        }
+    }
 
-    public int Count => _indexes.Count;
+    public int Count => _ranges.Sum(r => r.Last - r.First + 1);
 
     /// <summary>Parses the text form. Invalid parts, and indexes of <paramref name="limit"/> and above, are ignored.</summary>
-    public static IndexSet Parse(string? text, int limit)
-    {
-        var indexes = new SortedSet<int>();
-        foreach (var part in (text ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var ends = part.Split('-');
-            if (!int.TryParse(ends[0], NumberStyles.None, CultureInfo.InvariantCulture, out var from)) continue;
-            var to = ends.Length > 1 && int.TryParse(ends[1], NumberStyles.None, CultureInfo.InvariantCulture, out var end) ? end : from;
-            for (var i = from; i <= to && i < limit; i++) indexes.Add(i);
-        }
-        return new IndexSet(indexes);
-    }
+    public static IndexSet Parse(string? text, int limit) => new(
+        from part in (text ?? "").Split(',')
+        let ends = part.Split('-')
+        let first = Number(ends[0])
+        where first is not null
+        select (first.Value, Math.Min(Number(ends[^1]) ?? first.Value, limit - 1)));
 
-    public bool Contains(int index) => _indexes.Contains(index);
+    public bool Contains(int index)
+    {
+        var found = _ranges.BinarySearch((index, int.MaxValue));
+        return found >= 0 || (~found > 0 && index <= _ranges[~found - 1].Last);
+    }
 
     /// <summary>The number of indexes that are in both sets.</summary>
-    public int CountIn(IndexSet other) => _indexes.Count(other.Contains);
+    public int CountIn(IndexSet other) => Count - (new IndexSet([.. _ranges, .. other._ranges]).Count - other.Count);
 
-    public IndexSet With(IEnumerable<int> more) => new([.. _indexes, .. more]);
-
-    public override string ToString()
-    {
-        var text = new StringBuilder();
-        int? from = null;
-        var last = -1;
-        foreach (var index in _indexes)
-        {
-            if (from is not null && index == last + 1)
-            {
-                last = index;
-                continue;
-            }
-            Flush(text, from, last);
-            (from, last) = (index, index);
-        }
-        Flush(text, from, last);
-        return text.ToString();
-    }
+    public IndexSet With(IEnumerable<int> more) => new([.. _ranges, .. more.Select(i => (i, i))]);
 
     /// <summary>Three or more consecutive indexes are written as a range.</summary>
-    private static void Flush(StringBuilder text, int? from, int last)
-    {
-        if (from is null) return;
-        if (text.Length > 0) text.Append(',');
-        text.Append(from);
-        if (last > from) text.Append(last == from + 1 ? ',' : '-').Append(last);
-    }
+    public override string ToString() => string.Join(',', _ranges.Select(r => r.First == r.Last
+        ? r.First.ToString(CultureInfo.InvariantCulture)
+        : string.Create(CultureInfo.InvariantCulture, $"{r.First}{(r.Last == r.First + 1 ? ',' : '-')}{r.Last}")));
+
+    private static int? Number(string text) =>
+        int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -80,18 +80,14 @@ public sealed record JobPlan
     private static JobPlan Retry(Job job, JobPlan plan, JobCount count, IndexFailures failures, Pod[] active, int missing,
         DateTimeOffset now)
     {
-        var free = FreeIndexes(job, count, active)
-            .Where(i => !failures.Failed.Contains(i))
-            .Select(i => (Index: i, At: failures.RetryAt(i, (pod, n) => EndOf(pod) + Pause(n))))
-            .ToList();
-        var later = free.Where(i => i.At > now).Select(i => i.At).Min();
-        return plan with
+        var (create, checkAgainAt) = (new List<Pod>(), plan.CheckAgainAt);
+        foreach (var index in FreeIndexes(job, count, active).Where(i => !failures.Failed.Contains(i)))
         {
-            Create = [.. free.Where(i => i.At is null || i.At <= now)
-                .Take(missing)
-                .Select(i => failures.Remember(JobPods.Create(job, i.Index), i.Index))],
-            CheckAgainAt = later is { } at ? Earlier(plan.CheckAgainAt, at) : plan.CheckAgainAt,
-        };
+            if (create.Count == missing) break;
+            if (failures.RetryAt(index, (pod, n) => EndOf(pod) + Pause(n)) is { } at && at > now) checkAgainAt = Earlier(checkAgainAt, at);
+            else create.Add(failures.Remember(JobPods.Create(job, index), index));
+        }
+        return plan with { Create = create, CheckAgainAt = checkAgainAt };
     }
 
     private static DateTimeOffset Earlier(DateTimeOffset? a, DateTimeOffset b) => a < b ? a.Value : b;

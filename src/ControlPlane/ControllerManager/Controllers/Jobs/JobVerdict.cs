@@ -69,7 +69,8 @@ public sealed record JobVerdict(bool Success, string Reason, string Message)
     {
         if (job.Spec?.Template?.Spec?.RestartPolicy != "OnFailure") return false;
         var restarts = active.Where(p => p.Phase is "Running" or "Pending")
-            .Sum(p => (p.Status?.InitContainerStatuses ?? []).Concat(p.Status?.ContainerStatuses ?? []).Sum(c => c.RestartCount));
+            .SelectMany(p => (p.Status?.InitContainerStatuses ?? []).Concat(p.Status?.ContainerStatuses ?? []))
+            .Sum(c => (long)c.RestartCount);
         return limit == 0 ? restarts > 0 : restarts >= limit;
     }
 }

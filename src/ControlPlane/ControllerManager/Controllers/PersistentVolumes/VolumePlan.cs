@@ -15,8 +15,8 @@ public static class VolumePlan
         if (string.IsNullOrEmpty(claim.Spec?.VolumeName)) return BindingPlan.Nothing;
         if (claim.Spec.VolumeName == volume.Name) return Phase(volume, VolumePhase.Bound);
 
-        // The claim got another volume. One that was provisioned for it is of no use to anybody else.
-        return volume.IsProvisioned && volume.Spec.PersistentVolumeReclaimPolicy == "Delete" ? Release(volume) : Unbind(volume);
+        // The claim got another volume. One that was provisioned for it is not offered to others: a node could lure their pods with it.
+        return volume.IsProvisioned ? Release(volume) : Unbind(volume);
     }
 
     private static BindingPlan Phase(PersistentVolume volume, string phase) => new() { VolumeStatus = volume.ChangePhase(phase) };
