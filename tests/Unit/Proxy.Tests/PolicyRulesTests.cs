@@ -142,6 +142,19 @@ public sealed class PolicyRulesTests
         Assert.Equal("-m mark ! --mark 0x20000/0x20000 -j DROP", rules.Mangle[PolicyDirection.Ingress.PodChain(Web)]![^1]);
     }
 
+    [Theory]
+    [InlineData("http", 1)]
+    [InlineData("unknown", 200)]
+    public void NamedPortsCannotCauseUnlimitedWork(string name, int rules)
+    {
+        var pod = Pod("web", Web.Ip, ports: [.. Enumerable.Range(1, 60_000).Select(n => new ContainerPort { Name = "http", ContainerPortValue = n })]);
+        var rule = new NetworkPolicyIngressRule { Ports = [.. Enumerable.Repeat(new NetworkPolicyPort { Port = name }, 1000)] };
+        var tooLarge = new List<string>();
+        PolicyRules.Build([Policy(new() { Ingress = [.. Enumerable.Repeat(rule, rules)] })],
+            new PolicyObjects([pod], new Dictionary<string, IReadOnlyDictionary<string, string>>()), "node-1", [], tooLarge);
+        Assert.Single(tooLarge);
+    }
+
     [Fact]
     public void PortsHaveProtocolsRangesAndNames()
     {

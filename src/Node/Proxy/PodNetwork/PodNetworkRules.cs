@@ -9,7 +9,10 @@ public static class PodNetworkRules
 {
     private const string Chain = "MK-POD-MASQ";
     private const string LimitChain = "MK-POD-LIMIT";
-    private const int ApiConnections = 500;
+    private const int ApiConnections = 400;
+
+    /// <summary>Each pod may have so many besides, so that one pod cannot lock out the others.</summary>
+    private const int OwnApiConnections = 4;
 
     /// <summary>Adds the chain for this node's pod CIDRs; without one yet, the chain is empty.</summary>
     public static void AddTo(RuleSet rules, IReadOnlyList<string> podCidrs, string clusterCidr)
@@ -44,6 +47,7 @@ public static class PodNetworkRules
                 Protocol = "tcp",
                 Comment = Comment,
                 Match = $"-m tcp --dport {server.Port} "
+                    + $"-m connlimit --connlimit-above {OwnApiConnections} --connlimit-mask 32 --connlimit-saddr "
                     + $"-m connlimit --connlimit-above {ApiConnections} --connlimit-mask 0 --connlimit-saddr",
                 Target = "REJECT --reject-with tcp-reset",
             });

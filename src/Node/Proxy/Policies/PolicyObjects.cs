@@ -11,8 +11,12 @@ public sealed class PolicyObjects(IEnumerable<PolicyPod> pods, IReadOnlyDictiona
     /// <summary>All pods that have an address of their own, in a fixed order.</summary>
     public IReadOnlyList<PolicyPod> Pods { get; } = [.. pods.Where(p => p.Ip is not null).OrderBy(p => p.Key, StringComparer.Ordinal)];
 
-    public static bool Selects(NetworkPolicy policy, PolicyPod pod) =>
-        pod.Namespace == policy.Namespace && Selector.From(policy.Spec?.PodSelector ?? new LabelSelector()).Matches(pod.Labels);
+    /// <summary>Those of the pods that a policy is about.</summary>
+    public static IEnumerable<PolicyPod> SelectedBy(NetworkPolicy policy, IEnumerable<PolicyPod> pods)
+    {
+        var selector = Selector.From(policy.Spec?.PodSelector ?? new LabelSelector());
+        return pods.Where(p => p.Namespace == policy.Namespace && selector.Matches(p.Labels));
+    }
 
     /// <summary>The addresses of the peers of a rule. Null if the rule has none, and so means all addresses.</summary>
     public PeerSet? PeersOf(NetworkPolicy policy, IReadOnlyList<NetworkPolicyPeer>? peers)

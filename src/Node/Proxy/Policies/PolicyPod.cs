@@ -8,17 +8,11 @@ namespace MiniKube.Node.Proxy.Policies;
 /// <summary>What the proxy keeps of a pod. There is one for every pod of the cluster, since each may be the peer of a policy.</summary>
 public sealed class PolicyPod : IKubeObject
 {
+    private ILookup<(string Name, string Protocol), int>? _numbers;
+
     private PolicyPod(Pod pod)
     {
-        var metadata = pod.Metadata ?? new ObjectMeta();
-        Metadata = new ObjectMeta
-        {
-            Namespace = metadata.Namespace,
-            Name = metadata.Name,
-            Uid = metadata.Uid,
-            ResourceVersion = metadata.ResourceVersion,
-            Labels = metadata.Labels,
-        };
+        Metadata = pod.Identity with { Labels = pod.Metadata?.Labels };
         NodeName = pod.Spec?.NodeName;
         if (pod.Spec?.HostNetwork != true && !pod.IsTerminal && ServiceTable.IsIPv4(pod.Status?.PodIP)) Ip = pod.Status!.PodIP;
         Ports = [.. (pod.Spec?.LongRunningContainers() ?? []).SelectMany(c => c.Ports ?? [])
@@ -41,6 +35,9 @@ public sealed class PolicyPod : IKubeObject
     public string? Ip { get; }
 
     public IReadOnlyList<NamedPort> Ports { get; }
+
+    public IEnumerable<int> NumbersOf(string name, string protocol) => Ports.Count == 0 ? []
+        : (_numbers ??= Ports.Distinct().ToLookup(p => (p.Name, p.Protocol), p => p.Number))[(name, protocol)];
 
     public static PolicyPod Of(Pod pod) => new(pod);
 

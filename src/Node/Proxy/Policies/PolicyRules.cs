@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Services;
 
@@ -25,10 +26,13 @@ public sealed class PolicyRules
     /// </summary>
     public const int MaxRulesPerNamespace = 50_000;
 
+    private const int MaxStepsPerNamespace = 3 * MaxRulesPerNamespace;
+
     private readonly RuleSet _rules = new();
     private readonly PolicyObjects _objects;
     private readonly IReadOnlyList<PolicyPod> _local;
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, long> _steps = new(StringComparer.Ordinal);
     private readonly ICollection<string> _tooLarge;
 
     /// <summary>The chains of the policy that is being added.</summary>
@@ -77,24 +81,25 @@ public sealed class PolicyRules
     {
         if (policies.Count == 0) return;
         foreach (var cidr in podCidrs) _rules.Mangle.Add(Entry, direction.Own(cidr) with { Target = direction.Chain });
-        var used = new HashSet<NetworkPolicy>();
+        var selected = policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, _local).ToList())).ToList();
+        var ofPod = selected.SelectMany(s => s.Pods, (s, pod) => (s.Policy, Pod: pod)).ToLookup(s => s.Pod, s => s.Policy);
         foreach (var pod in _local)
         {
-            NetworkPolicy[] selecting = [.. policies.Where(p => PolicyObjects.Selects(p, pod))];
-            used.UnionWith(selecting);
+            NetworkPolicy[] selecting = [.. ofPod[pod]];
             _rules.Mangle.Add(direction.Chain, selecting.Length == 0
                 ? direction.Own(pod.Ip) with { Target = "RETURN" }
                 : direction.Own(pod.Ip) with { Goto = direction.PodChain(pod) });
             if (selecting.Length > 0) AddPod(direction, pod, selecting);
         }
         _rules.Mangle.Add(direction.Chain, new Rule { Comment = "pods whose policies are not known yet", Target = "DROP" });
-        foreach (var policy in policies.Where(used.Contains))
+        foreach (var (policy, pods) in selected.Where(s => s.Pods.Count > 0))
         {
             var count = _counts.GetValueOrDefault(policy.Namespace);
             (_table, _most) = (new TableRules(), MaxRulesPerNamespace - count);
-            if (!AddPolicy(direction, policy))
+            if (!AddPolicy(direction, policy, pods))
             {
                 _tooLarge.Add(policy.Key);
+                Spend(policy, _table.Count);
                 _table = new TableRules();
                 _table.Declare(direction.PolicyChain(policy));
             }
@@ -123,28 +128,41 @@ public sealed class PolicyRules
         _rules.Mangle.Add(chain, new Rule { Match = "-m mark ! --mark " + Allowed, Target = "DROP" });
     }
 
-    /// <returns>False if there are too many rules.</returns>
-    private bool AddPolicy(PolicyDirection direction, NetworkPolicy policy)
+    /// <param name="selected">The pods of this node that the policy is about.</param>
+    /// <returns>False if there are too many rules, or finding them is too much work.</returns>
+    private bool AddPolicy(PolicyDirection direction, NetworkPolicy policy, IReadOnlyList<PolicyPod> selected)
     {
         var chain = direction.PolicyChain(policy);
         _table.Declare(chain);
         var number = 0;
         foreach (var (ports, peers) in direction.RulesOf(policy))
         {
-            if (_table.Count + (peers?.Count ?? 0) + (ports?.Count ?? 0) > _most) return false;
+            if (_table.Count + (peers?.Count ?? 0) + (ports?.Count ?? 0) > _most || !Spend(policy, 1 + TermsOf(peers))) return false;
             var set = _objects.PeersOf(policy, peers);
             var target = set is null ? Allow : AddPeers(direction, policy, number, set);
             if (ports is null or { Count: 0 }) _table.Add(chain, new Rule { Target = target });
             foreach (var port in ports ?? [])
             {
-                foreach (var rule in port.Port is { Text: { } name } ? Named(direction, policy, port, name, set) : [Numbered(port)])
+                var receivers = direction == PolicyDirection.Ingress ? selected : _objects.Pods.Where(p => set?.Contains(p) ?? true);
+                if (!Spend(policy, 1)) return false;
+                foreach (var rule in port.Port is { Text: { } name } ? Named(port, name, receivers) : [Numbered(port)])
+                {
+                    if (_table.Count >= _most) return false;
                     _table.Add(chain, rule with { Target = target });
+                }
             }
             number++;
         }
 
         return _table.Count <= _most;
     }
+
+    /// <summary>Counts work that may lead to no rule, such as selectors that match nothing and policies that turn out too large.</summary>
+    private bool Spend(NetworkPolicy policy, int steps) =>
+        (_steps[policy.Namespace] = _steps.GetValueOrDefault(policy.Namespace) + steps) <= MaxStepsPerNamespace;
+
+    private static int TermsOf(IReadOnlyList<NetworkPolicyPeer>? peers) =>
+        (peers ?? []).Sum(p => 1 + (p.PodSelector?.Terms ?? 0) + (p.NamespaceSelector?.Terms ?? 0) + (p.IpBlock?.Except?.Count ?? 0));
 
     /// <summary>The peers have a chain of their own: they change with every pod, and are written once for all ports. If there are many
     /// pods, each of their networks has a chain, too, so that a change of one pod rewrites few rules, and a packet is compared with few.
@@ -195,14 +213,11 @@ public sealed class PolicyRules
     }
 
     /// <summary>The number behind a name is that of the pod which is connected to, so each such pod has a rule.</summary>
-    private IEnumerable<Rule> Named(PolicyDirection direction, NetworkPolicy policy, NetworkPolicyPort port, string name, PeerSet? peers)
+    private static IEnumerable<Rule> Named(NetworkPolicyPort port, string name, IEnumerable<PolicyPod> receivers)
     {
         var protocol = PolicyPod.Protocol(port.Protocol);
-        var receivers = direction == PolicyDirection.Ingress
-            ? _local.Where(p => PolicyObjects.Selects(policy, p))
-            : _objects.Pods.Where(p => peers?.Contains(p) ?? true);
-        return receivers.SelectMany(p => p.Ports.Where(n => n.Name == name && n.Protocol == protocol)
-            .Select(n => new Rule { Destination = p.Ip, Protocol = protocol, DestinationPort = n.Number })).Distinct();
+        return receivers.SelectMany(p => p.NumbersOf(name, protocol)
+            .Select(number => new Rule { Destination = p.Ip, Protocol = protocol, DestinationPort = number })).Distinct();
     }
 
     /// <summary>The kernel takes 255 characters.</summary>

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Meta;
@@ -32,14 +33,14 @@ public static class ServiceTable
     {
         var spec = service.Spec!;
         var external = spec.Type is "NodePort" or "LoadBalancer";
-        foreach (var port in spec.Ports ?? [])
+        foreach (var port in (spec.Ports ?? []).Where(p => IsPort(p.Port)))
         {
             yield return new ServicePortState
             {
                 Name = new ServicePortName(service.Namespace, service.Name, port.Name ?? "", (port.Protocol ?? "TCP").ToLowerInvariant()),
                 ClusterIP = spec.ClusterIP!,
                 Port = port.Port,
-                NodePort = external ? port.NodePort ?? 0 : 0,
+                NodePort = external && IsPort(port.NodePort) ? port.NodePort.Value : 0,
                 ExternalIPs = Sorted(spec.ExternalIPs),
                 LoadBalancerIPs = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [],
                 SourceRanges = spec.Type == "LoadBalancer" ? SortedRanges(spec.LoadBalancerSourceRanges) : [],
@@ -66,13 +67,13 @@ public static class ServiceTable
         {
             foreach (var slicePort in slice.Ports ?? [])
             {
-                if (slicePort.Port is not { } number || (slicePort.Name ?? "") != (port.Name ?? "")
+                if (!IsPort(slicePort.Port) || (slicePort.Name ?? "") != (port.Name ?? "")
                     || (slicePort.Protocol ?? "TCP") != (port.Protocol ?? "TCP"))
                     continue;
                 foreach (var endpoint in slice.Endpoints ?? [])
                 {
                     if (endpoint.Addresses.Count == 0 || !IsIPv4(endpoint.Addresses[0])) continue;
-                    var info = Read(endpoint, number, nodeName, zone);
+                    var info = Read(endpoint, slicePort.Port.Value, nodeName, zone);
                     // An address may sit in two slices for a moment while it moves: the more usable entry counts.
                     if (!byAddress.TryGetValue(info.Address, out var known) || (!known.Ready && info.Ready)) byAddress[info.Address] = info;
                 }
@@ -102,6 +103,9 @@ public static class ServiceTable
             .Select(r => IPNetwork.Parse(r).ToString())
             .Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)];
+
+    /// <summary>The kernel's tools refuse other numbers, and with them every rule.</summary>
+    private static bool IsPort([NotNullWhen(true)] int? number) => number is > 0 and <= ushort.MaxValue;
 
     /// <summary>In the usual form only. The kernel's tools refuse others, such as <c>0x0a.1.1.1</c>, and with them every rule.</summary>
     internal static bool IsIPv4(string? address) =>
