@@ -54,6 +54,21 @@ public sealed class NodeTests
     }
 
     [Fact]
+    public async Task A_sub_path_cannot_add_folders_to_an_image()
+    {
+        await using var node = await RunningNode.StartAsync("""
+              restartPolicy: Never
+              volumes: [{name: v, image: {reference: "busybox:1.35", pullPolicy: Never}}]
+              containers:
+              - {name: bad, image: "busybox:1.35", imagePullPolicy: Never, command: ["true"], volumeMounts: [{name: v, mountPath: /v, subPath: planted}]}
+              - {name: main, image: "busybox:1.35", imagePullPolicy: Never, command: [sh, -c, "ls /v/sh /planted 2>/dev/null; true"], volumeMounts: [{name: v, mountPath: /v, subPath: bin}]}
+
+            """);
+        await node.SeeAsync(s => s.ContainerStatuses?.Any(c => c.Name == "main" && c.State?.Terminated is not null) == true);
+        Assert.Equal("/v/sh\n", await node.LogAsync("main"));
+    }
+
+    [Fact]
     public async Task Frames_that_would_kill_the_runtime_do_not_reach_it()
     {
         await using var node = await RunningNode.StartAsync("""

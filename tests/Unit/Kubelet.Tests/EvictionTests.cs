@@ -98,6 +98,8 @@ public sealed class EvictionTests
 
             Directory.CreateDirectory(folder + string.Concat(Enumerable.Repeat("/d", 250)));
             Assert.Equal(DiskUsage.Immeasurable, DiskUsage.Of(folder));
+            var volumes = Enumerable.Range(0, 10_000).ToDictionary(i => $"v{i}", _ => DiskUsage.Immeasurable.Bytes);
+            Assert.Equal(DiskUsage.Immeasurable.Bytes, new PodUsage(new Pod(), 0, volumes, volumes).Disk);
         }
         finally
         {

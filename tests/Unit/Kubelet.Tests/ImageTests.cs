@@ -36,6 +36,12 @@ public sealed class ImageTests
         Assert.Empty(PullSecrets.For(ImageName.Parse("busybox")!, [secret]));
     }
 
+    [Theory]
+    [InlineData("index.docker.io/team/app:1", "team/app:1")]
+    [InlineData("docker.io/app:1", "app:1")]
+    public void An_image_has_one_name_however_it_is_written(string one, string other) =>
+        Assert.Equal(ImageName.Parse(one), ImageName.Parse(other));
+
     [Fact]
     public async Task An_image_that_was_pulled_with_credentials_is_only_for_pods_that_have_them()
     {

@@ -80,7 +80,7 @@ public sealed class PodManagerTests : IAsyncDisposable
     public async Task A_pod_is_evicted_with_its_containers_if_unused_images_do_not_free_the_disk()
     {
         var hasImages = true;
-        var eviction = new EvictionLoop(_pods, new PodUsageReader(_world.Runtime, _world, "/", _services.Paths),
+        var eviction = new EvictionLoop(_pods, new PodUsageReader(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance),
             () => new NodePressures(Memory: false, Disk: true, Pids: false), _ => Task.FromResult(hasImages), _world.Time,
             NullLogger.Instance);
         _pods.Apply(Pod());

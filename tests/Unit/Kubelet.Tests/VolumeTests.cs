@@ -92,6 +92,11 @@ public sealed class VolumeTests : IDisposable
         checkpoint.Save("u", "c", [KeyValuePair.Create("A", "1\n2")]);
         Assert.Equal([KeyValuePair.Create("A", "1\n2")], checkpoint.Load("u", "c")!);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(paths.Environment("u", "c")));
+
+        KeyValuePair<string, string>[] half = [new("A", new string('x', EnvironmentCheckpoint.MaxBytes / 2))];
+        checkpoint.Save("u", "other", half);
+        checkpoint.Save("u", "c", half);
+        Assert.Null(checkpoint.Load("u", "c"));
     }
 
     private string Read(string path) => File.ReadAllText(Path.Combine(_folder, path));

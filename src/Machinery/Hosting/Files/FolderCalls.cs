@@ -100,6 +100,7 @@ public static partial class FolderCalls
         while (names.Count == 0)
         {
             var length = (int)GetDents(folder, buffer, (nuint)buffer.Length);
+            if (length < 0 && Marshal.GetLastPInvokeError() == NotFound) break; // the folder has been removed
             Check(length, "getdents", "");
             if (length == 0) break;
             for (var at = 0; at < length; at += BitConverter.ToUInt16(buffer, at + 16))

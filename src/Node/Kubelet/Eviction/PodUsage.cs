@@ -21,11 +21,11 @@ public sealed record PodUsage(
     /// <summary>The number of processes and threads.</summary>
     public long Tasks { get; init; }
 
-    public long Disk => Containers.Values.Sum() + EmptyDirs.Values.Sum() + OtherFiles;
+    public long Disk => Containers.Values.Concat(EmptyDirs.Values).Aggregate(OtherFiles, DiskUsage.Add);
 }
 
 /// <summary>Measures what pods use: writable layers by the runtime, everything else by the kernel.</summary>
-public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths)
+public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log)
 {
     private const string EmptyDir = "kubernetes.io/empty-dir";
 
@@ -43,7 +43,21 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
         var memory = Math.Max(now.MemoryBytes, stats.Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)));
         var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
-        if (!hasDisks) return usage;
+        try
+        {
+            return hasDisks ? WithDisks(usage, stats, now.Processes) : usage;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A pod changes its files while they are measured. That must not hide what the other pods use.
+            log.EvictionFailed(e.Message);
+            return usage;
+        }
+    }
+
+    private PodUsage WithDisks(PodUsage usage, IReadOnlyList<Cri.ContainerStats> stats, IEnumerable<string> processes)
+    {
+        var pod = usage.Pod;
         var logs = SandboxConfig.LogDirectory(paths.Logs, pod);
         var containers = pod.Spec.AllContainers().ToDictionary(c => c.Name, c => DiskUsage.Of(Path.Combine(logs, c.Name))
             + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name)),
@@ -51,13 +65,13 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
             .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.Volume(pod.Uid, EmptyDir, v.Name)), StringComparer.Ordinal);
         var others = SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
-            .Aggregate(DiskUsage.OfDeletedFiles(now.Processes, paths.Pods), (sum, file) => sum + file);
+            .Aggregate(DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
         return usage with
         {
             Containers = Bytes(containers),
             EmptyDirs = Bytes(volumes),
             OtherFiles = others.Bytes,
-            Files = containers.Values.Concat(volumes.Values).Sum(u => u.Files) + others.Files,
+            Files = containers.Values.Concat(volumes.Values).Select(u => u.Files).Aggregate(others.Files, DiskUsage.Add),
         };
     }
 

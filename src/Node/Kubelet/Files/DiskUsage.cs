@@ -6,11 +6,15 @@ public readonly record struct DiskUsage(long Bytes, long Files)
     /// <summary>The maximum depth of folders that are measured. Each level keeps a file descriptor open.</summary>
     private const int MaxDepth = 200;
     private const int MaxOpenFiles = 1_000_000;
+    private const long Most = 1L << 50;
 
     /// <summary>More than any disk has. It stands for what cannot be measured, so that containers cannot hide what they use.</summary>
-    public static DiskUsage Immeasurable { get; } = new(1L << 50, 1L << 50);
+    public static DiskUsage Immeasurable { get; } = new(Most, Most);
 
-    public static DiskUsage operator +(DiskUsage a, DiskUsage b) => new(a.Bytes + b.Bytes, a.Files + b.Files);
+    public static DiskUsage operator +(DiskUsage a, DiskUsage b) => new(Add(a.Bytes, b.Bytes), Add(a.Files, b.Files));
+
+    /// <summary>A sum that stops at what cannot be measured, so that it never overflows.</summary>
+    public static long Add(long a, long b) => Math.Min(a + b, Most);
 
     /// <summary>What a file takes, or a folder with all it holds. Links are not followed.</summary>
     public static DiskUsage Of(string path)

@@ -11,6 +11,7 @@ internal static partial class Posix
     private const int DoNotFollow = 8;
     private const ulong BindMount = 4096;
     private const ulong ReadOnlyMount = 1;
+    private const ulong Remount = 32;
 
     /// <summary>Sets owner and group; −1 leaves one as it is.</summary>
     public static void ChangeOwner(string path, long uid, long gid) =>
@@ -27,6 +28,12 @@ internal static partial class Posix
         var isBind = options.Contains("bind") || options.Contains("rbind");
         var flags = (isBind ? BindMount : 0) | (options.Contains("ro") ? ReadOnlyMount : 0);
         Check(Mount(source, target, type, flags, string.Join(',', options.Except(["bind", "rbind", "ro"]))), "mount", target);
+
+        // Linux ignores the flags when it binds, so they are set afterwards.
+        if (flags != (BindMount | ReadOnlyMount) || Mount(source, target, null, flags | Remount, null) == 0) return;
+        var failure = Failure("mount", target);
+        Unmount(target);
+        throw failure;
     }
 
     /// <summary>Shows a file or folder at a second place too, which must exist and be of the same kind.</summary>

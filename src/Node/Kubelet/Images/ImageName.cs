@@ -3,6 +3,8 @@ namespace MiniKube.Node.Kubelet.Images;
 /// <summary>An image reference taken apart as registries do it.</summary>
 public sealed record ImageName(string Registry, string Repository, string? Tag, string? Digest)
 {
+    private const string Hub = "docker.io";
+
     /// <returns>Null if the text is not an image reference.</returns>
     public static ImageName? Parse(string text)
     {
@@ -16,8 +18,10 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
         var slash = rest.IndexOf('/', StringComparison.Ordinal);
         var first = slash < 0 ? "" : rest[..slash];
         var hasRegistry = first.Contains('.') || first.Contains(':') || first == "localhost";
-        var registry = hasRegistry ? first : "docker.io";
-        var repository = hasRegistry ? rest[(slash + 1)..] : rest.Contains('/') ? rest : "library/" + rest;
+        var (registry, repository) = hasRegistry ? (first, rest[(slash + 1)..]) : (Hub, rest);
+        // The runtime knows an image by one name, however it is written. Access to it is recorded by that name, too.
+        if (registry == "index." + Hub) registry = Hub;
+        if (registry == Hub && !repository.Contains('/')) repository = "library/" + repository;
         var fine = repository.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '/' or '.' or '_' or '-')
             && !repository.Contains("//") && !repository.StartsWith('/') && !repository.EndsWith('/');
         return fine ? new ImageName(registry, repository, tag, digest) : null;

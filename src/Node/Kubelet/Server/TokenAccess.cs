@@ -28,11 +28,12 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         if (Subresource(http.Request) is not { } subresource || !header.StartsWith(Scheme, StringComparison.Ordinal))
             return StatusCodes.Status401Unauthorized;
         var key = subresource + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(header)));
-        lock (_gate)
-        {
-            if (_verdicts.TryGetValue(key, out var known) && known.Until > time.GetUtcNow()) return known.Code;
-        }
-        if (Interlocked.Increment(ref _reviews) > MaxConcurrentReviews)
+        (int Code, DateTimeOffset Until) known;
+        lock (_gate) known = _verdicts.GetValueOrDefault(key);
+        if (known.Until > time.GetUtcNow()) return known.Code;
+
+        // Anybody can send tokens, so some reviews are reserved for those that were accepted before.
+        if (Interlocked.Increment(ref _reviews) > (known.Code == StatusCodes.Status200OK ? 2 : 1) * MaxConcurrentReviews)
         {
             Interlocked.Decrement(ref _reviews);
             return StatusCodes.Status429TooManyRequests;
@@ -61,7 +62,8 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
     {
         lock (_gate)
         {
-            if (_verdicts.Count >= MaxRemembered) _verdicts.Clear();
+            if (_verdicts.Count >= MaxRemembered)
+                _verdicts.Remove(_verdicts.MinBy(v => (v.Value.Code == StatusCodes.Status200OK, v.Value.Until)).Key);
             _verdicts[key] = (code, time.GetUtcNow() + RememberedFor);
         }
         return code;

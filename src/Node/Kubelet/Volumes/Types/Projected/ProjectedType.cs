@@ -39,6 +39,9 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     private sealed class Content(long maxBytes)
     {
+        /// <summary>What a file or folder takes, even if it is empty.</summary>
+        private const long EntryBytes = 4096;
+
         public Dictionary<string, VolumeFile> Files { get; } = new(StringComparer.Ordinal);
 
         public DateTimeOffset? RefreshAt { get; set; }
@@ -52,7 +55,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         {
             foreach (var (path, file) in more)
             {
-                Bytes += file.Content.Length;
+                Bytes += file.Content.Length + (EntryBytes * (1 + path.Count(c => c == '/')));
                 if (Bytes > maxBytes)
                     throw new VolumeException($"the content of the pod's volumes is larger than {VolumeManager.MaxContentBytes} bytes");
                 Files[path] = file;
