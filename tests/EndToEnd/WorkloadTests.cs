@@ -39,6 +39,19 @@ public sealed class WorkloadTests(LocalClusterFixture cluster)
     }
 
     [Fact]
+    public async Task Earlier_states_are_shown_and_compared()
+    {
+        await cluster.EnsureHealthyAsync();
+        var first = (await cluster.KubectlAsync("create configmap past --from-literal=a=old -o jsonpath={.metadata.resourceVersion}"))
+            .MustSucceed().Output;
+        (await cluster.KubectlAsync("""patch configmap past -p '{"data":{"a":"new"}}'""")).MustSucceed();
+        (await cluster.MkAsync($"get configmap past -o yaml --at {first}")).MustSucceed().MustSay("a: old");
+        (await cluster.MkAsync($"diff configmaps --from {first}")).MustSay("-  a: old\n+  a: new");
+        (await cluster.MkAsync("get nodes --at 3s")).MustSucceed().MustSay("node-1");
+        (await cluster.KubectlAsync("delete configmap past")).MustSucceed();
+    }
+
+    [Fact]
     public async Task Service_answers_from_all_pods_by_ClusterIP_NodePort_and_load_balancer()
     {
         await cluster.ExampleAsync();

@@ -34,6 +34,13 @@ public sealed class PrintingTests
         Assert.Equal("NAME   AGE\na      1s\nlong   2s\n", TextTable.Format(["NAME", "AGE"], [["a", "1s"], ["long", "2s"]]));
 
     [Fact]
+    public void The_text_of_an_object_cannot_command_the_terminal()
+    {
+        Assert.Equal("A\n^[]52;\\x07\n", TextTable.Format(["A"], [["\e]52;\a"]]));
+        Assert.StartsWith("^[", new TabbedText().Add(0, $"\e{new string('\t', 500_000)}.").ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Yaml_sorts_keys_and_quotes_what_would_read_as_something_else()
     {
         var yaml = YamlText.Format(

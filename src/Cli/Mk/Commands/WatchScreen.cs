@@ -16,7 +16,7 @@ internal sealed class WatchScreen
     {
         foreach (var change in view.Changes) _latest.Enqueue(change);
         while (_latest.Count > Entries) _latest.Dequeue();
-        var text = new StringBuilder(ClearScreen);
+        var text = new StringBuilder();
         if (view.Problems.Count == 0) text.Append("Everything works.\n");
         foreach (var problem in view.Problems)
         {
@@ -27,6 +27,6 @@ internal sealed class WatchScreen
 
         text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n');
         foreach (var change in _latest) text.Append(CultureInfo.InvariantCulture, $"{change.Time.ToLocalTime():HH:mm:ss}  {change.Text}\n");
-        return text.ToString();
+        return ClearScreen + TerminalText.Escape(text.ToString());
     }
 }

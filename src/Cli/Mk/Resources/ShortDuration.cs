@@ -7,13 +7,15 @@ namespace MiniKube.Cli.Mk.Resources;
 public static partial class ShortDuration
 {
     /// <exception cref="CommandException">Not a duration.</exception>
-    public static TimeSpan Parse(string text)
+    public static TimeSpan Parse(string text) => TryParse(text) ?? throw new CommandException($"invalid duration \"{text}\"");
+
+    public static TimeSpan? TryParse(string text)
     {
         if (text == "0") return TimeSpan.Zero;
         var matches = Part().Matches(text);
-        if (matches.Count == 0 || matches.Sum(m => m.Length) != text.Length) throw new CommandException($"invalid duration \"{text}\"");
-        return matches.Aggregate(TimeSpan.Zero,
-            (sum, m) => sum + (double.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture) * Unit(m.Groups[2].Value)));
+        if (matches.Count == 0 || matches.Sum(m => m.Length) != text.Length) return null;
+        var ticks = matches.Sum(m => double.Parse(m.Groups[1].Value, CultureInfo.InvariantCulture) * Unit(m.Groups[2].Value).Ticks);
+        return ticks < long.MaxValue ? new TimeSpan((long)Math.Round(ticks)) : null;
     }
 
     private static TimeSpan Unit(string unit) => unit switch

@@ -23,7 +23,7 @@ public sealed class StorageParts : IDisposable
         Leases = new LeasePool(Client, time);
         Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time);
         Reader = new CacheReader(Caches, Registry);
-        Compactor = new Compactor(Client, options.Store.CompactionInterval, time, log);
+        Compactor = new Compactor(Client, options.Store.CompactionInterval, options.Store.HistoryRetention, time, log);
     }
 
     /// <summary>Those of the whole server.</summary>

@@ -10,7 +10,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// and again would otherwise fill it. Several servers coordinate through one key, as in Kubernetes: the server that updates it first
 /// compacts to the revision recorded before.
 /// </summary>
-public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvider time, ILogger log)
+/// <param name="retention">Keeps revisions for longer than that, while the store has room.</param>
+public sealed class Compactor(StoreClient client, TimeSpan interval, TimeSpan retention, TimeProvider time, ILogger log)
 {
     private const string Key = "compact_rev_key";
     private static readonly TimeSpan SizeCheckInterval = TimeSpan.FromSeconds(5);
@@ -21,10 +22,10 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
     /// <summary>The store's revision at that time: the next compaction keeps everything since.</summary>
     private long _nextRevision;
 
-    private readonly CompactionPace _pace = new(interval);
+    private readonly CompactionPace _pace = new(interval, retention);
 
-    /// <summary>Revisions before this one are older than an interval, and compacted by this server or another. Caches may still have
-    /// them.</summary>
+    /// <summary>Revisions before this one are older than an interval. Lists cannot be continued from them, even if they are kept.
+    /// </summary>
     public long Expired => _pace.Expired;
 
     /// <summary>Runs until cancelled; returns at once if the interval is 0.</summary>
@@ -61,7 +62,7 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
         _pace.Reached(now);
         byte[] value = Encoding.UTF8.GetBytes(now.ToString(CultureInfo.InvariantCulture));
         WriteResult update = await client.PutAsync(Key, _keyRevision, value, 0, cancellationToken);
-        long revision = _nextRevision;
+        long revision = Math.Min(_nextRevision, _pace.Retained);
         // Kept even if the compaction fails: otherwise this server would take its own update for that of another one.
         (_keyRevision, _nextRevision) = (update.Written ? update.Revision : update.Current?.ModRevision ?? 0, now);
         if (!update.Written || revision == 0) // another server compacts, or this one has just started
@@ -72,10 +73,17 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeProvide
 }
 
 /// <summary>Decides when to compact.</summary>
-internal sealed class CompactionPace(TimeSpan interval)
+internal sealed class CompactionPace(TimeSpan interval, TimeSpan retention = default)
 {
     /// <summary>Compaction starts when the store has grown by this fraction of its quota.</summary>
     private const int PartOfQuota = 8;
+
+    /// <summary>The retention is given up when the store uses this fraction of its quota.</summary>
+    private const int PartForRetention = 4;
+
+    private readonly Queue<(DateTimeOffset Time, long Revision)> _recent = new();
+    private long _beforeRetention;
+    private bool _hasRoom;
     private DateTimeOffset _last = DateTimeOffset.MinValue;
     private long _smallest;
     private (DateTimeOffset Time, long Revision) _mark;
@@ -84,9 +92,15 @@ internal sealed class CompactionPace(TimeSpan interval)
     /// <summary>A revision that the store had at least one interval ago, however often it was compacted since. Thread-safe.</summary>
     public long Expired => Volatile.Read(ref _expired);
 
+    /// <summary>This revision and all later ones must be kept.</summary>
+    public long Retained => _hasRoom ? _beforeRetention : long.MaxValue;
+
     /// <summary>Records the revision of the store when a compaction is due.</summary>
     public void Reached(long revision)
     {
+        _recent.Enqueue((_last, revision));
+        while (_recent.TryPeek(out var oldest) && _last - oldest.Time >= retention)
+            _beforeRetention = _recent.Dequeue().Revision;
         if (_last - _mark.Time < interval)
             return;
         Volatile.Write(ref _expired, _mark.Revision);
@@ -99,7 +113,7 @@ internal sealed class CompactionPace(TimeSpan interval)
         _smallest = Math.Min(_smallest, size.Used);
         if (now - _last < interval && size.Used - _smallest < size.Quota / PartOfQuota)
             return false;
-        (_last, _smallest) = (now, size.Used);
+        (_last, _smallest, _hasRoom) = (now, size.Used, size.Used < size.Quota / PartForRetention);
         return true;
     }
 }

@@ -23,6 +23,9 @@ public sealed record StoreOptions
     [Flag("etcd-compaction-interval", "The interval of compaction requests. If 0, the compaction request from the API server is disabled.")]
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromMinutes(5);
 
+    [Flag("history-retention", "How long earlier revisions stay readable, while the store uses less than a quarter of its quota.")]
+    public TimeSpan HistoryRetention { get; init; }
+
     /// <summary>The timeout of one call to one member, after which another member is tried.</summary>
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 

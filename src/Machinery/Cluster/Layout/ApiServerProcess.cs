@@ -42,6 +42,7 @@ public static class ApiServerProcess
                 $"--service-account-issuer=https://kubernetes.default.svc.{ClusterNetwork.ClusterDomain}",
                 $"--service-cluster-ip-range={ClusterNetwork.ServiceCidr}",
                 $"--control-plane-endpoint={spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
+                "--history-retention=30m",
                 "--authorization-mode=Node,RBAC",
                 $"--encryption-provider-config={paths.EncryptionConfig}",
                 "--encryption-provider-config-automatic-reload=true",

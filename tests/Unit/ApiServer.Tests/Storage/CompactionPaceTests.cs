@@ -26,6 +26,18 @@ public class CompactionPaceTests
     }
 
     [Theory]
+    [InlineData(100, 1800)]
+    [InlineData(300, long.MaxValue)]
+    public void History_is_retained_while_the_store_has_room(int used, long retained)
+    {
+        var pace = new CompactionPace(Interval, retention: TimeSpan.FromMinutes(30));
+        for (int second = 0; second <= 3600; second += 5)
+            if (pace.IsDue(Requests.Now.AddSeconds(second), new StoreSize(used, 1000)))
+                pace.Reached(revision: second);
+        Assert.Equal(retained, pace.Retained);
+    }
+
+    [Theory]
     [InlineData(0)]
     [InlineData(600)]
     public void A_store_that_grows_fast_never_reaches_its_quota(int live)

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.History;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -9,7 +10,7 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
 /// <summary><c>mk get</c>. The server creates the tables; all other formats are created here, from the objects.</summary>
-public sealed class GetCommand
+public sealed class GetCommand(TimeProvider time)
 {
     private const string TableAccept = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
@@ -47,16 +48,18 @@ public sealed class GetCommand
     private readonly Option<string?> _subresource =
         new("--subresource") { Description = "operate on this subresource of the object: status or scale" };
     private readonly Option<string?> _raw = new("--raw") { Description = "raw URI to request from the server", HelpName = "PATH" };
+    private readonly Option<string?> _at = new("--at") { Description = $"show an earlier state: {Moment.Forms}", HelpName = "WHEN" };
     private readonly ManifestOptions _manifests = new();
+    private Moment? _moment;
 
-    public static Command Build()
+    public static Command Build(TimeProvider time)
     {
-        var get = new GetCommand();
+        var get = new GetCommand(time);
         var command = new Command("get", "Display one or many resources")
         {
             get._words, get._output, get._watch, get._watchOnly, get._watchEvents, get._everywhere, get._labels, get._fields, get._sortBy,
             get._labelColumns, get._showLabels,
-            get._showKind, get._showManagedFields, get._noHeaders, get._ignoreNotFound, get._subresource, get._raw,
+            get._showKind, get._showManagedFields, get._noHeaders, get._ignoreNotFound, get._subresource, get._raw, get._at,
         };
         get._manifests.AddFilesTo(command);
         return new Connection().Verb(command, get.RunAsync);
@@ -64,6 +67,7 @@ public sealed class GetCommand
 
     private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
     {
+        if (arguments.GetValue(_at) is { } when) await GoBackAsync(session, when, arguments, cancellationToken);
         if (arguments.GetValue(_raw) is { } path) return await RawAsync(session, path, cancellationToken);
         var catalog = await ResourceCatalog.ReadAsync(session, cancellationToken);
         var targets = Targets(session, catalog, arguments)
@@ -76,6 +80,14 @@ public sealed class GetCommand
         return OutputOption.IsTable(format)
             ? await TablesAsync(session, targets, arguments, cancellationToken)
             : await ObjectsAsync(session, targets, catalog, format!, arguments, cancellationToken);
+    }
+
+    private async Task GoBackAsync(ApiSession session, string when, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        if (Array.Find<Option>([_watch, _watchOnly, _subresource, _raw], o => arguments.GetResult(o) is { Implicit: false }) is { } other)
+            throw new CommandException($"--at cannot be used with {other.Name}");
+        _moment = await Moment.FindAsync(session, when, time, cancellationToken);
+        await Console.Error.WriteLineAsync($"As of {_moment}:");
     }
 
     private IReadOnlyList<ResourceTarget> Targets(ApiSession session, ResourceCatalog catalog, ParseResult arguments)
@@ -224,7 +236,9 @@ public sealed class GetCommand
             path += (path.Contains('?', StringComparison.Ordinal) ? '&' : '?') + "includeObject=Object";
         try
         {
-            return await session.GetAsync(path, cancellationToken, accept);
+            return await (_moment is null ? session.GetAsync(path, cancellationToken, accept)
+                : target.Name is null ? _moment.ListAsync(session, path, cancellationToken, accept)
+                : _moment.GetAsync(session, target, path, accept, cancellationToken));
         }
         catch (StatusException e)
             when (e.Status.Reason == "BadRequest" && target.Name is null
@@ -243,7 +257,8 @@ public sealed class GetCommand
     private string Path(ApiSession session, ResourceTarget target, ParseResult arguments, string? fieldSelector = null)
     {
         var ns = arguments.GetValue(_everywhere) && target.Name is null ? null : target.Namespace ?? session.Namespace;
-        var path = target.Type.Path(ns, target.Name, target.Name is null ? null : arguments.GetValue(_subresource));
+        var path = _moment is not null ? Moment.PathOf(target, ns)
+            : target.Type.Path(ns, target.Name, target.Name is null ? null : arguments.GetValue(_subresource));
         if (target.Name is not null) return path;
         var query = new[]
         {

@@ -8,13 +8,15 @@ namespace MiniKube.Cli.Mk.Printing.Describing;
 public sealed class TabbedText
 {
     private const int Gap = 2;
+    private const int MaxColumns = 32;
     private readonly StringBuilder _done = new();
     private readonly List<string[]> _lines = [];
 
     /// <param name="level">How deep the text is indented, by two spaces each.</param>
     public TabbedText Add(int level, string text)
     {
-        foreach (var line in text.TrimEnd('\n').Split('\n')) _lines.Add((new string(' ', level * 2) + line).Split('\t'));
+        foreach (var line in TerminalText.Escape(text).TrimEnd('\n').Split('\n'))
+            _lines.Add((new string(' ', level * 2) + line).Split('\t', MaxColumns));
         return this;
     }
 

@@ -1,0 +1,78 @@
+using System.CommandLine;
+using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.Resources;
+using MiniKube.Cli.Mk.Resources.History;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.Cli.Mk.Commands.Verbs;
+
+/// <summary><c>mk diff</c>: what has changed since a moment that the store still has.</summary>
+public sealed class DiffCommand(TimeProvider time)
+{
+    /// <summary>These change all the time, so they are compared only if the user names them.</summary>
+    private static readonly string[] Noisy = ["events", "leases"];
+
+    private readonly Argument<string[]> _words =
+        Words.Argument("RESOURCE", "TYPE [NAME...], TYPE/NAME... or TYPE,TYPE (default: all types except events and leases)");
+    private readonly Option<string> _from = new("--from") { Description = Moment.Forms, HelpName = "WHEN", Required = true };
+    private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
+    private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
+    private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
+
+    public static Command Build(TimeProvider time)
+    {
+        var diff = new DiffCommand(time);
+        var command = new Command("diff", "Show how objects have changed since an earlier moment; the exit code is 1 if any has")
+        {
+            diff._words, diff._from, diff._to, diff._everywhere, diff._summary,
+        };
+        return new Connection().Verb(command, diff.RunAsync);
+    }
+
+    private async Task<int> RunAsync(ApiSession session, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var targets = Targets(await ResourceCatalog.ReadAsync(session, cancellationToken), arguments);
+        var from = await Moment.FindAsync(session, arguments.GetRequiredValue(_from), time, cancellationToken);
+        var to = arguments.GetValue(_to) is { } text
+            ? await Moment.FindAsync(session, text, time, cancellationToken)
+            : await Moment.NowAsync(session, cancellationToken);
+        var ns = arguments.GetValue(_everywhere) ? null : session.Namespace;
+        List<(string Name, ObjectDiff Diff)> changes = [];
+        foreach (var target in targets)
+            changes.AddRange((await CompareAsync(session, target, ns, (from, to), cancellationToken))
+                .Select(diff => (target.Type.Named(diff.Name), diff)));
+
+        await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
+        if (changes.Count == 0) return 0;
+        await Console.Out.WriteAsync(arguments.GetValue(_summary)
+            ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
+            : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
+        return 1;
+    }
+
+    private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');
+
+    /// <summary>A kind that cannot be watched, such as metrics, has no history.</summary>
+    private IEnumerable<ResourceTarget> Targets(ResourceCatalog catalog, ParseResult arguments) =>
+        arguments.GetValue(_words) is { Length: > 0 } words
+            ? ResourceArguments.Parse(words, catalog)
+            : catalog.All.Where(t => t.Verbs.Contains("watch") && !Noisy.Contains(t.Plural)).DistinctBy(t => (t.Group, t.Plural))
+                .Select(t => new ResourceTarget(t, null));
+
+    private static async Task<IEnumerable<ObjectDiff>> CompareAsync(ApiSession session, ResourceTarget target, string? ns,
+        (Moment From, Moment To) span, CancellationToken cancellationToken)
+    {
+        var path = Moment.PathOf(target, ns);
+        try
+        {
+            var before = OutputOption.Items(await span.From.ListAsync(session, path, cancellationToken));
+            var after = OutputOption.Items(await span.To.ListAsync(session, path, cancellationToken));
+            return ObjectDiff.Between(before, after, areSecrets: target.Type is { Group: "", Kind: "Secret" });
+        }
+        catch (StatusException e) when (e.Code == 403)
+        {
+            await Console.Error.WriteLineAsync(ErrorText.Of(e));
+            return [];
+        }
+    }
+}

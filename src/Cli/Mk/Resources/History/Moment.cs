@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Coordination;
+
+namespace MiniKube.Cli.Mk.Resources.History;
+
+/// <summary>A revision of the store, at which objects can be listed. The store records no times, so a time is found with the Leases in
+/// kube-system: leaders renew them every two seconds.</summary>
+/// <param name="Time">The last renewal up to this revision; null if it is not known.</param>
+public sealed record Moment(long Revision, DateTimeOffset? Time = null)
+{
+    public const string Forms = "an age (5m), a time (14:03:20 or 2026-01-31T14:03:20Z) or a resource version";
+
+    public static async Task<Moment> NowAsync(ApiSession session, CancellationToken cancellationToken) =>
+        await ReadAsync(session, null, cancellationToken) ?? throw new CommandException("the server has no current revision");
+
+    /// <param name="text">One of the <see cref="Forms"/>.</param>
+    /// <exception cref="CommandException">The text is malformed, or the store no longer has that time.</exception>
+    public static async Task<Moment> FindAsync(ApiSession session, string text, TimeProvider time, CancellationToken cancellationToken)
+    {
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) && revision > 0) return new(revision);
+        var wanted = TimeOf(text, time.GetLocalNow());
+        return await SearchAsync(wanted, await NowAsync(session, cancellationToken), r => ReadAsync(session, r, cancellationToken));
+    }
+
+    /// <summary>A time without a date is the last one that has passed.</summary>
+    public static DateTimeOffset TimeOf(string text, DateTimeOffset now)
+    {
+        if (ShortDuration.TryParse(text) is { } age) return age < now - DateTimeOffset.UnixEpoch ? now - age : DateTimeOffset.UnixEpoch;
+        if (TimeOnly.TryParseExact(text, ["H:mm", "H:mm:ss"], CultureInfo.InvariantCulture, DateTimeStyles.None, out var clock))
+            return now - (TimeOnly.FromDateTime(now.DateTime) - clock);
+        if (!text.Contains('T', StringComparison.Ordinal) || !DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out var given))
+            throw new CommandException($"invalid moment \"{text}\": it must be {Forms}");
+        return given <= now ? given : throw new CommandException($"{text} is in the future");
+    }
+
+    /// <summary>The last revision whose time is not after the wanted one, by bisection.</summary>
+    /// <param name="read">Returns null for a revision that has been compacted.</param>
+    public static async Task<Moment> SearchAsync(DateTimeOffset wanted, Moment now, Func<long, Task<Moment?>> read)
+    {
+        if (now.Time is null) throw new CommandException("kube-system has no Leases that tell the time; use a resource version instead");
+        if (now.Time <= wanted) return now;
+        var (before, found, after) = (0L, (Moment?)null, now);
+        while (after.Revision - before > 1)
+        {
+            var middle = before + ((after.Revision - before) / 2);
+            var moment = await read(middle);
+            if (moment?.Time > wanted) after = moment;
+            else (before, found) = (middle, moment);
+        }
+
+        return found?.Time is not null ? found : throw new CommandException(
+            $"the history begins at {after}. The flag --history-retention of the API servers sets its length");
+    }
+
+    /// <summary>Only collections can be read at a revision, so a single object is selected by its name.</summary>
+    /// <exception cref="CommandException">The kind is not stored.</exception>
+    public static string PathOf(ResourceTarget target, string? ns) => target.Type.Verbs.Contains("watch")
+        ? target.Type.Path(ns) + (target.Name is { } name ? "?fieldSelector=" + Uri.EscapeDataString("metadata.name=" + name) : "")
+        : throw new CommandException($"{target.Type.Named("").TrimEnd('/')} has no history");
+
+    /// <summary>One object at this revision, or a table with its row.</summary>
+    /// <exception cref="StatusException">404: it did not exist.</exception>
+    public async Task<JsonObject> GetAsync(ApiSession session, ResourceTarget target, string path, string accept,
+        CancellationToken cancellationToken) => await ListAsync(session, path, cancellationToken, accept) switch
+        {
+            var list when list["items"] is JsonArray and [JsonObject only] => only.DeepClone().AsObject(),
+            var table when table["rows"] is JsonArray and [_] => table,
+            _ => throw ApiErrors.NotFound(new GroupResource(target.Type.Group, target.Type.Plural), target.Name!),
+        };
+
+    /// <summary>The objects of a collection at this revision.</summary>
+    public Task<JsonObject> ListAsync(ApiSession session, string path, CancellationToken cancellationToken,
+        string accept = "application/json") => session.GetAsync(At(path, Revision), cancellationToken, accept);
+
+    public override string ToString() => Time is { } time
+        ? string.Create(CultureInfo.InvariantCulture, $"{time.ToLocalTime():HH:mm:ss} (revision {Revision})")
+        : string.Create(CultureInfo.InvariantCulture, $"revision {Revision}");
+
+    private static string At(string path, long revision) => string.Create(CultureInfo.InvariantCulture,
+        $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}resourceVersion={revision}&resourceVersionMatch=Exact");
+
+    private static async Task<Moment?> ReadAsync(ApiSession session, long? revision, CancellationToken cancellationToken)
+    {
+        var path = BuiltInResources.Of<Lease>().Path("kube-system");
+        try
+        {
+            var list = await session.GetAsync(revision is { } earlier ? At(path, earlier) : path, cancellationToken);
+            var renewals = (list["items"]?.AsArray() ?? []).Select(l => ApiJson.FromDocument<Lease>(l!.AsObject()).Spec?.RenewTime?.Value);
+            return new Moment(long.Parse((string)list["metadata"]!["resourceVersion"]!, CultureInfo.InvariantCulture), renewals.Max());
+        }
+        catch (StatusException e) when (e.IsExpired)
+        {
+            return null;
+        }
+    }
+}
