@@ -77,6 +77,18 @@ public sealed class PodManagerTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_long_grace_period_protects_no_pod_that_is_evicted_or_deleted_by_force()
+    {
+        var pod = Pod() with
+        {
+            Metadata = new ObjectMeta { DeletionTimestamp = new Time(Start), DeletionGracePeriodSeconds = 4_000_000 },
+            Status = new PodStatus { Phase = "Running", StartTime = new Time(Start) },
+        };
+        Assert.True(EvictionPlan.MayRun(pod));
+        Assert.Equal(30, new PodTarget(pod, Removed: true).GraceSeconds);
+    }
+
+    [Fact]
     public async Task A_pod_is_evicted_with_its_containers_if_unused_images_do_not_free_the_disk()
     {
         var hasImages = true;

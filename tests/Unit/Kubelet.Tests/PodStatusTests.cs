@@ -98,6 +98,13 @@ public sealed class PodStatusTests
     }
 
     [Fact]
+    public void A_pod_has_not_failed_while_a_container_runs()
+    {
+        var inputs = Inputs(Pod(Main), State(Running(Main))) with { Failure = new PodFailure("DeadlineExceeded", "") };
+        Assert.Equal("Running", PodStatusBuilder.Build(inputs).Phase);
+    }
+
+    [Fact]
     public void Oom_kills_are_told_in_the_runtimes_word()
     {
         var record = Exited(Main, 137) with { Reason = "OOMKilled" };

@@ -45,7 +45,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
 
         // The runtime needs a moment to free the space of what was removed.
         if (pressure.HasFullDisk && await freeDisk(cancellationToken)) pressure = pressure with { Disk = false, Files = false };
-        var active = pods.List().Where(p => p.IsActive && p.Status?.StartTime is not null && !EvictionPlan.IsCritical(p)).ToArray();
+        var active = pods.List().Where(p => EvictionPlan.MayRun(p) && !EvictionPlan.IsCritical(p)).ToArray();
         var candidates = pressure.IsAny ? active : [.. active.Where(EvictionPlan.LimitsDisk)];
         if (candidates.Length == 0) return;
         // To measure disks takes long, and a lack of memory or process ids cannot wait.

@@ -14,6 +14,9 @@ public static class EvictionPlan
     public static bool IsCritical(Pod pod) =>
         (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticPods.StaticManifest.IsStatic(pod);
 
+    /// <summary>Whether there is something to evict. A pod that is being deleted runs for as long as its own grace period says.</summary>
+    public static bool MayRun(Pod pod) => pod is { IsTerminal: false, Status: { StartTime: not null, Reason: not PodFailure.Evicted } };
+
     /// <summary>Whether the pod may use only a part of the node's disk.</summary>
     public static bool LimitsDisk(Pod pod) =>
         pod.Spec.AllContainers().Any(c => c.Resources?.Limits?.ContainsKey(Disk) == true)

@@ -18,7 +18,7 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
             var used = DiskUsage.Of(source.Persistent!.Spec!.Local!.Path).Bytes;
             if (used <= source.FolderLimit || used <= await LimitAsync(source, cancellationToken)) continue;
             var failure = new PodFailure(PodFailure.Evicted, $"Usage of volume \"{source.SpecName}\" exceeds the size of its claim. ");
-            foreach (var pod in pods.List().Where(p => p.IsActive && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);
+            foreach (var pod in pods.List().Where(p => !p.IsTerminal && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);
         }
     }
 

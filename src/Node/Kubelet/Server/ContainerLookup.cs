@@ -38,6 +38,9 @@ public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
+    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), state);
+
+    /// <exception cref="RequestException">There is no such pod here.</exception>
     public Pod FindPod(HttpContext http)
     {
         var (ns, name) = (Route(http, "ns"), Route(http, "pod"));

@@ -8,7 +8,7 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Port forwarding as kubectl does it over SPDY: for each connection a pair of streams, one for data and one for an error, joined
 /// by their request id.</summary>
-public sealed class PortForwardTunnel(SpdyServer spdy, string address) : IDisposable
+public sealed class PortForwardTunnel(SpdyServer spdy, PodDialer pod) : IDisposable
 {
     public const string Protocol = "SPDY/3.1+portforward.k8s.io";
 
@@ -66,17 +66,13 @@ public sealed class PortForwardTunnel(SpdyServer spdy, string address) : IDispos
 
     private async Task<TcpClient?> DialAsync(uint error, uint data, int port, CancellationToken cancellationToken)
     {
-        var connection = new TcpClient { NoDelay = true };
         try
         {
-            await connection.ConnectAsync(address, port, cancellationToken);
-            return connection;
+            return await pod.DialAsync(port, cancellationToken);
         }
-        catch (SocketException e)
+        catch (RequestException e)
         {
-            connection.Dispose();
-            var text = $"failed to connect to {address}:{port} inside the pod: {Probes.TcpProber.Explain(e, $"{address}:{port}")}";
-            await spdy.SendAsync(error, Encoding.UTF8.GetBytes(text), fin: true, cancellationToken);
+            await spdy.SendAsync(error, Encoding.UTF8.GetBytes(e.Message), fin: true, cancellationToken);
             await spdy.SendAsync(data, default, fin: true, cancellationToken);
             return null;
         }

@@ -8,7 +8,7 @@ using MiniKube.Node.Kubelet.Server.Spdy;
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Serves <c>/portForward</c>: by SPDY, by SPDY inside a WebSocket, or by a plain WebSocket, where for the n-th port channel 2n
-/// carries data and channel 2n+1 an error. The kubelet dials the pod itself, from the node's network.</summary>
+/// carries data and channel 2n+1 an error.</summary>
 public sealed class PortForwarding(ContainerLookup lookup)
 {
     private const string SpdyProtocol = "portforward.k8s.io";
@@ -22,16 +22,14 @@ public sealed class PortForwarding(ContainerLookup lookup)
         var ct = http.RequestAborted;
         try
         {
-            var pod = lookup.FindPod(http);
-            var address = pod.Status?.PodIP is { Length: > 0 } ip
-                ? ip
-                : throw new RequestException(400, $"pod \"{pod.Name}\" has no address yet");
+            var pod = lookup.DialerFor(http);
+            await pod.AddressAsync(ct);
             if (SpdyUpgrade.IsWanted(http))
             {
                 if (!SpdyUpgrade.Offers(http).Contains(SpdyProtocol))
                     throw new RequestException(403, $"unable to negotiate protocol: the server supports {SpdyProtocol}");
                 await using var connection = await SpdyUpgrade.AcceptAsync(http, SpdyProtocol);
-                await TunnelAsync(connection, address, ct);
+                await TunnelAsync(connection, pod, ct);
                 return;
             }
             if (!WebSocketUpgrade.IsWanted(http)) throw new RequestException(400, "Upgrade request required");
@@ -39,7 +37,7 @@ public sealed class PortForwarding(ContainerLookup lookup)
             {
                 using var inner = await WebSocketUpgrade.AcceptAsync(http, PortForwardTunnel.Protocol);
                 await using var messages = WebSocketStream.Create(inner, WebSocketMessageType.Binary, TimeSpan.FromSeconds(1));
-                await TunnelAsync(messages, address, ct);
+                await TunnelAsync(messages, pod, ct);
                 return;
             }
             var ports = Ports(http);
@@ -47,7 +45,7 @@ public sealed class PortForwarding(ContainerLookup lookup)
             using var webSocket = await WebSocketUpgrade.AcceptAsync(http, protocol.Name);
             // The errors of ports are plain text in every version.
             using var socket = new ChannelSocket(webSocket, protocol with { HasStatus = true });
-            await ForwardAsync(socket, address, ports, ct);
+            await ForwardAsync(socket, pod, ports, ct);
             await socket.CloseAsync(ct);
         }
         catch (RequestException e)
@@ -61,10 +59,10 @@ public sealed class PortForwarding(ContainerLookup lookup)
         }
     }
 
-    private static async Task TunnelAsync(Stream stream, string address, CancellationToken cancellationToken)
+    private static async Task TunnelAsync(Stream stream, PodDialer pod, CancellationToken cancellationToken)
     {
         using var spdy = new SpdyServer(stream);
-        using var tunnel = new PortForwardTunnel(spdy, address);
+        using var tunnel = new PortForwardTunnel(spdy, pod);
         try
         {
             await tunnel.RunAsync(cancellationToken);
@@ -89,7 +87,7 @@ public sealed class PortForwarding(ContainerLookup lookup)
                 : throw new RequestException(400, $"unable to parse \"{t}\" as a port"))];
     }
 
-    private static async Task ForwardAsync(ChannelSocket socket, string address, IReadOnlyList<int> ports,
+    private static async Task ForwardAsync(ChannelSocket socket, PodDialer pod, IReadOnlyList<int> ports,
         CancellationToken cancellationToken)
     {
         using var done = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -101,7 +99,7 @@ public sealed class PortForwarding(ContainerLookup lookup)
             {
                 await socket.SendAsync((byte)(2 * i), Port(ports[i]), cancellationToken);
                 await socket.SendAsync((byte)(2 * i + 1), Port(ports[i]), cancellationToken);
-                clients[i] = await DialAsync(socket, i, address, ports[i], cancellationToken);
+                clients[i] = await DialAsync(socket, i, pod, ports[i], cancellationToken);
                 if (clients[i] is { } client) pumps.Add(PumpAsync(socket, (byte)(2 * i), client, done.Token));
             }
             while (await socket.ReceiveAsync(cancellationToken) is var (channel, data))
@@ -124,20 +122,16 @@ public sealed class PortForwarding(ContainerLookup lookup)
 
     private static byte[] Port(int port) => [(byte)port, (byte)(port >> 8)];
 
-    private static async Task<TcpClient?> DialAsync(ChannelSocket socket, int index, string address, int port,
+    private static async Task<TcpClient?> DialAsync(ChannelSocket socket, int index, PodDialer pod, int port,
         CancellationToken cancellationToken)
     {
-        var client = new TcpClient { NoDelay = true };
         try
         {
-            await client.ConnectAsync(address, port, cancellationToken);
-            return client;
+            return await pod.DialAsync(port, cancellationToken);
         }
-        catch (SocketException e)
+        catch (RequestException e)
         {
-            client.Dispose();
-            var text = $"failed to connect to {address}:{port} inside the pod: {Probes.TcpProber.Explain(e, $"{address}:{port}")}";
-            await socket.SendAsync((byte)(2 * index + 1), System.Text.Encoding.UTF8.GetBytes(text), cancellationToken);
+            await socket.SendAsync((byte)(2 * index + 1), System.Text.Encoding.UTF8.GetBytes(e.Message), cancellationToken);
             return null;
         }
     }

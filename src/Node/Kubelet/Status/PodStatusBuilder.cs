@@ -37,7 +37,11 @@ public static class PodStatusBuilder
     private static string Phase(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)
     {
         if (inputs.Previous?.Phase is { } before && PodPhase.IsTerminal(before)) return before;
-        return inputs.Failure is not null ? PodPhase.Failed : PodPhases.Of(inputs.Pod, init, main, inputs.Terminated);
+        var phase = inputs.Failure is not null ? PodPhase.Failed : PodPhases.Of(inputs.Pod, init, main, inputs.Terminated);
+
+        // Quotas, the scheduler and eviction take a terminal pod for one that uses nothing.
+        var isEnding = PodPhase.IsTerminal(phase) && inputs.Runtime.Containers.Any(c => c.IsRunning);
+        return isEnding ? inputs.Previous?.Phase ?? PodPhase.Running : phase;
     }
 
     // A pod that the node refused has nothing to tell of its containers.

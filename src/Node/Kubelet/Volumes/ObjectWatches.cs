@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 
@@ -10,8 +11,10 @@ public sealed class ObjectWatches<T>(
         : IAsyncDisposable
     where T : class, IKubeObject
 {
-    /// <summary>Each object that a pod refers to takes a watch, in the kubelet and in the API server.</summary>
-    private const int MaxPerPod = 500;
+    /// <summary>Each object that a pod refers to takes a watch, in the kubelet and in the API server. ConfigMaps and Secrets together
+    /// must leave the kubelet some of the watches that a user may have, and one namespace must leave some to the others.</summary>
+    private const int MaxPerNode = ApiLimits.UserStreams * 45 / 100;
+    private const int MaxPerNamespace = MaxPerNode * 2 / 3;
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
@@ -61,8 +64,8 @@ public sealed class ObjectWatches<T>(
         lock (_gate)
         {
             var key = $"{pod.Namespace}/{name}";
-            if (!_watches.ContainsKey(key) && _watches.Values.Count(w => w.Users.Contains(pod.Uid)) >= MaxPerPod)
-                throw new ObjectUnavailableException($"failed to read {kind} \"{name}\": the pod refers to more than {MaxPerPod} {kind}s");
+            if (!_watches.ContainsKey(key) && WhyFull(pod.Namespace) is { } why)
+                throw new ObjectUnavailableException($"failed to read {kind} \"{name}\": {why}");
             if (!_watches.TryGetValue(key, out var watch))
             {
                 watch = _watches[key] = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token));
@@ -75,6 +78,15 @@ public sealed class ObjectWatches<T>(
             watch.Users.Add(pod.Uid);
             return watch;
         }
+    }
+
+    private string? WhyFull(string ns)
+    {
+        if (_watches.Count >= MaxPerNode) return $"the pods of this node already refer to {MaxPerNode} {kind}s";
+        var prefix = ns + "/";
+        return _watches.Keys.Count(k => k.StartsWith(prefix, StringComparison.Ordinal)) >= MaxPerNamespace
+            ? $"the pods of the namespace on this node already refer to {MaxPerNamespace} {kind}s"
+            : null;
     }
 
     private sealed class Watch(ObjectWatches<T> owner, string key, CancellationTokenSource cancel) : IReflectorSink<T>
