@@ -16,6 +16,12 @@ public static class ApiLimits
     /// <summary>The objects, lists and scalars in a body. An empty one takes two bytes to send and hundreds to keep.</summary>
     public const int ObjectValues = 200_000;
 
+    /// <summary>The items of any list in an object of a built-in kind. Many rules and components compare items with each other.</summary>
+    public const int ListItems = 10_000;
+
+    /// <summary>The volumes of a pod.</summary>
+    public const int PodVolumes = 1000;
+
     /// <summary>The containers of a pod, of all kinds. The scheduler and every node work on each pod in one shared loop.</summary>
     public const int PodContainers = 250;
 

@@ -8,8 +8,11 @@ internal static class ApplyConflicts
 {
     public static StatusException Error(IEnumerable<(Manager Manager, FieldSet Set)> conflicts)
     {
-        var byManager = conflicts.Select(c => (Name: c.Manager.Print(), Paths: c.Set.Paths().ToList()))
+        var byManager = conflicts.Select(c => (Name: c.Manager.Print(), c.Set))
             .OrderBy(c => c.Name, StringComparer.Ordinal)
+            .SelectMany(c => c.Set.Paths(), (c, path) => (c.Name, Path: path))
+            .Take(ApiLimits.FieldErrors)
+            .GroupBy(c => c.Name, c => c.Path, (name, paths) => (Name: name, Paths: paths.ToList()), StringComparer.Ordinal)
             .ToList();
         var causes = byManager
             .SelectMany(c =>

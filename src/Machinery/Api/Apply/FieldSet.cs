@@ -48,6 +48,10 @@ public sealed partial class FieldSet
         return result;
     }
 
+    /// <summary>In halves, because each union copies what both have.</summary>
+    public static FieldSet UnionOf(ReadOnlySpan<FieldSet> sets) =>
+        sets.Length <= 1 ? (sets.IsEmpty ? new() : sets[0]) : UnionOf(sets[..(sets.Length / 2)]).Union(UnionOf(sets[(sets.Length / 2)..]));
+
     /// <summary>The paths of this set that are not in the other.</summary>
     public FieldSet Except(FieldSet other)
     {

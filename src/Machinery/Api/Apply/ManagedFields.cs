@@ -46,7 +46,7 @@ internal sealed class ManagedFields
         foreach (var row in _rows.Values.Where(r => r.Manager != self).ToList()) Put(row.Manager, change(row.Set), null);
     }
 
-    public FieldSet UnionOfAll() => _rows.Values.Aggregate(new FieldSet(), (sum, row) => sum.Union(row.Set));
+    public FieldSet UnionOfAll() => FieldSet.UnionOf([.. _rows.Values.Select(r => r.Set)]);
 
     public bool SameAs(ManagedFields other) =>
         _rows.Count == other._rows.Count
@@ -88,7 +88,7 @@ internal sealed class ManagedFields
         var manager = new Manager(Text(entry, "manager"), operation, Text(entry, "apiVersion"), Text(entry, "subresource"));
         var set = FieldSet.FromJson(entry["fieldsV1"]);
         var time = Text(entry, "time");
-        Put(manager, _rows.TryGetValue(manager, out var same) ? same.Set.Union(set) : set, time.Length == 0 ? null : time);
+        Put(manager, set, time.Length == 0 ? null : time);
     }
 
     private void Cap()
@@ -96,12 +96,12 @@ internal sealed class ManagedFields
         var updaters = _rows.Values.Where(r => !r.Manager.IsApplier && r.Manager.Subresource.Length == 0)
             .OrderBy(r => r.Time, StringComparer.Ordinal)
             .ToList();
-        for (var i = 0; updaters.Count - i > MaxUpdaters && i < updaters.Count; i++)
+        foreach (var oldest in updaters.SkipLast(MaxUpdaters).GroupBy(r => r.Manager.ApiVersion, StringComparer.Ordinal))
         {
-            var bucket = new Manager(AncientChanges, Manager.UpdateOperation, updaters[i].Manager.ApiVersion, "");
-            if (updaters[i].Manager == bucket) continue;
-            _rows.Remove(updaters[i].Manager);
-            Put(bucket, _rows.TryGetValue(bucket, out var old) ? old.Set.Union(updaters[i].Set) : updaters[i].Set, updaters[i].Time);
+            var bucket = new Manager(AncientChanges, Manager.UpdateOperation, oldest.Key, "");
+            var set = FieldSet.UnionOf([this[bucket] ?? new FieldSet(), .. oldest.Select(r => r.Set)]);
+            foreach (var row in oldest) _rows.Remove(row.Manager);
+            Put(bucket, set, oldest.Last().Time);
         }
     }
 

@@ -9,6 +9,9 @@ namespace MiniKube.Machinery.Api.Apply;
 /// <summary>One step of a path, in the form of the wire.</summary>
 internal static class PathSteps
 {
+    /// <summary>A step is printed again for each path below it.</summary>
+    private const int LongestPrinted = 400;
+
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static string Field(string name) => "f:" + name;
@@ -55,6 +58,7 @@ internal static class PathSteps
     /// <summary><c>.name</c>, <c>[name="a"]</c>, <c>[="x"]</c>.</summary>
     public static string Print(string step)
     {
+        if (step.Length > LongestPrinted) return $"[{step[2..LongestPrinted]}...]";
         if (IsField(step)) return "." + step[2..];
         if (step[0] == 'v') return $"[={step[2..]}]";
         if (step[0] == 'i') return $"[{step[2..]}]";

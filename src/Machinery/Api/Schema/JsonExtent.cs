@@ -9,6 +9,9 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <param name="Depth">How many objects and lists nest in it; 0 for a scalar.</param>
 public readonly record struct JsonExtent(long Bytes, int Depth)
 {
+    /// <summary>The number of items of the longest list in it.</summary>
+    public int LongestList { get; private init; }
+
     public static JsonExtent Of(JsonNode? node)
     {
         var inside = new JsonExtent(2, 0);
@@ -24,7 +27,7 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
                 return inside with { Depth = inside.Depth + 1 };
             case JsonArray list:
                 for (var i = 0; i < list.Count; i++) inside = inside.With(Of(list[i]), 1);
-                return inside with { Depth = inside.Depth + 1 };
+                return inside with { Depth = inside.Depth + 1, LongestList = Math.Max(inside.LongestList, list.Count) };
             case JsonValue scalar when scalar.TryGetValue<JsonElement>(out var element):
                 return new JsonExtent(JsonMarshal.GetRawUtf8Value(element).Length, 0);
             case JsonValue scalar when scalar.TryGetValue<string>(out var text):
@@ -34,5 +37,6 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
         }
     }
 
-    private JsonExtent With(JsonExtent member, int more) => new(Bytes + member.Bytes + more, Math.Max(Depth, member.Depth));
+    private JsonExtent With(JsonExtent member, int more) =>
+        new(Bytes + member.Bytes + more, Math.Max(Depth, member.Depth)) { LongestList = Math.Max(LongestList, member.LongestList) };
 }

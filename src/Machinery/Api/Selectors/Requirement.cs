@@ -7,6 +7,8 @@ namespace MiniKube.Machinery.Api.Selectors;
 /// <summary>One condition on one label. Made by <see cref="Create"/>, which refuses keys and values no label can have.</summary>
 public sealed class Requirement
 {
+    private const int MaxErrors = 10;
+
     private Requirement(string key, SelectorOperator op, IReadOnlyList<string> values, bool equalityForm)
     {
         Key = key;
@@ -30,7 +32,8 @@ public sealed class Requirement
         var errors = new List<string>();
         if (NameRules.QualifiedName(key) is { } bad) errors.Add(FieldError.Invalid(FieldPath.Of("key"), key, bad).ToString());
         if (CountError(op, values) is { } count) errors.Add(count.ToString());
-        for (var i = 0; i < values.Count; i++)
+        // The message for each value contains the key.
+        for (var i = 0; i < values.Count && errors.Count < MaxErrors; i++)
         {
             if (op is SelectorOperator.Gt or SelectorOperator.Lt
                 && !long.TryParse(values[i], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out _))

@@ -13,11 +13,7 @@ public sealed record AddressBlock(IPNetwork Network, IReadOnlyList<IPNetwork> Ex
         ? new AddressBlock(network, [.. (block.Except ?? []).Select(Parse).OfType<IPNetwork>()])
         : null;
 
-    public bool Contains(string ip)
-    {
-        var address = IPAddress.Parse(ip);
-        return Network.Contains(address) && !Except.Any(e => e.Contains(address));
-    }
+    public bool Contains(IPAddress address) => Network.Contains(address) && !Except.Any(e => e.Contains(address));
 
     /// <summary>The network in the format of iptables-save, or null if it contains all addresses.</summary>
     public static string? ToRule(IPNetwork network) => network.PrefixLength == 0 ? null : network.ToString();

@@ -48,5 +48,6 @@ public sealed record PeerSet(IReadOnlyList<PolicyPod> Pods, IReadOnlyList<Addres
 {
     private readonly HashSet<PolicyPod> _pods = [.. Pods];
 
-    public bool Contains(PolicyPod pod) => _pods.Contains(pod) || Blocks.Any(b => b.Contains(pod.Ip!));
+    public bool Contains(PolicyPod pod) =>
+        _pods.Contains(pod) || (Blocks.Count > 0 && System.Net.IPAddress.Parse(pod.Ip!) is var ip && Blocks.Any(b => b.Contains(ip)));
 }

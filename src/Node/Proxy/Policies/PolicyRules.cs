@@ -141,9 +141,9 @@ public sealed class PolicyRules
             var set = _objects.PeersOf(policy, peers);
             var target = set is null ? Allow : AddPeers(direction, policy, number, set);
             if (ports is null or { Count: 0 }) _table.Add(chain, new Rule { Target = target });
+            var receivers = direction == PolicyDirection.Ingress ? selected : ReceiversOf(ports, set);
             foreach (var port in ports ?? [])
             {
-                var receivers = direction == PolicyDirection.Ingress ? selected : _objects.Pods.Where(p => set?.Contains(p) ?? true);
                 if (!Spend(policy, 1)) return false;
                 foreach (var rule in port.Port is { Text: { } name } ? Named(port, name, receivers) : [Numbered(port)])
                 {
@@ -156,6 +156,10 @@ public sealed class PolicyRules
 
         return _table.Count <= _most;
     }
+
+    /// <summary>The pods that an egress rule leads to, if it has named ports.</summary>
+    private IReadOnlyList<PolicyPod> ReceiversOf(IReadOnlyList<NetworkPolicyPort>? ports, PeerSet? peers) =>
+        ports?.Any(p => p.Port?.Text is not null) == true ? [.. _objects.Pods.Where(p => peers?.Contains(p) ?? true)] : [];
 
     /// <summary>Counts work that may lead to no rule, such as selectors that match nothing and policies that turn out too large.</summary>
     private bool Spend(NetworkPolicy policy, int steps) =>

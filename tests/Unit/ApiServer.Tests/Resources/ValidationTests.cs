@@ -3,6 +3,8 @@ using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 
 namespace MiniKube.ApiServer.Tests.Resources;
@@ -71,6 +73,15 @@ public sealed class ValidationTests
               "labelSelector":{"matchExpressions":[{"key":"a","operator":"In","values":[{{{Many(values, "\"v#\"")}}}]}]}}]}}
             """)!.AsObject();
         Assert.Equal(expected, await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod));
+    }
+
+    [Fact]
+    public void No_list_is_so_long_that_its_items_cannot_be_compared()
+    {
+        var container = new JsonObject { ["resizePolicy"] = new JsonArray([.. Enumerable.Range(0, 10_001).Select(_ => new JsonObject())]) };
+        var pod = new ApiObject(new JsonObject { ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) } });
+        var refusal = Assert.Throws<StatusException>(() => DocumentRules.Default(StoredObjects.Pods, pod));
+        Assert.EndsWith("a list of 10001 items, limit is 10000", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

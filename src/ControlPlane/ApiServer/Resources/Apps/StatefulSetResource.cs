@@ -25,6 +25,9 @@ public static class StatefulSetResource
 /// <summary>The parts of a stateful set that determine names and storage are immutable.</summary>
 public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 {
+    /// <summary>Each takes a request of the controller for each pod.</summary>
+    private const int MaxClaimTemplates = 50;
+
     private const string OnlyThese =
         "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', "
             + "'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
@@ -76,7 +79,7 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         for (int i = 0; i < (spec.VolumeClaimTemplates?.Count ?? 0); i++)
             ClaimRules.Check(spec.VolumeClaimTemplates![i].Spec ?? new PersistentVolumeClaimSpec(),
                 Spec.Child("volumeClaimTemplates").Index(i).Child("spec"), errors);
-        errors.Each(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates,
+        errors.Each(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates, MaxClaimTemplates,
             (at, claim) => errors.RequireText(at.Child("metadata").Child("name"), claim.Name));
         FieldPath rolling = Spec.Child("updateStrategy").Child("rollingUpdate");
         if (spec.UpdateStrategy is { Type: "OnDelete", RollingUpdate: not null } strategy)
@@ -118,7 +121,8 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
                 Name = t.Name,
                 PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = t.Name },
             })];
-        IEnumerable<Volume> others = (pod.Volumes ?? []).Where(v => !claims.Any(c => c.Name == v.Name));
+        HashSet<string> names = [.. claims.Select(c => c.Name)];
+        IEnumerable<Volume> others = (pod.Volumes ?? []).Where(v => !names.Contains(v.Name));
         return set.Template with { Spec = pod with { Volumes = [.. others, .. claims], Hostname = null, Subdomain = null } };
     }
 

@@ -65,6 +65,7 @@ internal static class MetricRules
     private static void CheckIdentifier(MetricIdentifier? metric, FieldPath path, FieldErrors errors)
     {
         errors.RequireText(path.Child("name"), metric?.Name);
+        SelectorRules.Check(metric?.Selector, path.Child("selector"), errors);
         if (metric is { Name.Length: > 0 })
             errors.Rule(path.Child("name"), metric.Name, Names.PathSegment(metric.Name, prefix: false));
     }

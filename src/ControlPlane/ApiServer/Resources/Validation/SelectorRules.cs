@@ -9,6 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 /// <summary>Validation of labels and label selectors in specs.</summary>
 public static class SelectorRules
 {
+    private const int MaxLabels = ApiLimits.SelectorTerms / 2;
+
     public static bool IsEmpty(LabelSelector? selector) =>
         selector is null || ((selector.MatchLabels?.Count ?? 0) == 0 && (selector.MatchExpressions?.Count ?? 0) == 0);
 
@@ -24,6 +26,8 @@ public static class SelectorRules
 
     public static void Labels(IReadOnlyDictionary<string, string>? labels, FieldPath path, FieldErrors errors)
     {
+        if (labels?.Count > MaxLabels)
+            errors.Add(FieldError.TooMany(path, labels.Count, MaxLabels));
         foreach ((string key, string value) in labels ?? new Dictionary<string, string>())
         {
             errors.Rule(path, key, NameRules.QualifiedName(key));

@@ -28,8 +28,11 @@ public static class DocumentRules
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
         if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
-        if (JsonExtent.Of(obj.Document).Bytes is > ApiLimits.ObjectBytes and var bytes)
+        JsonExtent extent = JsonExtent.Of(obj.Document);
+        if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes)
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
+        if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural)
+            throw ApiErrors.RequestEntityTooLarge($"the object has a list of {items} items, limit is {ApiLimits.ListItems}");
         resource.Strategy.Default(obj);
     }
 

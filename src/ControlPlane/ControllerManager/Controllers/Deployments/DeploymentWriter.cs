@@ -1,4 +1,4 @@
-using System.Text;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -88,8 +88,8 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
     /// <summary>Through the status, where a change of annotations does not start a new generation.</summary>
     private Task<Deployment> AnnotateAsync(Deployment deployment, string revision, CancellationToken cancellationToken)
     {
-        var patch = Encoding.UTF8.GetBytes(
-            $$$$"""{"metadata":{"uid":"{{{{deployment.Uid}}}}","annotations":{"{{{{RevisionAnnotations.Revision}}}}":"{{{{revision}}}}"}}}""");
+        var annotations = new JsonObject { [RevisionAnnotations.Revision] = revision };
+        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = deployment.Uid, ["annotations"] = annotations } };
         return _deployments.PatchAsync(deployment.Namespace, deployment.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 

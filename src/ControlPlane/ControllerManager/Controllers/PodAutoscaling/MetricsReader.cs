@@ -60,7 +60,8 @@ public sealed class MetricsReader(KubeClient client)
         CancellationToken cancellationToken)
     {
         name = Uri.EscapeDataString(name);
-        var path = resource == "namespaces" ? $"namespaces/{name}/metrics" : $"namespaces/{ns}/{resource}/{name}";
+        // An autoscaler can only read the metrics of its own namespace.
+        var path = resource == "namespaces" ? $"namespaces/{ns}/metrics" : $"namespaces/{ns}/{resource}/{name}";
         using var list = await CustomAsync($"{path}/{Uri.EscapeDataString(metric.Name)}", metric, null, cancellationToken);
         return Read(Items(list)[0]).Milli;
     }

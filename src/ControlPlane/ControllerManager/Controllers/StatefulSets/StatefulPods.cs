@@ -72,8 +72,7 @@ public static class StatefulPods
                 {
                     Name = ClaimName(template, $"{set.Name}-{ordinal}"),
                     Namespace = set.Namespace,
-                    Labels = new Dictionary<string, string>([.. template.Labels,
-                        .. set.Spec?.Selector?.MatchLabels ?? new Dictionary<string, string>()], StringComparer.Ordinal),
+                    Labels = (set.Spec?.Selector?.MatchLabels ?? template.Labels).UnionBy(template.Labels, l => l.Key).ToDictionary(),
                     OwnerReferences = ClaimRetention.OwnersOf(set, ordinal, null, template.Metadata?.OwnerReferences),
                 },
                 Status = null,

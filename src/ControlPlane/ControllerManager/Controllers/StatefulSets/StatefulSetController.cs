@@ -71,7 +71,8 @@ public sealed class StatefulSetController : KeyedController
         var pod = StatefulPods.Create(set, template, revision, ordinal);
         var claims = StatefulPods.ClaimsFor(set, ordinal).ToList();
         if (claims.Any(c => _claims.Get(c.Key) is { } known && ClaimRetention.IsGoing(known, pod.Name))) return;
-        foreach (var claim in claims) await ClaimAsync(set, pod, claim, cancellationToken);
+        foreach (var claim in claims.DistinctBy(c => c.Name).Where(c => _claims.Get(c.Key) is null))
+            await ClaimAsync(set, pod, claim, cancellationToken);
         try
         {
             await Client.Resource<Pod>().CreateAsync(pod, cancellationToken);

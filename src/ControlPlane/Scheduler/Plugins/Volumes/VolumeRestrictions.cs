@@ -25,7 +25,7 @@ public sealed class VolumeRestrictions(StorageObjects storage) : IPreFilterPlugi
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
         var (claims, problem) = PodClaims.Find(storage, pod);
         if (problem is not null) return new PreFilterResult(PluginStatus.Unresolvable(problem));
-        var exclusive = claims.Where(c => c.Spec?.AccessModes?.Contains("ReadWriteOncePod") == true).ToList();
+        var exclusive = claims.Where(c => c.Spec?.AccessModes?.Contains("ReadWriteOncePod") == true).DistinctBy(c => c.Name).ToList();
         if (exclusive.Count == 0) return PreFilterResult.Skip;
         state.Write(PluginName, new Uses(exclusive, snapshot));
         return PreFilterResult.Continue;
