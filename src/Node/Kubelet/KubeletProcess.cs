@@ -155,6 +155,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Log = _parts.Log,
             Ids = ids,
             Exits = new ExitReports(time),
+            Release = _objects.ForgetPod,
             Forget = ForgetPod,
         };
     }
@@ -162,7 +163,6 @@ public sealed class KubeletProcess : IAsyncDisposable
     private void ForgetPod(string uid)
     {
         _images.ForgetPod(uid);
-        _objects.ForgetPod(uid);
         _tokens.ForgetPod(uid);
     }
 

@@ -218,6 +218,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Log = NullLogger.Instance,
             Ids = ids,
             Exits = _exits,
+            Release = _ => { },
             Forget = _ => { },
         };
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
@@ -92,7 +93,9 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
 
     private static PodSpec WithToken(PodSpec spec)
     {
-        var known = spec.Volumes?.FirstOrDefault(v => v.Name.StartsWith(VolumePrefix, StringComparison.Ordinal))?.Name;
+        // The name has not been validated yet, and is copied into every container.
+        var known = spec.Volumes?.Select(v => v.Name)
+            .FirstOrDefault(n => n.Length <= NameRules.LabelMax && n.StartsWith(VolumePrefix, StringComparison.Ordinal));
         var mount = new VolumeMount
         {
             Name = known ?? VolumePrefix + RandomNumberGenerator.GetString(NameAlphabet, 5),

@@ -63,7 +63,12 @@ public sealed record ResourceAmounts
     private static ResourceAmounts Combine(ResourceAmounts a, ResourceAmounts b, Func<long, long, long> combine)
     {
         var others = a.Others;
-        foreach (var (name, amount) in b.Others) others = others.SetItem(name, combine(a.Others.GetValueOrDefault(name), amount));
+        foreach (var (name, amount) in b.Others)
+        {
+            var combined = combine(a.Others.GetValueOrDefault(name), amount);
+            others = combined == 0 ? others.Remove(name) : others.SetItem(name, combined);
+        }
+
         return new ResourceAmounts
         {
             MilliCpu = combine(a.MilliCpu, b.MilliCpu),

@@ -48,7 +48,7 @@ public sealed partial class FieldSet
         return result;
     }
 
-    /// <summary>In halves, because each union copies what both have.</summary>
+    /// <summary>Merges pairwise, to avoid quadratic copying.</summary>
     public static FieldSet UnionOf(ReadOnlySpan<FieldSet> sets) =>
         sets.Length <= 1 ? (sets.IsEmpty ? new() : sets[0]) : UnionOf(sets[..(sets.Length / 2)]).Union(UnionOf(sets[(sets.Length / 2)..]));
 

@@ -7,6 +7,9 @@ internal sealed class ManagedFields
 {
     /// <summary>More updaters than this are folded into one, oldest first.</summary>
     private const int MaxUpdaters = 10;
+
+    /// <summary>With its version and subresource. It is repeated for each conflict.</summary>
+    private const int LongestManager = 1024;
     private const string AncientChanges = "ancient-changes";
 
     private readonly Dictionary<Manager, Row> _rows = [];
@@ -86,6 +89,8 @@ internal sealed class ManagedFields
         if (operation is not (Manager.ApplyOperation or Manager.UpdateOperation))
             throw new FormatException("operation must be Apply or Update");
         var manager = new Manager(Text(entry, "manager"), operation, Text(entry, "apiVersion"), Text(entry, "subresource"));
+        if (manager.Name.Length + manager.ApiVersion.Length + manager.Subresource.Length > LongestManager)
+            throw new FormatException("the manager is too long");
         var set = FieldSet.FromJson(entry["fieldsV1"]);
         var time = Text(entry, "time");
         Put(manager, set, time.Length == 0 ? null : time);

@@ -7,6 +7,7 @@ namespace MiniKube.Machinery.Api.Errors;
 /// a step costs one small object, and the text is only built when an error is written.</summary>
 public sealed class FieldPath
 {
+    private const int LongestStep = 400;
     private readonly FieldPath? _parent;
     private readonly string _step;
     private readonly bool _isKey;
@@ -54,12 +55,15 @@ public sealed class FieldPath
         return text.ToString();
     }
 
+    /// <summary>A key is repeated in each error below it. The hash keeps long keys with the same beginning apart.</summary>
+    internal static string Shorten(string step) =>
+        step.Length <= LongestStep ? step : $"{step[..LongestStep]}...{step.GetHashCode(StringComparison.Ordinal):x}";
+
     private void Append(System.Text.StringBuilder text)
     {
         if (_parent is null) return;
         _parent.Append(text);
-        if (_isKey) text.Append('[').Append(_step).Append(']');
-        else if (text.Length > 0) text.Append('.').Append(_step);
-        else text.Append(_step);
+        if (_isKey) text.Append('[').Append(Shorten(_step)).Append(']');
+        else text.Append(text.Length > 0 ? "." : "").Append(Shorten(_step));
     }
 }

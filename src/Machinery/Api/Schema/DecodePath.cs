@@ -43,7 +43,7 @@ internal sealed class DecodePath
     private static void Append(StringBuilder text, string name)
     {
         if (text.Length > 0) text.Append('.');
-        text.Append(name);
+        text.Append(Errors.FieldPath.Shorten(name));
     }
 
     private readonly record struct Step(string? Name, int Index, bool IsField);

@@ -11,7 +11,7 @@ public static class PodNetworkRules
     private const string LimitChain = "MK-POD-LIMIT";
     private const int ApiConnections = 400;
 
-    /// <summary>Each pod may have so many besides, so that one pod cannot lock out the others.</summary>
+    /// <summary>Each pod is always allowed this many, so that one pod cannot lock out the others.</summary>
     private const int OwnApiConnections = 4;
 
     /// <summary>Adds the chain for this node's pod CIDRs; without one yet, the chain is empty.</summary>

@@ -41,7 +41,8 @@ internal static class DeviceClaimRules
 
     /// <summary>The names of the requests, and those of their alternatives as <c>request/alternative</c>.</summary>
     public static HashSet<string> RequestNames(DeviceClaim? claim) =>
-        [.. (claim?.Requests ?? []).SelectMany(r => (r.FirstAvailable ?? []).Select(s => $"{r.Name}/{s.Name}").Prepend(r.Name))];
+        [.. (claim?.Requests ?? []).Where(r => r.Name.Length <= NameRules.LabelMax)
+            .SelectMany(r => (r.FirstAvailable ?? []).Select(s => $"{r.Name}/{s.Name}").Prepend(r.Name))];
 
     public static void References(FieldPath path, IReadOnlyList<string>? requests, HashSet<string> names, FieldErrors errors) =>
         errors.Each(path.Child("requests"), requests, DeviceRules.MostItems, (at, name) => Reference(at, name, names, errors), n => n);

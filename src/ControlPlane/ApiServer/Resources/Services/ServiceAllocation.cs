@@ -39,6 +39,8 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     /// <exception cref="StatusException">422: the requested address or port is in use or out of range. 500: the range is full.</exception>
     public async ValueTask<ServiceSpec> FillAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)
     {
+        if (spec.Ports?.Count > ServiceRules.MaxPorts)
+            return spec; // validation refuses it
         ServiceSpec filled = ServiceTypes.NeedsClusterIp(spec) ? await WithIpAsync(spec, old, cancellationToken) : spec;
         if (filled.Type is "NodePort" or "LoadBalancer")
             filled = await WithNodePortsAsync(filled, old, cancellationToken);
@@ -105,9 +107,11 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     }
 
     /// <summary>The node port of another protocol on the same port of the Service, which both use.</summary>
-    private static int? Shared(ServicePort[] ports, ServicePort port) =>
-        ports.FirstOrDefault(p => p.Port == port.Port && p.Protocol != port.Protocol && p.NodePort > 0
-            && !ports.Any(o => o.Protocol == port.Protocol && o.NodePort == p.NodePort))?.NodePort;
+    private static int? Shared(ServicePort[] ports, ServicePort port)
+    {
+        HashSet<int?> used = [.. ports.Where(p => p.Protocol == port.Protocol).Select(p => p.NodePort)];
+        return ports.FirstOrDefault(p => p.Port == port.Port && p.NodePort > 0 && !used.Contains(p.NodePort))?.NodePort;
+    }
 
     private async ValueTask<ServiceSpec> WithHealthCheckPortAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)
     {

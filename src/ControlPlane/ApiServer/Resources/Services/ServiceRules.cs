@@ -15,7 +15,7 @@ internal static class ServiceRules
     private const int MaxAffinitySeconds = 86_400;
 
     /// <summary>Each port needs several packet filter rules on every node.</summary>
-    private const int MaxPorts = 1000;
+    public const int MaxPorts = 1000;
 
     /// <summary>Each source range needs a rule for each port.</summary>
     private const int MaxRangeRules = 5000;

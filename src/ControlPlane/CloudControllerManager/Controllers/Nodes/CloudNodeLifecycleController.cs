@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -23,13 +24,13 @@ public sealed class CloudNodeLifecycleController : KeyedController
         var nodes = Watch<Node>();
         _nodes = nodes.Lister;
         nodes.AddHandler(n => Queue.Add(n.Name),
-            (before, n) => { if (NodePlan.IsReady(before) != NodePlan.IsReady(n)) Queue.Add(n.Name); });
+            (before, n) => { if (before.IsReady != n.IsReady) Queue.Add(n.Name); });
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_nodes.Get(key) is not { IsBeingDeleted: false } node) return;
-        if (NodePlan.IsReady(node))
+        if (node.IsReady)
         {
             await TaintAsync(node, isShutDown: false, cancellationToken);
             return;

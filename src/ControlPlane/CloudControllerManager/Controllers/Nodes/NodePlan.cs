@@ -17,8 +17,6 @@ public static class NodePlan
     /// <summary>How long the instance of a new node may be unknown to the cloud.</summary>
     private static readonly TimeSpan InstanceDelay = TimeSpan.FromMinutes(1);
 
-    public static bool IsReady(Node node) => node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true;
-
     public static bool HasTaint(Node node, string key) => node.Spec?.Taints?.Any(t => t.Key == key) == true;
 
     /// <summary>Whether the node is so new that the cloud may not list its instance yet. It must not be deleted for that.</summary>

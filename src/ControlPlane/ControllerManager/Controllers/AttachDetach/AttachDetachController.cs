@@ -138,7 +138,7 @@ public sealed class AttachDetachController : KeyedController
     private bool HasTimedOut(string name, Node? node, VolumeAttachment attachment)
     {
         var since = _unneeded.GetOrAdd(attachment.Uid, Now);
-        if (node?.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true) return false;
+        if (node is { IsReady: true }) return false;
         if (since + UnmountTimeout <= Now) return true;
         EnqueueAt(name, since + UnmountTimeout);
         return false;
