@@ -52,7 +52,7 @@ groups:
         expr: count(up{job="etcd"}) == 1
         labels: { severity: warning }
         annotations:
-          summary: The store has a single member. If its disk is lost, the cluster is lost.
+          summary: The store has a single member. If its disk is lost, the cluster is lost. The fix creates a new cluster, and deletes all data.
           fix: mk down --wipe && mk up --stores 3
       - alert: ControlPlaneWithoutStandby
         expr: sum by (job) (up{job=~"apiserver|kube-scheduler|kube-controller-manager"}) == 1

@@ -11,7 +11,7 @@ internal sealed record CommandRequest(string Verb, IReadOnlyList<string> Names, 
 
 internal sealed record CommandResult(string Command, int ExitCode, string Output);
 
-/// <summary>Runs the commands of <c>mk</c> that the page shows. Verbs and names are those that <c>mk</c> has told, and no shell is
+/// <summary>Runs the commands of <c>mk</c> that the page shows. Verbs and names are those that <c>mk</c> reported, and no shell is
 /// involved.</summary>
 internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluster, ILogger log) : IDisposable
 {

@@ -18,6 +18,13 @@ const COMMANDS = {
   heal: { text: 'End its faults', when: p => p.reason.includes('mk heal') },
 };
 
+/** These apply to the node of a process, with its containers. */
+const NODE_COMMANDS = {
+  kill: { text: 'Kill its whole node', when: p => p.pid },
+  cut: { text: 'Cut its node off', when: p => p.pid },
+  start: { text: 'Start its node', when: p => !p.pid },
+};
+
 export class Details {
   constructor(root, history, run, close) {
     this.root = root;
@@ -52,13 +59,13 @@ export class Details {
     sync(this.facts, facts(process, this.history), f => f[0], ([name]) => h('div', {}, h('dt', {}, name), h('dd')), (e, f) => setText(e.lastChild, f[1]));
     sync(this.charts, charts(process, this.history), c => c.title, c => h('figure', {}, h('figcaption', {}, c.title), chart()), (e, c) => draw(e.lastChild, c.values));
     const others = view.processes.filter(p => p.name !== this.name).map(p => p.name);
-    sync(this.commands, view.verbs.filter(v => COMMANDS[v]?.when(process)), v => `${v} ${this.name}`, v => this.createCommand(v, others, view.shell));
+    const possible = (commands, name) => view.verbs.filter(verb => commands[verb]?.when(process)).map(verb => ({ verb, name, ...commands[verb] }));
+    sync(this.commands, [...possible(COMMANDS, this.name), ...process.node ? possible(NODE_COMMANDS, `node-${process.node}`) : []],
+      c => `${c.verb} ${c.name}`, c => this.createCommand(c, others, view.shell));
   }
 
   /** The shell is what a user types before `mk`. */
-  createCommand(verb, others, shell) {
-    const { text, hasOther } = COMMANDS[verb];
-    const name = this.name;
+  createCommand({ verb, name, text, hasOther }, others, shell) {
     const code = h('code', {}, `${shell}mk ${verb} ${name}`);
     const choice = hasOther && h('select', {
       'aria-label': 'Cut it off from',
@@ -67,7 +74,7 @@ export class Details {
     const button = h('button', {
       type: 'button', class: 'command', 'data-verb': verb, onclick: async () => {
         button.disabled = true;
-        this.report(name, await this.run(verb, [name], choice?.value || null));
+        this.report(this.name, await this.run(verb, [name], choice?.value || null));
         button.disabled = false;
       },
     }, h('b', {}, text), code);

@@ -16,10 +16,10 @@ export class Status {
   show(view, isPast) {
     const outages = view.problems.filter(p => p.outage);
     set(this.root, 'data-state', outages.length ? 'outage' : view.problems.length ? 'degraded' : 'ok');
-    const state = outages.length ? 'Something does not work' : view.problems.length ? 'Everything works, with less reserve' : 'Everything works';
+    const state = outages.length ? 'Something does not work' : view.problems.length ? 'Everything works, with reduced redundancy' : 'Everything works';
     setText(this.state, isPast ? `${state} (as of ${clock(view.time)})` : state);
     setText(this.titles, view.problems.map(p => `. ${p.title}`).join(''));
-    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view));
+    sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view, isPast));
   }
 
   disconnected(isFinal) {
@@ -33,15 +33,15 @@ export class Status {
   }
 
   create() {
-    const parts = { title: h('strong'), since: h('span', { class: 'since' }), fails: h('dd'), works: h('dd'), code: h('code') };
+    const parts = { title: h('strong'), since: h('span', { class: 'since' }), fails: h('dd'), works: h('dd'), code: h('code'), result: h('output', { 'data-failed': true }) };
     parts.button = h('button', { type: 'button', class: 'command', onclick: () => this.repair(parts) }, h('b', {}, 'Repair it'), parts.code);
     const item = h('li', {}, h('div', {}, parts.title, parts.since),
-      h('dl', {}, h('div', {}, h('dt', {}, 'Does not work'), parts.fails), h('div', {}, h('dt', {}, 'Still works'), parts.works)), parts.button);
+      h('dl', {}, h('div', {}, h('dt', {}, 'Does not work'), parts.fails), h('div', {}, h('dt', {}, 'Still works'), parts.works)), parts.button, parts.result);
     item.parts = parts;
     return item;
   }
 
-  update(item, problem, { time: now, shell }) {
+  update(item, problem, { time: now, shell }, isPast) {
     const { title, since, fails, works, code, button } = item.parts;
     setText(title, problem.title);
     setText(since, `since ${clock(problem.since)}, for ${span((Date.parse(now) - Date.parse(problem.since)) / 1000)}`);
@@ -49,14 +49,16 @@ export class Status {
     setText(works, problem.works);
     setText(code, problem.repair.split(' && ').map(command => shell + command).join(' && '));
     set(item, 'data-outage', problem.outage);
-    button.hidden = !problem.repair;
+    button.hidden = isPast || !problem.repair;
   }
 
-  async repair({ code, button }) {
+  async repair({ code, button, result }) {
     button.disabled = true;
     for (const command of code.textContent.split(' && ')) {
       const [, verb, ...names] = command.slice(command.indexOf('mk ')).split(' ');
-      await this.run(verb, names);
+      const { exitCode, output } = await this.run(verb, names);
+      setText(result, exitCode === 0 ? '' : output);
+      if (exitCode !== 0) break;
     }
     button.disabled = false;
   }

@@ -24,8 +24,9 @@ export class Timeline {
     this.empty = h('p', { class: 'empty' }, 'Nothing has happened yet. Select a box and kill it, or run a drill.');
     this.slider = h('input', { type: 'range', min: '0', max: '0', value: '0', 'aria-label': 'Go back in time', oninput: () => this.slide() });
     this.moment = h('span');
+    this.earlier = h('output');
     root.append(h('header', {}, this.title, this.pauseButton, h('button', { type: 'button', class: 'quiet', onclick: () => this.export() }, 'Export')),
-      h('div', { class: 'past' }, this.slider, this.moment), this.empty, this.list);
+      h('div', { class: 'past' }, this.slider, this.moment), this.earlier, this.empty, this.list);
     this.root = root;
     this.moved();
   }
@@ -45,6 +46,9 @@ export class Timeline {
   pause(isPaused, time = null) {
     this.isPaused = isPaused;
     this.history.goTo(isPaused ? time ?? Date.now() : null);
+    const oldest = this.history.states[0]?.view;
+    setText(this.earlier, time !== null && time < Date.parse(oldest?.time) ? `This page has seen the cluster since ${clock(oldest.time)}. `
+      + `The store knows more: ${oldest.shell}mk get pods -A -o wide --at ${new Date(time).toISOString().slice(0, 19)}Z` : '');
     set(this.pauseButton, 'aria-pressed', String(isPaused));
     setText(this.pauseButton, isPaused ? 'Continue' : 'Pause');
     this.showTitle();

@@ -14,6 +14,7 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
     /// <summary>The commands that <c>mk</c> has for processes.</summary>
     public IReadOnlySet<string> Verbs { get; private set; } = FrozenSet<string>.Empty;
 
+    /// <summary>The names of the processes, and of the nodes, which stand for everything on them.</summary>
     public IReadOnlySet<string> Processes { get; private set; } = FrozenSet<string>.Empty;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -59,7 +60,9 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         using var view = JsonDocument.Parse(line);
         var root = view.RootElement;
         Verbs = root.GetProperty("verbs").EnumerateArray().Select(v => v.GetString()!).ToFrozenSet();
-        Processes = root.GetProperty("processes").EnumerateArray().Select(p => p.GetProperty("name").GetString()!).ToFrozenSet();
+        var processes = root.GetProperty("processes").EnumerateArray().ToList();
+        var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetInt32() : 0).Where(n => n > 0);
+        Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes.Select(n => $"node-{n}")).ToFrozenSet();
         pages.Show("view", line);
         pages.Append([.. root.GetProperty("changes").EnumerateArray().Select(c => c.GetRawText())]);
     }

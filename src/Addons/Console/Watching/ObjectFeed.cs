@@ -37,6 +37,7 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
         void Changed() => changed.Writer.TryWrite(true);
         void Happened(Event happened)
         {
+            if (TimelineEntry.Of(happened) is null) return;
             events.Writer.TryWrite(happened);
             Changed();
         }

@@ -54,9 +54,11 @@ internal sealed class OpenPages
     /// <param name="entries">JSON objects, each on one line.</param>
     public void Append(IReadOnlyCollection<string> entries)
     {
-        if (entries.Count == 0) return;
         lock (_gate)
         {
+            // Faults that still last are reported again whenever the observation starts anew.
+            entries = [.. entries.Where(e => !_timeline.Contains(e))];
+            if (entries.Count == 0) return;
             foreach (var entry in entries) _timeline.Enqueue(entry);
             while (_timeline.Count > MaxEntries) _timeline.Dequeue();
             foreach (var page in _open) page.Add(new Update(TimelineName, Joined(entries)));

@@ -1,12 +1,12 @@
 using System.CommandLine;
 using System.Globalization;
 using MiniKube.Cli.Mk.Drills;
-using MiniKube.Cli.Mk.Drills.Load;
 using MiniKube.Cli.Mk.Drills.Report;
 using MiniKube.Cli.Mk.Drills.Scenarios;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -92,8 +92,13 @@ public static class DrillCommand
         bool isJson, TimeProvider time, CancellationToken cancellationToken)
     {
         var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
+        using var alone = StateLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))
+            ?? throw new CommandException("another drill is running, in a terminal or in the console");
         await using var client = cluster.Connect();
-        var runner = new DrillRunner(cluster, client, text, time) { Progress = (d, step) => json.WriteLine(DrillDocuments.Step(d, step)) };
+        await using var runner = new DrillRunner(cluster, client, text, time)
+        {
+            Progress = (drill, step) => json.WriteLine(DrillDocuments.Step(drill, step)),
+        };
         List<DrillReport> reports = [];
         foreach (var drill in drills)
         {
@@ -110,7 +115,6 @@ public static class DrillCommand
             if (folder is not null) ReportFiles.Write(folder, reports);
         }
 
-        await new DrillWorkload(client, cluster.Spec.Network, time).DeleteAsync(cancellationToken);
         if (reports.Count > 1)
             await text.WriteLineAsync($"\n{reports.Count(r => r.Passed)} of {reports.Count} drills passed");
         if (folder is not null) await text.WriteLineAsync($"Report: {Path.Combine(folder, ReportFiles.Page)}");

@@ -26,18 +26,19 @@ public static class WatchCommand
             if (format is not (null or "json")) throw new CommandException($"unknown output format \"{format}\"; the only one is json");
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             var verbs = result.RootCommandResult.Command.Subcommands.Select(c => c.Name).ToHashSet(StringComparer.Ordinal);
-            var screen = new WatchScreen();
-            // Unlike the console's own stream, this one reports that its reader has ended.
-            await using var standardOutput = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+            await using var client = cluster.Connect();
+            var objects = new WatchedObjects(client, time);
+            var screen = new WatchScreen(objects, cluster.Spec.HasContainers ? ViewDocument.InContainer : "./");
+            Func<ClusterView, string> show = format is null
+                ? screen.Next
+                : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
+            var loops = new LoopGroup(time).Add("views", stop => PrintAsync(new ClusterObserver(cluster, time), show, stop));
+            if (format is null) loops.Add("objects", objects.RunAsync);
             try
             {
-                await new ClusterObserver(cluster, time).RunAsync(async (view, stop) =>
-                {
-                    var text = format is null ? screen.Next(view) : ViewDocument.Of(view, verbs, cluster.Spec.HasContainers) + "\n";
-                    await standardOutput.WriteAsync(Encoding.UTF8.GetBytes(text), stop);
-                }, cancellationToken);
+                await loops.RunAsync(cancellationToken);
             }
-            catch (LoopException e) when (e.InnerException is IOException)
+            catch (LoopException e) when (e.GetBaseException() is IOException)
             {
                 // Nobody reads it any more.
             }
@@ -45,5 +46,12 @@ public static class WatchCommand
             return 0;
         });
         return command;
+    }
+
+    private static async Task PrintAsync(ClusterObserver observer, Func<ClusterView, string> show, CancellationToken cancellationToken)
+    {
+        // Unlike the console's own stream, this one reports that its reader has ended.
+        await using var output = new FileStream(new SafeFileHandle(1, ownsHandle: false), FileAccess.Write, bufferSize: 0);
+        await observer.RunAsync(async (view, stop) => await output.WriteAsync(Encoding.UTF8.GetBytes(show(view)), stop), cancellationToken);
     }
 }

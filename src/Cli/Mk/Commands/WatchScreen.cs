@@ -5,16 +5,17 @@ using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Cli.Mk.Commands;
 
-/// <summary>What <c>mk watch</c> shows in a terminal: problems, processes, and the latest entries of the timeline.</summary>
-internal sealed class WatchScreen
+/// <summary>What <c>mk watch</c> shows in a terminal: problems, processes, nodes, and the latest entries of the timeline.</summary>
+/// <param name="shell">What a user types before <c>mk</c>.</param>
+internal sealed class WatchScreen(WatchedObjects objects, string shell)
 {
     private const string ClearScreen = "\u001b[H\u001b[2J";
-    private const int Entries = 12;
+    private const int Entries = 10;
     private readonly Queue<Change> _latest = [];
 
     public string Next(ClusterView view)
     {
-        foreach (var change in view.Changes) _latest.Enqueue(change);
+        foreach (var change in view.Changes.Concat(objects.Evictions())) _latest.Enqueue(change);
         while (_latest.Count > Entries) _latest.Dequeue();
         var text = new StringBuilder();
         if (view.Problems.Count == 0) text.Append("Everything works.\n");
@@ -22,10 +23,11 @@ internal sealed class WatchScreen
         {
             text.Append(CultureInfo.InvariantCulture, $"{problem.Title}, for {Age.Short(view.Time - problem.Since)}.\n");
             text.Append(CultureInfo.InvariantCulture, $"  does not work:  {problem.Fails}\n  still works:    {problem.Works}\n");
-            if (problem.Repair.Length > 0) text.Append(CultureInfo.InvariantCulture, $"  to repair it:   ./{problem.Repair}\n");
+            if (problem.Repair.Length > 0)
+                text.Append("  to repair it:   ").AppendJoin(" && ", problem.Repair.Split(" && ").Select(c => shell + c)).Append('\n');
         }
 
-        text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n');
+        text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n').Append(objects.Text()).Append('\n');
         foreach (var change in _latest) text.Append(CultureInfo.InvariantCulture, $"{change.Time.ToLocalTime():HH:mm:ss}  {change.Text}\n");
         return ClearScreen + TerminalText.Escape(text.ToString());
     }

@@ -58,8 +58,7 @@ internal static class FactsReader
             var metrics = new MetricsText(Encoding.UTF8.GetString(response.EnsureSuccess().Body));
             return (new ApiFacts
             {
-                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets")
-                    ?? (await ListAsync<Secret>()).Count), // an older server
+                UnencryptedSecrets = (int)(metrics.Sum("mk_apiserver_unencrypted_secrets") ?? 0),
                 UndecryptableObjects = (int)(metrics.Sum("mk_apiserver_undecryptable_objects") ?? 0),
                 Pods = await ListAsync<Pod>(),
                 ConfigMaps = await ListAsync<ConfigMap>(),

@@ -7,13 +7,15 @@ using MiniKube.Machinery.Cluster;
 namespace MiniKube.Cli.Mk.Drills;
 
 /// <summary>Runs a drill from a healthy cluster to a healthy cluster, under load, and judges it.</summary>
-public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWriter output, TimeProvider time)
+public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWriter output, TimeProvider time) : IAsyncDisposable
 {
     private static readonly TimeSpan RepairLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long the load runs before the first fault and after the last repair, for comparison.</summary>
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
+
+    private readonly DrillWorkload _workload = new(client, cluster.Spec.Network, time);
 
     /// <summary>Gets each step at the time when it is printed.</summary>
     public Action<Drill, TimelineEvent>? Progress { get; init; }
@@ -23,7 +25,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     {
         await output.WriteLineAsync(DrillText.Introduction(drill));
         await RequireHealthyAsync(cancellationToken);
-        var service = await new DrillWorkload(client, cluster.Spec.Network, time).EnsureAsync(cancellationToken);
+        var service = await _workload.EnsureAsync(cancellationToken);
         var before = await PodAudit.ReadAsync(client, cancellationToken);
         var startedAt = time.GetUtcNow();
         var timeline = new Timeline(time, e =>
@@ -55,6 +57,8 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
             RestartedPods = PodAudit.Compare(before, await PodAudit.ReadAsync(client, cancellationToken), run.LostNodes),
         };
     }
+
+    public ValueTask DisposeAsync() => _workload.DisposeAsync();
 
     /// <summary>The first step that fails ends the steps, because the following ones depend on it.</summary>
     private async Task StepsAsync(Drill drill, DrillRun run, Timeline timeline)

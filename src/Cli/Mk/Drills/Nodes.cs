@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -10,7 +11,7 @@ internal static class Nodes
     public static async Task<IReadOnlyList<string>> NotReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
     [
         .. (await client.Resource<Node>().ListAsync(null, null, cancellationToken)).Items
-            .Where(n => n.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) != true)
+            .Where(n => !n.IsReady)
             .Select(n => n.Name),
     ];
 }

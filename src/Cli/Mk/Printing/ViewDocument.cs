@@ -8,6 +8,9 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>The JSON documents of <c>mk watch -o json</c>.</summary>
 internal static class ViewDocument
 {
+    /// <summary>What a user of <c>docker compose</c> types before <c>mk</c>.</summary>
+    public const string InContainer = "docker compose exec console ";
+
     /// <summary>The commands that break or repair a process. Those that this program does not have are left out.</summary>
     private static readonly string[] Verbs = ["kill", "pause", "resume", "stop", "start", "cut", "fill-disk", "slow-disk", "heal"];
 
@@ -17,7 +20,7 @@ internal static class ViewDocument
     public static string Of(ClusterView view, IReadOnlySet<string> commands, bool hasContainers) => new JsonObject
     {
         ["time"] = view.Time,
-        ["shell"] = hasContainers ? "docker compose exec console " : "",
+        ["shell"] = hasContainers ? InContainer : "",
         ["verbs"] = Array(Verbs.Where(commands.Contains), v => v),
         ["processes"] = Array(view.Processes, Process),
         ["connections"] = Array(view.Connections, c => new JsonObject { ["from"] = c.From, ["to"] = c.To, ["count"] = c.Count }),

@@ -150,8 +150,9 @@ public sealed class ClusterFaults
         if (faults.Count == 0) File.Delete(RecordFile);
         else
         {
+            Fault[] dated = [.. faults.Select(f => f with { Since = f.Since ?? _time.GetUtcNow() })];
             // Other programs may read it at any time.
-            File.WriteAllText(RecordFile + ".tmp", JsonSerializer.Serialize([.. faults], ClusterJson.Default.FaultArray) + "\n");
+            File.WriteAllText(RecordFile + ".tmp", JsonSerializer.Serialize(dated, ClusterJson.Default.FaultArray) + "\n");
             File.Move(RecordFile + ".tmp", RecordFile, overwrite: true);
         }
     }

@@ -16,6 +16,13 @@ public enum FaultKind
 /// <param name="From">The only process that the target is cut off from; null for all others.</param>
 public sealed record Fault(FaultKind Kind, string Target, string? From = null)
 {
+    /// <summary>When it began. It is not part of the fault's identity.</summary>
+    public DateTimeOffset? Since { get; init; }
+
+    public bool Equals(Fault? other) => (Kind, Target, From) == (other?.Kind, other?.Target, other?.From);
+
+    public override int GetHashCode() => HashCode.Combine(Kind, Target, From);
+
     public bool Affects(string name) => name == Target || name == From;
 
     /// <summary>The name under which the fault affects a process: its own, or that of its node. Null if it does not.</summary>
@@ -25,11 +32,13 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
         : null;
 
     /// <summary>The fault as the process sees it, and the command that ends it.</summary>
-    public string Describe(string name) => Kind switch
+    public string Describe(string name) => $"{Symptom(name)}; end it with `mk heal {name}`";
+
+    public string Symptom(string name) => Kind switch
     {
         FaultKind.FullDisk => "its disk is full",
         FaultKind.SlowDisk => "its disk is slow",
         _ when From is null => "cut off from all other processes",
         _ => $"cut off from {(name == Target ? From : Target)}",
-    } + $"; end it with `mk heal {name}`";
+    };
 }

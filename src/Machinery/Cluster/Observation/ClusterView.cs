@@ -24,16 +24,16 @@ public sealed record Problem(string Title, string Fails, string Works, string Re
     /// <summary>Tells problems of different processes apart, while the title may change.</summary>
     public required string Id { get; init; }
 
-    /// <summary>Whether something does not work. Otherwise only the reserve is used up.</summary>
+    /// <summary>Whether something does not work. Otherwise there is only less redundancy.</summary>
     public bool IsOutage { get; init; }
 
-    /// <summary>When it was first seen.</summary>
+    /// <summary>When it was caused, if that is known; otherwise when it was first seen.</summary>
     public DateTimeOffset Since { get; init; }
 }
 
 public enum ChangeKind
 {
-    /// <summary>A process was paused, or stopped on purpose.</summary>
+    /// <summary>A process was paused, stopped, cut off or given a faulty disk on purpose.</summary>
     Fault,
 
     /// <summary>A process has ended by itself.</summary>

@@ -6,6 +6,7 @@ namespace MiniKube.Machinery.Cluster.Observation;
 /// <summary>Explains the state of the processes: what does not work, what still does, and which command repairs it.</summary>
 public static class Problems
 {
+    private const string Frozen = "All writes are refused. Nothing is scheduled, scaled, rolled out or replaced.";
     private const string PodsContinue = "Pods and their traffic continue, and kubelets restart crashed containers.";
 
     /// <summary>The most severe first.</summary>
@@ -27,8 +28,21 @@ public static class Problems
     }
 
     /// <summary>The problems of what every change needs: the store, the API servers and their load balancer.</summary>
-    public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes) =>
-        [.. new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>()];
+    public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes)
+    {
+        var found = new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>().ToList();
+        return found.Exists(p => p.IsOutage) || Connection(processes) is not { } lost ? found : [lost, .. found];
+    }
+
+    /// <summary>The store and an API server work, but not with each other.</summary>
+    private static Problem? Connection(IReadOnlyList<ProcessStatus> processes)
+    {
+        var servers = Of(processes, ProcessKind.ApiServer).Where(s => !IsDown(s)).ToList();
+        if (servers.Count == 0 || !servers.TrueForAll(s => s.Reason.Contains("[-]etcd", StringComparison.Ordinal))) return null;
+        return new Problem("No API server can use the store", Frozen, "API servers answer reads from their caches. " + PodsContinue,
+            Command("heal", [.. servers.Where(s => s.Faults.Count > 0)]))
+        { Id = "connection", Since = CausedAt(servers), IsOutage = true };
+    }
 
     /// <summary>All members report the alarm, whichever of them has raised it.</summary>
     private static Problem? Space(IReadOnlyList<ProcessStatus> processes)
@@ -37,9 +51,9 @@ public static class Problems
         if (!members.Any(m => m.Reason.Contains("ALARM NOSPACE", StringComparison.Ordinal))) return null;
         var filled = members.Where(m => m.Reason.Contains("its disk is full", StringComparison.Ordinal)).ToList();
         return new Problem("The store is out of space: it has raised the alarm NOSPACE",
-            "All writes are refused. Nothing is scheduled, scaled, rolled out or replaced.",
+            Frozen,
             "Reads, so kubectl get and dashboards look as usual. " + PodsContinue, Command("heal", filled))
-        { Id = "space", IsOutage = true };
+        { Id = "space", Since = CausedAt(filled), IsOutage = true };
     }
 
     private static Problem? Store(IReadOnlyList<ProcessStatus> processes)
@@ -49,9 +63,9 @@ public static class Problems
         var (alive, majority) = (members.Count - down.Count, (members.Count / 2) + 1);
         if (alive < majority)
             return new Problem($"The store has no quorum: {alive} of {members.Count} members respond, and {majority} are required",
-                "All writes are refused. Nothing is scheduled, scaled, rolled out or replaced.",
+                Frozen,
                 "API servers answer reads from their caches. " + PodsContinue, Repair(down))
-            { Id = "store", IsOutage = true };
+            { Id = "store", Since = CausedAt(down), IsOutage = true };
         if (members.Except(down).All(m => m.Role.StartsWith("no leader", StringComparison.Ordinal)))
             return new Problem("The store has no leader: its members hold an election", "Writes wait until it is over.",
                 "Reads. " + PodsContinue, "")
@@ -61,7 +75,7 @@ public static class Problems
         return new Problem($"{Names(down)} {(down.Count == 1 ? "does" : "do")} not respond",
             left == 0 ? "Nothing yet. If one more member fails, all writes are refused." : "Nothing yet.",
             $"Everything: {alive} of {members.Count} members are a majority.", Repair(down))
-        { Id = "store" };
+        { Id = "store", Since = CausedAt(down) };
     }
 
     private static Problem? Api(IReadOnlyList<ProcessStatus> processes)
@@ -72,10 +86,10 @@ public static class Problems
         return down.Count == servers.Count
             ? new Problem("No API server responds", "kubectl and all controllers. Nothing in the cluster can be read or changed.",
                 PodsContinue, Repair(down))
-            { Id = "api", IsOutage = true }
+            { Id = "api", Since = CausedAt(down), IsOutage = true }
             : new Problem($"{Names(down)} {(down.Count == 1 ? "does" : "do")} not respond", "Nothing.",
                 $"Everything: {Names(servers.Except(down))} serves all clients.", Repair(down))
-            { Id = "api" };
+            { Id = "api", Since = CausedAt(down) };
     }
 
     private static Problem? LoadBalancer(IReadOnlyList<ProcessStatus> processes)
@@ -85,7 +99,7 @@ public static class Problems
         var down = Of(processes, ProcessKind.LoadBalancer).Where(p => hasServer ? IsDown(p) : p.State != "running").ToList();
         return down.Count == 0 ? null : new Problem("The load balancer does not respond",
             "kubectl and all controllers: they reach the API servers through it only.", PodsContinue, Repair(down))
-        { Id = "load-balancer", IsOutage = true };
+        { Id = "load-balancer", Since = CausedAt(down), IsOutage = true };
     }
 
     private static Problem? Leader(IReadOnlyList<ProcessStatus> processes, ProcessKind kind, string name, string fails)
@@ -96,12 +110,12 @@ public static class Problems
         if (candidates.Any(c => c.IsLeader))
             return down.Count == 0 ? null : new Problem($"{Names(down)} {(down.Count == 1 ? "does" : "do")} not respond", "Nothing.",
                 $"Everything: {Names(candidates.Where(c => c.IsLeader))} leads.", Repair(down))
-            { Id = name };
+            { Id = name, Since = CausedAt(down) };
         if (candidates.Except(down).Any(c => c.Role.Length == 0)) return null; // Roles are unknown for a moment after the start.
         return new Problem(
             down.Count == candidates.Count ? $"No {name} responds" : $"No {name} leads: a standby takes over when the Lease has expired",
             fails, "Reads and writes of the API. " + PodsContinue, down.Count == candidates.Count ? Repair(down) : "")
-        { Id = name, IsOutage = true };
+        { Id = name, Since = CausedAt(down), IsOutage = true };
     }
 
     private static Problem OnNode(ProcessStatus process)
@@ -117,7 +131,7 @@ public static class Problems
             _ => ($"No container of {node} is started or stopped, and its logs cannot be read.", "Running containers and their traffic."),
         };
         return new Problem($"{process.Process.Name} does not respond", fails, works, Repair([process]))
-        { Id = process.Process.Name, IsOutage = true };
+        { Id = process.Process.Name, Since = CausedAt([process]), IsOutage = true };
     }
 
     /// <summary>An API server without its store still answers reads, so it counts as responding.</summary>
@@ -132,7 +146,14 @@ public static class Problems
 
     private static string Names(IEnumerable<ProcessStatus> processes) => string.Join(" and ", processes.Select(p => p.Process.Name));
 
-    /// <summary>A process that hangs although it runs has to be found out about: no command repairs it for certain.</summary>
+    /// <summary>When <c>mk</c> has broken the last of them. The default value if it has not broken all.</summary>
+    private static DateTimeOffset CausedAt(IReadOnlyList<ProcessStatus> broken)
+    {
+        var times = broken.Select(p => p.StateSince ?? p.Faults.Max(f => f.Since)).ToList();
+        return times.Contains(null) ? default : times.Max() ?? default;
+    }
+
+    /// <summary>A process that hangs although it runs needs investigation: no command repairs it for certain.</summary>
     private static string Repair(IReadOnlyList<ProcessStatus> down) => string.Join(" && ", new[]
     {
         Command("start", [.. down.Where(p => p.State is "stopped" or "failed" or "absent")]),

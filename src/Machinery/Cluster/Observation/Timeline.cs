@@ -3,7 +3,8 @@ using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Observation;
 
-/// <summary>Derives from successive states what has happened. The first state is the one that all others are compared with.</summary>
+/// <summary>Derives from successive states what has happened. Of the time before the first state, only what <c>mk</c> has
+/// broken is known.</summary>
 internal sealed class Timeline
 {
     /// <summary>While writes are refused, there is one entry for each process in this time.</summary>
@@ -20,13 +21,15 @@ internal sealed class Timeline
         DateTimeOffset time, IReadOnlyList<ProcessStatus> processes)
     {
         List<Change> changes = [.. processes.SelectMany(p => OfProcess(time, p))];
-        var problems = Problems.Find(processes).Select(p => p with { Since = Known(p)?.Since ?? time }).ToList();
+        var problems = Problems.Find(processes).Select(p => p with { Since = Known(p)?.Since ?? FirstSeen(p) }).ToList();
         changes.AddRange(Outages(time, problems));
         _problems = problems.ToDictionary(p => p.Id);
         foreach (var process in processes) _last[process.Process.Name] = process;
-        if (_hasBegun) return (problems, changes);
+        if (!_hasBegun) changes = [.. changes.Where(c => c.Kind == ChangeKind.Fault).OrderBy(c => c.Time)];
         _hasBegun = true;
-        return (problems, []);
+        return (problems, changes);
+
+        DateTimeOffset FirstSeen(Problem problem) => _hasBegun || problem.Since == default ? time : problem.Since;
     }
 
     /// <summary>The same problem as it was last seen. One that gets worse is another one.</summary>
@@ -36,15 +39,15 @@ internal sealed class Timeline
     private IEnumerable<Change> OfProcess(DateTimeOffset time, ProcessStatus now)
     {
         var name = now.Process.Name;
-        if (_last.TryGetValue(name, out var before))
-        {
-            if (Movement(before, now) is { } moved) yield return new Change(time, moved.Kind, name, moved.Text);
-            else if (now.State == "running" && before.Pid == now.Pid && before.IsHealthy != now.IsHealthy)
-                yield return new Change(time, ChangeKind.Health, name,
-                    now.IsHealthy ? $"{name} is healthy again" : $"{name}: {now.Reason}");
-        }
+        var before = _last.GetValueOrDefault(name) ?? now with { State = now.StateSince is null ? now.State : "running", Faults = [] };
+        var faults = now.Faults.Except(before.Faults).ToList();
+        foreach (var fault in faults)
+            yield return new Change(fault.Since ?? time, ChangeKind.Fault, name, $"{name}: {fault.Symptom(name)}");
+        if (Movement(before, now) is { } moved) yield return new Change(now.StateSince ?? time, moved.Kind, name, moved.Text);
+        else if (faults.Count == 0 && now.State == "running" && before.Pid == now.Pid && before.IsHealthy != now.IsHealthy)
+            yield return new Change(time, ChangeKind.Health, name, now.IsHealthy ? $"{name} is healthy again" : $"{name}: {now.Reason}");
 
-        if (before is not null && HasLeader(before) && HasNoLeader(now))
+        if (HasLeader(before) && HasNoLeader(now))
             yield return new Change(time, ChangeKind.Election, name, $"{name} sees {now.Role}");
         if (now.IsLeader && IsNew(now))
         {

@@ -32,6 +32,12 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// <summary>Whether the process was stopped on purpose. It is then not restarted until <see cref="StartAsync"/>.</summary>
     public bool IsStopped => File.Exists(StoppedFile);
 
+    /// <summary>When it was killed or stopped on purpose; null if it was not.</summary>
+    public DateTimeOffset? StoppedAt => WrittenAt(StoppedFile);
+
+    /// <summary>When it was last paused by <see cref="Pause"/>; null if it has been resumed.</summary>
+    public DateTimeOffset? PausedAt => WrittenAt(PausedFile);
+
     /// <summary>Null if the cluster has no containers.</summary>
     internal ClusterContainer? Container { get; } = spec.Container is { } name ? new ClusterContainer(name, paths, time) : null;
 
@@ -40,6 +46,8 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     private string RecordFile => Path.Combine(RunFolder, Name + ".json");
 
     private string StoppedFile => Path.Combine(RunFolder, Name + ".stopped");
+
+    private string PausedFile => Path.Combine(RunFolder, Name + ".paused");
 
     /// <summary>The running process, or null. A paused process counts as running.</summary>
     public ProcessStat? Find() => _finder.Find(ReadRecord());
@@ -102,10 +110,18 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// <summary>
     /// Freezes the process: it keeps its memory and connections and responds to nothing. Returns false if it was not running.
     /// </summary>
-    public bool Pause() => Send(Signal.Stop);
+    public bool Pause()
+    {
+        if (Find() is { IsPaused: false }) File.WriteAllText(PausedFile, "");
+        return Send(Signal.Stop);
+    }
 
     /// <summary>Continues a paused process. Returns false if it was not running.</summary>
-    public bool Resume() => Send(Signal.Continue);
+    public bool Resume()
+    {
+        if (File.Exists(PausedFile)) File.Delete(PausedFile);
+        return Send(Signal.Continue);
+    }
 
     /// <summary>
     /// Sends any signal. A process that ends of it is restarted, as after a failure. Returns false if it was not running.
@@ -143,6 +159,8 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// Deletes the record of a process that has ended. That it was stopped stays noted, because its shell may not have looked yet.
     /// </summary>
     internal void Forget() => File.Delete(RecordFile);
+
+    private static DateTimeOffset? WrittenAt(string file) => new FileInfo(file) is { Exists: true } found ? found.LastWriteTimeUtc : null;
 
     private async Task LaunchAsync(ProcessRecord? failed, CancellationToken cancellationToken)
     {

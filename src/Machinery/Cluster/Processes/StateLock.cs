@@ -1,7 +1,7 @@
 namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>A lock between programs that change the same cluster: a file that only one of them can open.</summary>
-internal static class StateLock
+public static class StateLock
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
@@ -10,14 +10,21 @@ internal static class StateLock
     {
         while (true)
         {
-            try
-            {
-                return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            }
-            catch (IOException e) when (e is not DirectoryNotFoundException)
-            {
-                await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
-            }
+            if (TryTake(file) is { } taken) return taken;
+            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Null if another program has the lock.</summary>
+    public static IDisposable? TryTake(string file)
+    {
+        try
+        {
+            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException e) when (e is not DirectoryNotFoundException)
+        {
+            return null;
         }
     }
 }

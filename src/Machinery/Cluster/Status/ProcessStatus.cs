@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using MiniKube.Machinery.Cluster.Faults;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Status;
@@ -15,6 +16,12 @@ public sealed record ProcessStatus
     /// <c>running</c>, <c>paused</c>, <c>stopped</c> (on purpose), <c>failed</c> (ended by itself) or <c>absent</c> (never started).
     /// </summary>
     public required string State { get; init; }
+
+    /// <summary>When <c>mk</c> has stopped or paused it; null in other states.</summary>
+    public DateTimeOffset? StateSince { get; init; }
+
+    /// <summary>The cuts and disk faults that affect it while it runs.</summary>
+    public IReadOnlyList<Fault> Faults { get; init; } = [];
 
     public TimeSpan? Uptime { get; init; }
 

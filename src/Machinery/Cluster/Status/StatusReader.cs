@@ -41,8 +41,10 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
     /// <param name="now">Null if it is not running.</param>
     /// <param name="problem">Why it is not healthy; null if it is.</param>
     internal static ProcessStatus Describe(ClusterProcess process, ProcessStat? now, string? problem, IReadOnlyList<Fault> faults,
-        string role, DateTimeOffset at) =>
-            now is null ? Ended(process) : Running(process, now, Reasons(process, now, problem, faults), role, at);
+        string role, DateTimeOffset at) => now is null ? Ended(process)
+            : Running(process, now, Reasons(process, now, problem, faults), role, at)
+                with
+            { Faults = [.. faults.Where(f => f.AffectedName(process.Spec) is not null)] };
 
     /// <summary>Percent of one core; null if it is not the same process, or there was no time in between.</summary>
     internal static double? CpuPercent(ProcessStat? before, ProcessStat? now, TimeSpan span) =>
@@ -58,6 +60,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
         {
             Process = process.Spec,
             State = record is null ? "absent" : process.IsStopped ? "stopped" : "failed",
+            StateSince = process.StoppedAt,
             Restarts = record?.Restarts ?? 0,
             Reason = failed
                 ? $"{record!.Failure}; restarting within {record.Pause.TotalSeconds:0}s"
@@ -75,6 +78,7 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
             Process = process.Spec,
             Pid = now.Pid,
             State = now.IsPaused ? "paused" : "running",
+            StateSince = now.IsPaused ? process.PausedAt : null,
             Uptime = at - record?.StartedAt,
             Restarts = record?.Restarts ?? 0,
             LastFailure = record?.Failure ?? "",

@@ -18,11 +18,13 @@ public sealed class DiffCommand(TimeProvider time)
     private readonly Option<string?> _to = new("--to") { Description = "the moment to compare with (default: now)", HelpName = "WHEN" };
     private readonly Option<bool> _everywhere = new("--all-namespaces", "-A") { Description = "compare the objects of all namespaces" };
     private readonly Option<bool> _summary = new("--summary") { Description = "only list the objects that differ" };
+    private bool _isIncomplete;
 
     public static Command Build(TimeProvider time)
     {
         var diff = new DiffCommand(time);
-        var command = new Command("diff", "Show how objects have changed since an earlier moment; the exit code is 1 if any has")
+        var command = new Command("diff",
+            "Show how objects have changed since an earlier moment; the exit code is 1 if any has, 2 if some are forbidden")
         {
             diff._words, diff._from, diff._to, diff._everywhere, diff._summary,
         };
@@ -43,11 +45,11 @@ public sealed class DiffCommand(TimeProvider time)
                 .Select(diff => (target.Type.Named(diff.Name), diff)));
 
         await Console.Error.WriteLineAsync(changes.Count == 0 ? $"No changes from {from} to {to}." : $"From {from} to {to}:");
-        if (changes.Count == 0) return 0;
+        if (changes.Count == 0) return _isIncomplete ? 2 : 0;
         await Console.Out.WriteAsync(arguments.GetValue(_summary)
             ? TextTable.Format(["NAMESPACE", "NAME", "CHANGE"], changes.Select(c => new[] { c.Diff.Namespace, c.Name, c.Diff.Change }))
             : string.Concat(changes.Select(c => c.Diff.Unified($"{Title(c)}\t{from}", $"{Title(c)}\t{to}"))));
-        return 1;
+        return _isIncomplete ? 2 : 1;
     }
 
     private static string Title((string Name, ObjectDiff Diff) change) => $"{change.Diff.Namespace}/{change.Name}".TrimStart('/');
@@ -59,7 +61,7 @@ public sealed class DiffCommand(TimeProvider time)
             : catalog.All.Where(t => t.Verbs.Contains("watch") && !Noisy.Contains(t.Plural)).DistinctBy(t => (t.Group, t.Plural))
                 .Select(t => new ResourceTarget(t, null));
 
-    private static async Task<IEnumerable<ObjectDiff>> CompareAsync(ApiSession session, ResourceTarget target, string? ns,
+    private async Task<IEnumerable<ObjectDiff>> CompareAsync(ApiSession session, ResourceTarget target, string? ns,
         (Moment From, Moment To) span, CancellationToken cancellationToken)
     {
         var path = Moment.PathOf(target, ns);
@@ -72,6 +74,7 @@ public sealed class DiffCommand(TimeProvider time)
         catch (StatusException e) when (e.Code == 403)
         {
             await Console.Error.WriteLineAsync(ErrorText.Of(e));
+            _isIncomplete = true;
             return [];
         }
     }

@@ -27,7 +27,9 @@ internal static class ControlPlaneChecks
     {
         if (facts.Processes.Count(p => p.Process.Kind == ProcessKind.Store) > 1) yield break;
         yield return new Finding(Severity.Warning, "the store has a single member",
-            "If its disk is lost, the cluster is lost. While it is down, nothing can be changed.", "mk down --wipe && mk up --stores 3");
+            "If its disk is lost, the cluster is lost. While it is down, nothing can be changed. The number of members is chosen when a "
+                + "cluster is created, so this fix deletes all its data.",
+            "mk down --wipe && mk up --stores 3");
     }
 
     public static IEnumerable<Finding> HasStandby(Facts facts) => facts.Processes

@@ -35,7 +35,7 @@ internal static class WorkloadChecks
             .ToList();
         if (without.Count == 0) yield break;
         yield return new Finding(Severity.Warning, $"{without.Count} pods do not request CPU and memory: {Names(without)}",
-            "The scheduler takes them for free, so it may put too many on one node; they are the first to be killed there.",
+            "The scheduler assumes that they need nothing, and may put too many on one node. They are the first to be killed there.",
             WorkloadOf(without[0]) is { } workload
                 ? $"kubectl set resources {workload} -n {without[0].Namespace} --requests=cpu=100m,memory=64Mi"
                 : $"add resources.requests to the containers of {without[0].Key}, and create it again");

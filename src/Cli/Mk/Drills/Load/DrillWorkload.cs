@@ -11,7 +11,7 @@ using MiniKube.Machinery.Cluster;
 namespace MiniKube.Cli.Mk.Drills.Load;
 
 /// <summary>The objects that drills work with, in a namespace of their own: three web servers behind a Service.</summary>
-internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, TimeProvider time)
+internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, TimeProvider time) : IAsyncDisposable
 {
     public const string Namespace = "mk-drill";
 
@@ -103,8 +103,17 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
     }
 
     /// <summary>Deletes the namespace, and does not wait for it.</summary>
-    public Task DeleteAsync(CancellationToken cancellationToken) =>
-        client.Resource<Namespace>().DeleteAsync(null, Namespace, null, cancellationToken);
+    public async ValueTask DisposeAsync()
+    {
+        try
+        {
+            await client.Resource<Namespace>().DeleteAsync(null, Namespace, null, CancellationToken.None);
+        }
+        catch (Exception e) when (e is StatusException or HttpRequestException)
+        {
+            // It was not created, or the cluster has not recovered. The next drill uses what is left.
+        }
+    }
 
     /// <summary>The proxies may not know the pods yet, or only some of them.</summary>
     private static async Task<bool> RespondsAsync(Uri url, CancellationToken cancellationToken)

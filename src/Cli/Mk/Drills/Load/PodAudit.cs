@@ -5,7 +5,7 @@ using MiniKube.Machinery.Client.Rest;
 namespace MiniKube.Cli.Mk.Drills.Load;
 
 /// <param name="Restarts">Of all its containers.</param>
-public sealed record AuditedPod(string Uid, string Name, string Node, int Restarts);
+public sealed record AuditedPod(string Uid, string Name, string Node, long Restarts);
 
 /// <summary>Finds pods that were restarted or replaced although nothing was wrong with them.</summary>
 public static class PodAudit
@@ -17,7 +17,7 @@ public static class PodAudit
             cancellationToken);
         var system = await client.Resource<Pod>().ListAsync("kube-system", null, cancellationToken);
         return [.. service.Items.Concat(system.Items).Where(p => p.Metadata?.DeletionTimestamp is null).Select(p => new AuditedPod(
-            p.Metadata!.Uid!, p.Name, p.Spec?.NodeName ?? "", p.Status?.ContainerStatuses?.Sum(c => c.RestartCount) ?? 0))];
+            p.Metadata!.Uid!, p.Name, p.Spec?.NodeName ?? "", p.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0))];
     }
 
     /// <param name="lostNodes">Nodes whose pods had to be replaced.</param>

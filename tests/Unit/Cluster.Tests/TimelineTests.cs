@@ -1,0 +1,45 @@
+using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Cluster.Observation;
+using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Cluster.Status;
+
+namespace MiniKube.Cluster.Tests;
+
+public sealed class TimelineTests
+{
+    private static readonly DateTimeOffset Noon = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void What_was_broken_before_the_first_look_is_shown_with_its_time()
+    {
+        var cut = new Fault(FaultKind.Cut, "store-2") { Since = Noon.AddMinutes(1) };
+        var (problems, changes) = new Timeline().Next(Noon.AddMinutes(10),
+        [
+            Running("store-1", ProcessKind.Store) with { State = "stopped", StateSince = Noon },
+            Running("store-2", ProcessKind.Store) with { Faults = [cut], Reason = cut.Describe("store-2") },
+            Running("store-3", ProcessKind.Store),
+        ]);
+
+        Assert.Equal((true, cut.Since), (problems[0].IsOutage, problems[0].Since));
+        Assert.Equal([(Noon, "store-1 was killed or stopped"), (Noon.AddMinutes(1), "store-2: cut off from all other processes")],
+            changes.Select(c => (c.Time, c.Text)));
+    }
+
+    [Fact]
+    public void Servers_that_cannot_reach_a_healthy_store_are_an_outage()
+    {
+        var server = Running("apiserver-1", ProcessKind.ApiServer) with
+        {
+            Faults = [new Fault(FaultKind.Cut, "apiserver-1", "store-1")],
+            Reason = "health check failed with status 500: [-]etcd failed",
+        };
+        var problem = Assert.Single(Problems.OfApi([Running("store-1", ProcessKind.Store), server]));
+        Assert.Equal(("No API server can use the store", "mk heal apiserver-1"), (problem.Title, problem.Repair));
+    }
+
+    private static ProcessStatus Running(string name, ProcessKind kind) => new()
+    {
+        Process = new ProcessSpec { Name = name, Kind = kind, FileName = name, Arguments = [], Address = "", LogFile = name },
+        State = "running",
+    };
+}
