@@ -46,7 +46,7 @@ run_tool() { # project folder, program, arguments
 case "${1:-}" in
   test) exec "$here/tests/run" "${@:2}" ;;
   bench)
-    case "${2:-}" in cluster | store) build ;; esac
+    case "${2:-}" in apiserver | cluster | store) build ;; esac
     run_tool Benchmarks Benchmarks/release/mk-bench "${@:2}"
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;

@@ -1,0 +1,143 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using MiniKube.Benchmarks.Store.Load;
+
+namespace MiniKube.Benchmarks.Api;
+
+/// <summary>One number of the table.</summary>
+/// <param name="Unit">Rates end in <c>/s</c>, and more is better. Of the others, less is.</param>
+internal sealed record ApiResult(string Name, double Value, string Unit);
+
+/// <summary>The rows of <c>mk bench apiserver</c>, for one server.</summary>
+internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan duration)
+{
+    private const int Clients = 50;
+    private const int ListedPods = 5000;
+    private const int Watchers = 1000;
+    private const int WatchedWrites = 200;
+    private const int Definitions = 1000;
+    private const string Listed = "/api/v1/namespaces/listed/pods";
+    private const string Created = "/api/v1/namespaces/created/pods";
+    private int _next;
+
+    public async IAsyncEnumerable<ApiResult> RunAsync()
+    {
+        await server.StartAsync();
+        yield return new("ready after a restart", await server.StartAsync(), "s");
+        foreach (var ns in (string[])["listed", "created"]) await CreateNamespaceAsync(ns);
+        await EachAsync(ListedPods, i => server.SendAsync(HttpMethod.Post, Listed, Pod(i)));
+        yield return await RateAsync("get", Clients, i => server.SendAsync(HttpMethod.Get, $"{Listed}/p{i % ListedPods}"));
+        yield return await RateAsync($"list of {ListedPods}", 2, _ => server.SendAsync(HttpMethod.Get, Listed));
+        yield return await RateAsync("list by selector", 4, _ => server.SendAsync(HttpMethod.Get, Listed + "?labelSelector=group%3Dg7"));
+        yield return await RateAsync("list in pages of 500", 2, _ => PagesAsync());
+        yield return await RateAsync("patch", Clients, i => StampAsync(i % ListedPods, i));
+        var events = await WatchAsync();
+        yield return new($"events to {Watchers} watchers", events.Rate, "/s");
+        yield return new("  p99", events.P99, "ms");
+        yield return new("memory after these", server.ResidentMegabytes, "MB");
+        var (megabytes, seconds) = await DefineAsync();
+        yield return new($"memory of {Definitions} CRDs", megabytes, "MB");
+        yield return new("  ready after a restart", seconds, "s");
+        yield return await RateAsync("create", Clients, i => server.SendAsync(HttpMethod.Post, Created, Pod(i)));
+    }
+
+    private static string Pod(int number) => $$$"""
+        {"apiVersion":"v1","kind":"Pod","metadata":{"name":"p{{{number}}}","labels":{"app":"web","group":"g{{{number % 100}}}"}},
+         "spec":{"containers":[{"name":"web","image":"web:1","ports":[{"containerPort":80}],"env":[{"name":"MODE","value":"benchmark"}],
+          "resources":{"requests":{"cpu":"100m","memory":"64Mi"} } }]}}
+        """;
+
+    private static string Definition(int number) => $$$"""
+        {"apiVersion":"apiextensions.k8s.io/v1","kind":"CustomResourceDefinition","metadata":{"name":"things.g{{{number}}}.example.com"},
+         "spec":{"group":"g{{{number}}}.example.com","scope":"Namespaced","names":{"plural":"things","kind":"Thing"},
+          "versions":[{"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":{"type":"object","properties":{
+           "spec":{"type":"object","properties":{"size":{"type":"integer","minimum":1},"image":{"type":"string"} } } } } } }]}}
+        """;
+
+    private static Task EachAsync(int count, Func<int, Task> act) =>
+        Parallel.ForAsync(0, count, new ParallelOptions { MaxDegreeOfParallelism = Clients }, async (i, _) => await act(i));
+
+    [GeneratedRegex("\"continue\":\"([^\"]+)\"")]
+    private static partial Regex ContinueToken();
+
+    [GeneratedRegex("\"stamp\":\"([0-9]+)\"")]
+    private static partial Regex Stamp();
+
+    /// <summary>No controller creates the service account that pods need.</summary>
+    private async Task CreateNamespaceAsync(string ns)
+    {
+        await server.SendAsync(HttpMethod.Post, "/api/v1/namespaces", $$$"""{"metadata":{"name":"{{{ns}}}"}}""");
+        await server.SendAsync(HttpMethod.Post, $"/api/v1/namespaces/{ns}/serviceaccounts", """{"metadata":{"name":"default"}}""");
+    }
+
+    private Task<string> StampAsync(int pod, long stamp) =>
+        server.SendAsync(HttpMethod.Patch, $"{Listed}/p{pod}", $$"""{"metadata":{"annotations":{"stamp":"{{stamp}}"} } }""");
+
+    /// <summary>Each client sends one request after another. The first half of the time is not counted.</summary>
+    private async Task<ApiResult> RateAsync(string name, int clients, Func<int, Task> request)
+    {
+        var (clock, done) = (Stopwatch.StartNew(), 0);
+        await Task.WhenAll(Enumerable.Range(0, clients).Select(async _ =>
+        {
+            while (clock.Elapsed < 2 * duration)
+            {
+                await request(Interlocked.Increment(ref _next));
+                if (clock.Elapsed > duration) Interlocked.Increment(ref done);
+            }
+        }));
+        return new($"{name}, {clients} clients", done / (clock.Elapsed - duration).TotalSeconds, "/s");
+    }
+
+    private async Task PagesAsync()
+    {
+        for (var next = ""; ContinueToken().Match(await server.SendAsync(HttpMethod.Get, $"{Listed}?limit=500&continue={next}"))
+            is { Success: true } token;)
+            next = Uri.EscapeDataString(token.Groups[1].Value);
+    }
+
+    /// <summary>One client changes a pod again and again. The latency is from the request to the arrival of its event.</summary>
+    private async Task<Measurement> WatchAsync()
+    {
+        var (latencies, open) = (new ConcurrentQueue<double>(), new List<Task>());
+        for (var i = 0; i < Watchers; i++)
+        {
+            var response = await server.OpenAsync(HttpMethod.Get, $"{Listed}?watch=true&labelSelector=group%3Dg0&resourceVersion=0"
+                + "&fieldSelector=metadata.name%3Dp0");
+            open.Add(ReadEventsAsync(response, latencies));
+        }
+
+        var clock = Stopwatch.StartNew();
+        for (var i = 0; i < WatchedWrites; i++) await StampAsync(0, Stopwatch.GetTimestamp());
+        await Task.WhenAll(open).WaitAsync(TimeSpan.FromMinutes(5));
+        return Measurement.Of([.. latencies], clock.Elapsed, TimeSpan.Zero);
+    }
+
+    private static async Task ReadEventsAsync(HttpResponseMessage response, ConcurrentQueue<double> latencies)
+    {
+        using var _ = response;
+        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
+        for (var left = WatchedWrites; left > 0;)
+        {
+            var line = await lines.ReadLineAsync() ?? throw new IOException("a watch has ended early");
+            if (!line.StartsWith("{\"type\":\"MODIFIED\"", StringComparison.Ordinal)) continue;
+            var sent = long.Parse(Stamp().Match(line).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
+            latencies.Enqueue(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
+            left--;
+        }
+    }
+
+    /// <summary>Compares two processes that have just started, so that no garbage counts.</summary>
+    private async Task<(double Megabytes, double Seconds)> DefineAsync()
+    {
+        await server.StartAsync(Listed + "?limit=1");
+        var without = server.ResidentMegabytes;
+        const string Path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+        await EachAsync(Definitions, i => server.SendAsync(HttpMethod.Post, Path, Definition(i)));
+        await EachAsync(Definitions, i => server.WaitAsync($"/apis/g{i}.example.com/v1"));
+        var seconds = await server.StartAsync($"/apis/g{Definitions - 1}.example.com/v1/things");
+        await server.WaitAsync(Listed + "?limit=1");
+        return (server.ResidentMegabytes - without, seconds);
+    }
+}

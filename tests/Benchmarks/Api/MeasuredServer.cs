@@ -1,0 +1,132 @@
+using System.Diagnostics;
+using System.Net;
+using System.Net.Http.Headers;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.Benchmarks.Api;
+
+/// <summary>An API server process, ours or the original with the same flags, and an ordinary HTTP/2 client of its administrator.</summary>
+internal sealed class MeasuredServer(string program, string folder, IEnumerable<string> stores) : IAsyncDisposable
+{
+    private const int Port = 21990;
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
+
+    private readonly string _token = RandomNumberGenerator.GetHexString(32);
+    private readonly HttpClient _http = new(new SocketsHttpHandler
+    {
+        EnableMultipleHttp2Connections = true,
+        InitialHttp2StreamWindowSize = 1 << 20,
+        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+    })
+    {
+        BaseAddress = new Uri($"https://127.0.0.1:{Port}"),
+    };
+
+    private Process? _process;
+
+    public double ResidentMegabytes
+    {
+        get
+        {
+            _process!.Refresh();
+            return _process.WorkingSet64 / (1024.0 * 1024);
+        }
+    }
+
+    /// <summary>Ends the process if it runs, and starts another one.</summary>
+    /// <param name="paths">They must be served, too.</param>
+    /// <returns>The seconds until it is ready.</returns>
+    public async Task<double> StartAsync(params string[] paths)
+    {
+        await StopAsync();
+        var info = new ProcessStartInfo(program, Flags()) { RedirectStandardError = true, RedirectStandardOutput = true };
+        var clock = Stopwatch.StartNew();
+        _process = Process.Start(info)!;
+        _process.BeginErrorReadLine();
+        _process.BeginOutputReadLine();
+        foreach (var path in paths.Prepend("/readyz")) await WaitAsync(path);
+        return clock.Elapsed.TotalSeconds;
+    }
+
+    public async Task WaitAsync(string path)
+    {
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < StartLimit && !_process!.HasExited; await Task.Delay(20))
+        {
+            try
+            {
+                await SendAsync(HttpMethod.Get, path);
+                return;
+            }
+            catch (HttpRequestException)
+            {
+                // Not yet.
+            }
+        }
+
+        throw new TimeoutException($"{program} does not serve {path}");
+    }
+
+    /// <summary>Reads the whole response, and returns its beginning.</summary>
+    /// <exception cref="HttpRequestException">The request was refused.</exception>
+    public async Task<string> SendAsync(HttpMethod method, string path, string? body = null)
+    {
+        using var response = await OpenAsync(method, path, body);
+        await using var content = await response.Content.ReadAsStreamAsync();
+        var head = new byte[512];
+        var length = await content.ReadAtLeastAsync(head, head.Length, throwOnEndOfStream: false);
+        await content.CopyToAsync(Stream.Null);
+        return System.Text.Encoding.UTF8.GetString(head, 0, length);
+    }
+
+    public async Task<HttpResponseMessage> OpenAsync(HttpMethod method, string path, string? body = null)
+    {
+        var type = new MediaTypeHeaderValue(method == HttpMethod.Patch ? "application/merge-patch+json" : "application/json");
+        using var request = new HttpRequestMessage(method, path)
+        {
+            Version = HttpVersion.Version20,
+            Headers = { Authorization = new AuthenticationHeaderValue("Bearer", _token) },
+            Content = body is null ? null : new StringContent(body, type),
+        };
+        return (await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _http.Dispose();
+    }
+
+    private async Task StopAsync()
+    {
+        using var process = _process;
+        process?.Kill();
+        await (process?.WaitForExitAsync() ?? Task.CompletedTask);
+        _process = null;
+    }
+
+    private string[] Flags()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=benchmark", key, HashAlgorithmName.SHA256)
+            .CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddDays(1));
+        if (!File.Exists($"{folder}/sa.key")) PemFiles.WriteRsaKeyPair($"{folder}/sa.key", $"{folder}/sa.pub");
+        return
+        [
+            "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", $"--secure-port={Port}",
+            $"--etcd-servers={string.Join(',', stores)}", "--authorization-mode=Node,RBAC", "--service-cluster-ip-range=10.96.0.0/16",
+            $"--tls-cert-file={Write("server.crt", certificate.ExportCertificatePem())}",
+            $"--tls-private-key-file={Write("server.key", key.ExportECPrivateKeyPem())}",
+            $"--token-auth-file={Write("tokens.csv", $"{_token},admin,1,system:masters\n")}",
+            $"--service-account-key-file={folder}/sa.pub", $"--service-account-signing-key-file={folder}/sa.key",
+            "--service-account-issuer=https://benchmark",
+        ];
+
+        string Write(string name, string text)
+        {
+            PemFiles.WritePrivate($"{folder}/{name}", text);
+            return $"{folder}/{name}";
+        }
+    }
+}
