@@ -31,7 +31,7 @@ internal static class StateWriter
 
     public static async Task WriteAsync(Stream target, StateHead head, MvccView view, CancellationToken cancellationToken)
     {
-        var buffer = new ArrayBufferWriter<byte>(FlushAt);
+        var buffer = new ArrayBufferWriter<byte>();
         buffer.Write(Magic);
         WriteHead(buffer, head);
         var cursor = new KeyCursor(view.Root, KeyRange.All);

@@ -18,15 +18,17 @@ public sealed class Timeline
             if (!_keys.TryGetValue(change.Key, out var of)) _keys[change.Key] = of = [];
             of.Add(change);
         }
+
+        (First, Last) = (_revisions.Keys.FirstOrDefault(), _revisions.Keys.LastOrDefault());
     }
 
     public IEnumerable<Change> All => _revisions.Values.SelectMany(c => c);
 
     public IReadOnlyCollection<long> Revisions => _revisions.Keys;
 
-    public long First => _revisions.Count == 0 ? 0 : _revisions.Keys.First();
+    public long First { get; }
 
-    public long Last => _revisions.Count == 0 ? 0 : _revisions.Keys.Last();
+    public long Last { get; }
 
     /// <summary>The changes of one revision, none when it has none.</summary>
     public IReadOnlyList<Change> At(long revision) => _revisions.GetValueOrDefault(revision) ?? [];
