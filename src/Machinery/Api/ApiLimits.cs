@@ -16,6 +16,9 @@ public static class ApiLimits
     /// <summary>The objects, lists and scalars in a body. An empty one takes two bytes to send and hundreds to keep.</summary>
     public const int ObjectValues = 200_000;
 
+    /// <summary>The name of an object of any kind. Most kinds allow less.</summary>
+    public const int NameLength = 1024;
+
     /// <summary>The items of any list in an object of a built-in kind. Many rules and components compare items with each other.</summary>
     public const int ListItems = 10_000;
 

@@ -98,9 +98,13 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         }
     }
 
-    // Updates can increase the usage: the type of a Service, the size of a claim, the resources of a pod.
+    // Updates can increase the usage: the type of a Service, the size of a claim, the resources of a pod. A deadline moves a pod
+    // to other quotas.
     private static bool MayUseMore(AdmissionAttributes a) => a.Operation == AdmissionOperation.Create ? a.Subresource.Length == 0
-        : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize");
+        : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize")
+            || (a.Is("", "pods") && HasDeadline(a.Object) && !HasDeadline(a.OldObject));
+
+    private static bool HasDeadline(ApiObject? pod) => pod?.As<Pod>().Spec?.ActiveDeadlineSeconds is not null;
 
     /// <param name="present">The objects of the same kind. They are read once for all quotas, and only if one of them counts.</param>
     private static async ValueTask CheckAsync(AdmissionAttributes attributes, ResourceQuota quota, Dictionary<string, Quantity> wanted,

@@ -27,8 +27,10 @@ public static class TableColumns
     public static string OrNone(string? text) => string.IsNullOrEmpty(text) ? LabelText.None : text;
 
     /// <summary>The first three items, and the number of the remaining ones.</summary>
-    public static string FirstThree(IReadOnlyCollection<string> items) =>
-        items.Count <= 3 ? string.Join(',', items) : $"{string.Join(',', items.Take(3))} + {items.Count - 3} more...";
+    public static string FirstThree(IReadOnlyCollection<string> items) => FirstThree(items, items.Count);
+
+    public static string FirstThree(IEnumerable<string> items, long count) =>
+        count <= 3 ? string.Join(',', items) : $"{string.Join(',', items.Take(3))} + {count - 3} more...";
 
     /// <summary>The cells under <see cref="ContainersAndImages"/>.</summary>
     public static void AddContainers(this TableCells cells, PodTemplateSpec? template)

@@ -8,15 +8,8 @@ internal static class FieldRemover
 {
     public static void Remove(JsonObject document, FieldSet set, SchemaNode schema) => Members(document, set, new Shape(schema));
 
-    private static void Members(JsonObject obj, FieldSet set, Shape shape)
-    {
-        foreach (var (step, below) in set.Children)
-        {
-            if (!PathSteps.IsField(step) || !obj.TryGetPropertyValue(step[2..], out var value)) continue;
-            var name = step[2..];
-            if (below.IsMember || Below(value, below, shape.Member(name))) obj.Remove(name);
-        }
-    }
+    private static void Members(JsonObject obj, FieldSet set, Shape shape) => obj.RemoveAll((name, value) =>
+        set.Child(PathSteps.Field(name)) is { } below && (below.IsMember || Below(value, below, shape.Member(name))));
 
     /// <summary>True if the value is empty now, and was not before.</summary>
     private static bool Below(JsonNode? value, FieldSet set, Shape shape)

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Apply;
@@ -19,7 +20,7 @@ internal static class FieldSetBuilder
             if (IsUnownedRoot(name)) continue;
             var below = root.Below(PathSteps.Field(name));
             if (name == "metadata" && value is JsonObject meta) Metadata(meta, schema, below);
-            else Walk(value, new Shape(schema).Member(name), below, isNamed: true, $".{name}");
+            else Walk(value, new Shape(schema).Member(name), below, isNamed: true, FieldPath.Of(name));
         }
 
         return root.Except(new FieldSet());
@@ -35,18 +36,18 @@ internal static class FieldSetBuilder
         foreach (var (name, value) in meta)
         {
             if (!IsUnownedMetadata(name))
-                Walk(value, shape.Member(name), set.Below(PathSteps.Field(name)), isNamed: true, $".metadata.{name}");
+                Walk(value, shape.Member(name), set.Below(PathSteps.Field(name)), isNamed: true, FieldPath.Of("metadata", name));
         }
     }
 
-    private static void Walk(JsonNode? value, Shape shape, FieldSet set, bool isNamed, string path)
+    private static void Walk(JsonNode? value, Shape shape, FieldSet set, bool isNamed, FieldPath path)
     {
         if (!isNamed) set.Mark();
         switch (value)
         {
             case JsonObject { Count: > 0 } obj when shape.IsMapping:
                 foreach (var (name, member) in obj)
-                    Walk(member, shape.Member(name), set.Below(PathSteps.Field(name)), shape.IsRecord, $"{path}.{name}");
+                    Walk(member, shape.Member(name), set.Below(PathSteps.Field(name)), shape.IsRecord, path.Child(name));
                 break;
             case JsonArray list when shape.MergesElements:
                 Elements(list, shape, set, path);
@@ -57,18 +58,18 @@ internal static class FieldSetBuilder
         }
     }
 
-    private static void Elements(JsonArray list, Shape shape, FieldSet set, string path)
+    private static void Elements(JsonArray list, Shape shape, FieldSet set, FieldPath path)
     {
         var seen = new HashSet<string>(StringComparer.Ordinal);
         foreach (var element in list)
         {
             var step = shape.StepTo(element)
                 ?? throw new FormatException(
-                    $"{path}: element {seen.Count}: associative list with keys has an element that omits key field \"{shape.Node!.ListKeys[0]}\" (and doesn't have default value)");
-            if (!seen.Add(step)) throw new FormatException($"{path}: duplicate entries for key {PathSteps.Print(step)}");
+                    $".{path}: element {seen.Count}: associative list with keys has an element that omits key field \"{shape.Node!.ListKeys[0]}\" (and doesn't have default value)");
+            if (!seen.Add(step)) throw new FormatException($".{path}: duplicate entries for key {PathSteps.Print(step)}");
             var below = set.Below(step);
             if (shape.IsSet) below.Mark();
-            else Walk(element, shape.Element, below, isNamed: false, path + PathSteps.Print(step));
+            else Walk(element, shape.Element, below, isNamed: false, path.Key(PathSteps.Print(step)[1..^1]));
         }
     }
 }

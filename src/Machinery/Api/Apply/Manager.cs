@@ -13,7 +13,7 @@ public sealed record Manager(string Name, string Operation, string ApiVersion, s
         other is not null && Name == other.Name && Operation == other.Operation && Subresource == other.Subresource
             && (IsApplier || ApiVersion == other.ApiVersion);
 
-    public override int GetHashCode() => HashCode.Combine(Name, Operation, Subresource);
+    public override int GetHashCode() => HashCode.Combine(Name, Operation, Subresource, IsApplier ? "" : ApiVersion);
 
     /// <summary>As conflicts name it: <c>"kubectl" using apps/v1</c>.</summary>
     public string Print()

@@ -13,6 +13,8 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
 
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
+    public string Detail { get; init; } = Shorten(Detail);
+
     /// <summary>The message without the path: <c>Invalid value: -1: must be greater than or equal to 0</c>.</summary>
     public string Body
     {

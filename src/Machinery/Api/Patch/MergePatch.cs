@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Patch;
 
@@ -17,18 +18,16 @@ public static class MergePatch
 
     private static void Merge(JsonObject target, JsonObject patch)
     {
+        target.RemoveNulled(patch);
         foreach (var (name, value) in patch)
         {
             switch (value)
             {
-                case null:
-                    target.Remove(name);
-                    break;
                 case JsonObject changes:
                     if (target[name] is not JsonObject child) target[name] = child = [];
                     Merge(child, changes);
                     break;
-                default:
+                case not null:
                     target[name] = value.DeepClone();
                     break;
             }

@@ -7,12 +7,17 @@ namespace MiniKube.Machinery.Api.Patch;
 /// themselves, so that the work grows with the lists and not with their product.</summary>
 internal static class StrategicLists
 {
+    /// <summary>Each repetition of a merge key goes through the whole element again.</summary>
+    private const int MostRepetitions = 8;
+
     public static JsonArray Merge(JsonArray original, JsonArray patch, SchemaField field)
     {
         if (field.Node.Element?.Type != SchemaType.Object) return Arrange(Union(original, patch), patch, original, null);
         var key = field.MergeKey ?? throw new PatchException($"cannot merge lists without merge key for {field.Name}", isMalformed: true);
         if (patch.OfType<JsonObject>().Any(e => StrategicMergePatch.Directive(e) == "replace"))
             return (JsonArray)StrategicMergePatch.CleanValue(patch);
+        if (patch.Select(e => Identity(e, key)).OfType<string>().CountBy(k => k).Any(k => k.Value > MostRepetitions))
+            throw new PatchException($"more than {MostRepetitions} elements of {field.Name} have the same {key}", isMalformed: true);
         var merged = new KeyedElements(original, key);
         foreach (var element in patch)
             MergeElement(merged,

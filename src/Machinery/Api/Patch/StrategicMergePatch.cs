@@ -30,6 +30,7 @@ public static class StrategicMergePatch
         }
 
         Retain(original, patch);
+        original.RemoveNulled(patch);
         foreach (var (name, value) in patch)
         {
             if (name is PatchDirective or RetainKeys) continue;
@@ -82,12 +83,7 @@ public static class StrategicMergePatch
 
     private static void MergeMember(JsonObject original, string name, JsonNode? value, SchemaNode? schema)
     {
-        if (value is null)
-        {
-            original.Remove(name);
-            return;
-        }
-
+        if (value is null) return;
         var field = schema?.Type == SchemaType.Object ? schema.Find(name) : null;
         var node = field?.Node ?? (schema?.Type == SchemaType.Map ? schema.Element : null);
         var before = original[name];
@@ -126,6 +122,6 @@ public static class StrategicMergePatch
         var keep = list.OfType<JsonValue>().Select(v => v.TryGetValue<string>(out var s) ? s : "").ToHashSet(StringComparer.Ordinal);
         if (patch.Any(p => p.Value is not null && !p.Key.StartsWith('$') && !keep.Contains(p.Key)))
             throw new PatchException("invalid patch format of retainKeys", isMalformed: true);
-        foreach (var name in original.Select(p => p.Key).Where(k => !keep.Contains(k)).ToList()) original.Remove(name);
+        original.RemoveAll((name, _) => !keep.Contains(name));
     }
 }

@@ -110,7 +110,7 @@ public static class QuotaUsage
     {
         if (!PodResources.Valid(claim.Spec?.Resources?.Requests).TryGetValue("storage", out var storage)) return;
         usage["requests.storage"] = storage;
-        if (claim.Spec?.StorageClassName is not { Length: > 0 } storageClass) return;
+        if (claim.StorageClass is not { Length: > 0 } storageClass) return;
         usage[$"{storageClass}.storageclass.storage.k8s.io/requests.storage"] = storage;
         usage[$"{storageClass}.storageclass.storage.k8s.io/persistentvolumeclaims"] = One;
     }

@@ -16,15 +16,8 @@ public static class Pruner
 
     private static int PruneObject(JsonObject obj, SchemaNode schema)
     {
-        List<string>? unknown = null;
-        var removed = 0;
-        foreach (var (name, value) in obj)
-        {
-            if (schema.Find(name) is { } field) removed += Prune(value, field.Node);
-            else if (!schema.PreservesUnknown) (unknown ??= []).Add(name);
-        }
-
-        foreach (var name in unknown ?? []) obj.Remove(name);
-        return removed + (unknown?.Count ?? 0);
+        var count = obj.Count;
+        if (!schema.PreservesUnknown) obj.RemoveAll((name, _) => schema.Find(name) is null);
+        return count - obj.Count + obj.Sum(m => schema.Find(m.Key) is { } field ? Prune(m.Value, field.Node) : 0);
     }
 }

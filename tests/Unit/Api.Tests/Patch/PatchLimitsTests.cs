@@ -27,6 +27,15 @@ public class PatchLimitsTests
     }
 
     [Fact]
+    public void A_strategic_patch_cannot_merge_one_element_again_and_again()
+    {
+        var pod = JsonNode.Parse("""{"spec":{"containers":[{"name":"a"}]}}""")!.AsObject();
+        var patch = JsonNode.Parse($$$"""{"spec":{"containers":[{{{string.Join(',', Enumerable.Repeat("""{"name":"a"}""", 9))}}}]}}""");
+        Assert.Equal("more than 8 elements of containers have the same name",
+            Assert.Throws<PatchException>(() => StrategicMergePatch.Apply(pod, patch, Pods)).Message);
+    }
+
+    [Fact]
     public void Moving_does_not_make_an_object_deeper_than_the_limit()
     {
         var chain = string.Concat(Enumerable.Repeat("{\"a\":", 40)) + "{}" + new string('}', 40);

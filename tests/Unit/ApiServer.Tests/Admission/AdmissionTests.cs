@@ -243,6 +243,19 @@ public class AdmissionTests
             () => plugin.ValidateAsync(change, default).AsTask())).Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("""{"hard":{"gold.storageclass.storage.k8s.io/persistentvolumeclaims":"0"}}""", "persistentvolumeclaims", null,
+        """{"metadata":{"annotations":{"volume.beta.kubernetes.io/storage-class":"gold"}},"spec":{"resources":{"requests":{"storage":1}}}}""")]
+    [InlineData("""{"hard":{"pods":"0"},"scopes":["Terminating"]}""", "pods", """{"spec":{"containers":[]}}""",
+        """{"spec":{"containers":[],"activeDeadlineSeconds":9}}""")]
+    public async Task A_quota_cannot_be_avoided_by_a_detour(string quota, string resource, string? old, string now)
+    {
+        _objects.With("", "resourcequotas", $$"""{"metadata":{"name":"q","namespace":"default"},"spec":{{quota}}}""");
+        var write = Attributes(resource, now, old: old, operation: old is null ? AdmissionOperation.Create : AdmissionOperation.Update);
+        Assert.Contains("exceeded quota: q", (await Assert.ThrowsAsync<StatusException>(
+            () => new ResourceQuotaPlugin(_objects).ValidateAsync(write, default).AsTask())).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task A_quota_does_not_count_pods_that_should_have_ended()
     {

@@ -85,6 +85,14 @@ public sealed class ValidationTests
     }
 
     [Fact]
+    public void A_long_name_is_refused_before_anything_is_allocated_for_it()
+    {
+        var named = new ApiObject(new JsonObject { ["metadata"] = new JsonObject { ["name"] = new string('a', 1025) } });
+        var refusal = Assert.Throws<StatusException>(() => DocumentRules.Default(StoredObjects.Pods, named));
+        Assert.EndsWith("metadata.name: Too long: may not be more than 1024 bytes", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Init_containers_can_use_the_host_ports_of_other_containers()
     {
         var pod = JsonNode.Parse(

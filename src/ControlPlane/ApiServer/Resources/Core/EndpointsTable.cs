@@ -14,7 +14,8 @@ public sealed class EndpointsTable : TablePrinter<Endpoints>
     protected override void Print(Endpoints obj, TableCells cells)
     {
         cells.Add(obj.Name);
-        cells.Add(obj.Subsets is { Count: > 0 } subsets ? FirstThree([.. subsets.SelectMany(Addresses)]) : LabelText.None);
+        long count = (obj.Subsets ?? []).Sum(s => (long)(s.Addresses?.Count ?? 0) * Math.Max(1, s.Ports?.Count ?? 0));
+        cells.Add(obj.Subsets is { Count: > 0 } subsets ? FirstThree(subsets.SelectMany(Addresses), count) : LabelText.None);
         cells.Add(Ages.Since(obj.Metadata?.CreationTimestamp, cells.Now));
     }
 

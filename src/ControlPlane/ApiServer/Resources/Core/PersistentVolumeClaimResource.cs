@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -41,6 +42,9 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         Validate(c, obj, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
+        if (old.StorageClass.Length > 0 && obj.StorageClass != old.StorageClass && now.StorageClassName == was.StorageClassName)
+            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(VolumeAnnotations.StorageClassBeta), obj.StorageClass,
+                FieldErrors.Immutable);
         PersistentVolumeClaimSpec allowed = was;
         if (string.IsNullOrEmpty(was.VolumeName))
             allowed = allowed with { VolumeName = now.VolumeName };

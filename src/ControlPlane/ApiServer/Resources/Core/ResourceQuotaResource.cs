@@ -32,9 +32,8 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
             errors.Rule(at, name, NameRules.QualifiedName(name));
             ResourceRules.Amount(IsCount(name) ? name : "cpu", amount, at, errors);
         }
-        foreach (string scope in obj.Spec?.Scopes ?? [])
-            if (!Scopes.Contains(scope, StringComparer.Ordinal))
-                errors.Invalid(Spec.Child("scopes"), string.Join(",", obj.Spec!.Scopes!), "unsupported scope");
+        if (obj.Spec?.Scopes?.Except(Scopes, StringComparer.Ordinal).Any() == true)
+            errors.Invalid(Spec.Child("scopes"), string.Join(",", obj.Spec.Scopes), "unsupported scope");
     }
 
     protected override void ValidateUpdate(RequestContext c, ResourceQuota obj, ResourceQuota old, FieldErrors errors)

@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Devices;
 /// <summary>Defaults and validation of the spec of a claim, for claims and their templates.</summary>
 internal static class DeviceClaimRules
 {
+    /// <summary>Of one claim. Each expression is compiled for each request to the server.</summary>
+    private const int MostExpressionLength = 50_000;
+
     private const int MostAlternatives = 8;
     private const string OneForm = "exactly one of `exactly` or `firstAvailable` is required";
     private const string AdminAccessLabel = "resource.kubernetes.io/admin-access";
@@ -25,6 +28,12 @@ internal static class DeviceClaimRules
     public static void Check(FieldPath spec, DeviceClaim? claim, FieldErrors errors)
     {
         var path = spec.Child("devices");
+        if (ExpressionLength(claim) > MostExpressionLength)
+        {
+            errors.Forbidden(path, $"all expressions together must have at most {MostExpressionLength} characters");
+            return;
+        }
+
         errors.Each(path.Child("requests"), claim?.Requests, DeviceRules.MostItems, (at, r) => Request(at, r, errors), r => r.Name);
         var names = RequestNames(claim);
         errors.Each(path.Child("constraints"), claim?.Constraints, DeviceRules.MostItems, (at, constraint) =>
@@ -38,6 +47,10 @@ internal static class DeviceClaimRules
             DeviceRules.Configuration(at, config.Opaque, errors);
         });
     }
+
+    private static int ExpressionLength(DeviceClaim? claim) => (claim?.Requests ?? [])
+        .SelectMany(r => (r.FirstAvailable ?? []).SelectMany(s => s.Selectors ?? []).Concat(r.Exactly?.Selectors ?? []))
+        .Sum(s => s.Cel?.Expression.Length ?? 0);
 
     /// <summary>The names of the requests, and those of their alternatives as <c>request/alternative</c>.</summary>
     public static HashSet<string> RequestNames(DeviceClaim? claim) =>

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
@@ -23,9 +24,7 @@ public static class JsonEquality
         switch (node)
         {
             case JsonObject obj:
-                foreach ((string name, JsonNode? member) in obj.ToList())
-                    if (Compact(member) is null)
-                        obj.Remove(name);
+                obj.RemoveAll((_, member) => Compact(member) is null);
                 return obj.Count == 0 ? null : obj;
             case JsonArray list:
                 foreach (JsonNode? item in list)

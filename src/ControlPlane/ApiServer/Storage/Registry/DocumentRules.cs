@@ -22,7 +22,8 @@ public static class DocumentRules
             obj.SetStatus(status);
     }
 
-    /// <exception cref="StatusException">413: with its defaults the object is larger than any may be.</exception>
+    /// <summary>Also refuses what is too large, because admission and allocation work on an object before it is validated.</summary>
+    /// <exception cref="StatusException">413, 422.</exception>
     public static void Default(ResourceDescriptor resource, ApiObject obj)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
@@ -33,6 +34,9 @@ public static class DocumentRules
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
         if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural)
             throw ApiErrors.RequestEntityTooLarge($"the object has a list of {items} items, limit is {ApiLimits.ListItems}");
+        if (obj.Metadata.Name.Length > ApiLimits.NameLength)
+            throw ApiErrors.Invalid(new GroupKind(resource.Group, resource.Kind), obj.Metadata.Name[..ApiLimits.NameLength],
+                [FieldError.TooLong(FieldPath.Of("metadata", "name"), ApiLimits.NameLength)]);
         resource.Strategy.Default(obj);
     }
 

@@ -7,6 +7,8 @@ namespace MiniKube.Machinery.Api.Cel.Checking;
 /// <content>Calls and macros.</content>
 internal sealed partial class Checker
 {
+    private const int MostShownArguments = 10;
+
     private CelType TypeOf(CallExpression call)
     {
         if (call.Function is "_&&_" or "_||_") return TypeOfLogic(call);
@@ -87,7 +89,7 @@ internal sealed partial class Checker
 
     private string NoOverload(string function, List<CelType> arguments, bool isMethod)
     {
-        var types = arguments.Select(t => _types.Resolve(t, isFinal: true).ToString()).ToList();
+        var types = arguments.Take(MostShownArguments).Select(t => _types.Resolve(t, isFinal: true).ToString()).ToList();
         var target = isMethod ? types[0] + "." : "";
         return $"found no matching overload for '{function}' applied to '{target}({string.Join(", ", types.Skip(isMethod ? 1 : 0))})'";
     }

@@ -113,7 +113,7 @@ public static class ObjectMetaValidator
             yield break;
         }
 
-        string? controller = null;
+        var (controller, controllers) = ((string?)null, 0);
         for (var i = 0; i < (owners?.Count ?? 0); i++)
         {
             if (owners![i] is not JsonObject owner) continue;
@@ -126,7 +126,7 @@ public static class ObjectMetaValidator
             }
 
             if (owner["controller"] is not JsonValue c || !c.TryGetValue<bool>(out var isController) || !isController) continue;
-            if (controller is not null)
+            if (++controllers == 2)
                 yield return FieldError.Invalid(path, owners.DeepClone(),
                     $"Only one reference can have Controller set to true. Found \"true\" in references for {controller} and {Text(owner, "kind")}/{Text(owner, "name")}");
             controller ??= $"{Text(owner, "kind")}/{Text(owner, "name")}";
