@@ -18,11 +18,13 @@ public sealed class TopologyTests
     };
 
     [Theory]
+    [InlineData(null, "c")]
     [InlineData("System", "c")]
     [InlineData("List", "b")]
-    public async Task Replicas_are_spread_if_the_profile_says_so(string defaulting, string node)
+    public async Task Replicas_are_spread_unless_the_profile_says_otherwise(string? defaulting, string node)
     {
-        var arguments = new Dictionary<string, object> { [PodTopologySpread.PluginName] = defaulting == "System" };
+        var arguments = new Dictionary<string, object>();
+        if (defaulting is not null) arguments[PodTopologySpread.PluginName] = defaulting == "System" ? int.MaxValue : 0;
         var configuration = new SchedulerConfiguration { Profiles = [new ProfileConfiguration { Arguments = arguments }] };
         using var world = new World(configuration).Nodes(Zoned("a", "x"), Zoned("b", "x"), Zoned("c", "y"));
         world.Watch.PodAdded(Replica("r1", "a"));

@@ -6,12 +6,15 @@ namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 /// <summary>
 /// Spreads similar pods over topology domains. Constraints with DoNotSchedule filter nodes, those with ScheduleAnyway score them.
 /// </summary>
-/// <param name="spreadsByDefault">Whether pods without constraints are spread, too. In a large cluster, this doubles the CPU time per
-/// pod.</param>
-public sealed class PodTopologySpread(bool spreadsByDefault = false)
+/// <param name="spreadsUpTo">Pods without constraints are spread, too, if no more nodes than this are compared.</param>
+public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualLimit)
     : IPreFilterPlugin, IFilterPlugin, IPreScorePlugin, IScorePlugin, IEventHintPlugin
 {
     public const string PluginName = "PodTopologySpread";
+
+    /// <summary>Unless <c>defaultingType</c> is set. With more nodes, spreading doubles the CPU time per pod.</summary>
+    public const int UsualLimit = 200;
+
     public const string Reason = "node(s) didn't match pod topology spread constraints";
     public const string MissingLabel = Reason + " (missing required label)";
     private const string ScoreNote = PluginName + "/score";
@@ -24,8 +27,9 @@ public sealed class PodTopologySpread(bool spreadsByDefault = false)
         if (arguments.List("defaultConstraints").Any()) throw new ConfigurationException("defaultConstraints are not supported");
         return arguments.Text("defaultingType") switch
         {
-            "System" => true,
-            null or "List" => false,
+            null => UsualLimit,
+            "System" => int.MaxValue,
+            "List" => 0,
             var other => throw new ConfigurationException(
                 $"defaultingType: Unsupported value: \"{other}\": supported values: \"List\", \"System\""),
         };
@@ -93,7 +97,8 @@ public sealed class PodTopologySpread(bool spreadsByDefault = false)
 
     private PluginStatus SpreadByDefault(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
     {
-        if (!spreadsByDefault || pod.Owner is null || pod.Spec.TopologySpreadConstraints is { Count: > 0 }) return PluginStatus.Skip;
+        if (nodes.Count > spreadsUpTo || pod.Owner is null || pod.Spec.TopologySpreadConstraints is { Count: > 0 })
+            return PluginStatus.Skip;
         state.Write(ScoreNote, new DefaultSpread(pod.Owner, nodes));
         return PluginStatus.Success;
     }
