@@ -19,6 +19,9 @@ public static class ApiLimits
     /// <summary>The name of an object of any kind. Most kinds allow less.</summary>
     public const int NameLength = 1024;
 
+    /// <summary>A key of a map. It is compared and printed for each error below it.</summary>
+    public const int KeyLength = 4096;
+
     /// <summary>The items of any list in an object of a built-in kind. Many rules and components compare items with each other.</summary>
     public const int ListItems = 10_000;
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 
@@ -31,6 +32,9 @@ public sealed partial class ApiObject
     /// <summary>Takes back every change outside status and metadata.</summary>
     public void KeepAllButStatus(ApiObject old)
     {
+        HashSet<string> added = [.. BodyMembers(old).Where(name => !old.Document.ContainsKey(name))];
+        if (added.Count > 0)
+            Edit().RemoveAll((name, _) => added.Contains(name));
         foreach (string name in BodyMembers(old))
             Keep(old, name);
     }

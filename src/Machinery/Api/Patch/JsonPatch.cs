@@ -7,51 +7,53 @@ namespace MiniKube.Machinery.Api.Patch;
 /// patch can ask for a large and deep result.</summary>
 public static class JsonPatch
 {
+    private const long MostShifted = 50_000_000;
+
     /// <summary>A changed copy of <paramref name="document"/>.</summary>
     /// <exception cref="PatchException">The patch is malformed, names what is not there, or a test failed.</exception>
     public static JsonObject Apply(JsonObject document, JsonNode? patch)
     {
         if (patch is not JsonArray operations) throw new PatchException("a JSON patch is an array of operations", isMalformed: true);
         JsonNode? root = document.DeepClone();
-        long copied = 0;
+        var work = default(Work);
         foreach (var operation in operations)
-            root = Step(root, ref copied,
+            root = Step(root, ref work,
                 operation as JsonObject ?? throw new PatchException("a JSON patch operation must be an object", isMalformed: true));
         return root as JsonObject ?? throw new PatchException("the patch does not leave an object", isMalformed: false);
     }
 
-    private static JsonNode? Step(JsonNode? root, ref long copied, JsonObject operation)
+    private static JsonNode? Step(JsonNode? root, ref Work work, JsonObject operation)
     {
         var path = JsonPointer.Parse(Text(operation, "path"));
         switch (Text(operation, "op"))
         {
             case "add": return Add(root, path, Value(operation));
-            case "remove": return Remove(root, path);
+            case "remove": return Remove(root, path, ref work);
             case "replace": return Replace(root, path, Value(operation));
-            case "move": return Move(root, JsonPointer.Parse(Text(operation, "from")), path, ref copied);
+            case "move": return Move(root, JsonPointer.Parse(Text(operation, "from")), path, ref work);
             case "copy":
                 var value = JsonPointer.Get(root, JsonPointer.Parse(Text(operation, "from")));
-                Count(value, ref copied);
+                Count(value, ref work);
                 return Add(root, path, value?.DeepClone());
             case "test": return Test(root, path, operation);
             case var other: throw new PatchException($"Unexpected kind: {other}", isMalformed: true);
         }
     }
 
-    private static JsonNode? Move(JsonNode? root, string[] source, string[] path, ref long copied)
+    private static JsonNode? Move(JsonNode? root, string[] source, string[] path, ref Work work)
     {
         if (path.Length > source.Length && path.AsSpan(0, source.Length).SequenceEqual(source))
             throw new PatchException("a value cannot be moved into itself", isMalformed: false);
         var value = JsonPointer.Get(root, source);
-        root = Remove(root, source);
+        root = Remove(root, source, ref work);
         if (path.Length <= source.Length) return Insert(root, path, value);
-        Count(value, ref copied);
+        Count(value, ref work);
         return Add(root, path, value);
     }
 
-    private static void Count(JsonNode? value, ref long copied)
+    private static void Count(JsonNode? value, ref Work work)
     {
-        copied += JsonExtent.Of(value).Bytes;
+        var copied = work.Copied += JsonExtent.Of(value).Bytes;
         if (copied > ApiLimits.PatchCopyBytes)
             throw new PatchException(
                 $"Unable to complete the copy, the accumulated size increase of copy is {copied}, exceeding the limit {ApiLimits.PatchCopyBytes}",
@@ -83,11 +85,13 @@ public static class JsonPatch
         return root;
     }
 
-    private static JsonNode? Remove(JsonNode? root, string[] path)
+    private static JsonNode? Remove(JsonNode? root, string[] path, ref Work work)
     {
         if (path.Length == 0) return null;
         var parent = JsonPointer.Get(root, path.AsSpan(0, path.Length - 1));
         JsonPointer.Child(parent, path[^1]);
+        if (parent is JsonObject large && (work.Shifted += large.Count) > MostShifted)
+            throw new PatchException("the patch removes too many members of large objects; use a merge patch", isMalformed: false);
         if (parent is JsonObject obj) obj.Remove(path[^1]);
         else if (parent is JsonArray list) list.RemoveAt(JsonPointer.Index(list, path[^1], forInsert: false));
         return root;
@@ -122,4 +126,8 @@ public static class JsonPatch
 
     private static PatchException NoParent(string op, string[] path) =>
         new($"{op} operation does not apply: doc is missing path: \"/{string.Join('/', path)}\": missing value", isMalformed: false);
+
+    /// <param name="Copied">In bytes.</param>
+    /// <param name="Shifted">Each removal moves the other members of its object.</param>
+    private record struct Work(long Copied, long Shifted);
 }

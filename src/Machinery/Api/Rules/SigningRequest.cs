@@ -11,6 +11,9 @@ namespace MiniKube.Machinery.Api.Rules;
 public sealed class SigningRequest
 {
     private const string Label = "CERTIFICATE REQUEST";
+
+    /// <summary>The search for a PEM block takes quadratic time.</summary>
+    private const int MaxBytes = 64 * 1024;
     private const string CommonNameId = "2.5.4.3";
     private const string OrganizationId = "2.5.4.10";
     private const string AlternativeNamesId = "2.5.29.17";
@@ -38,6 +41,8 @@ public sealed class SigningRequest
     /// <exception cref="FormatException">It is not a request, or its signature is not valid. The message can be shown to users.</exception>
     public static SigningRequest Parse(ReadOnlySpan<byte> pem)
     {
+        if (pem.Length > MaxBytes)
+            throw new FormatException($"must not be longer than {MaxBytes} bytes");
         string text = Encoding.ASCII.GetString(pem);
         if (!PemEncoding.TryFind(text, out PemFields fields) || text[fields.Label] != Label)
             throw new FormatException($"PEM block type must be {Label}");

@@ -65,7 +65,7 @@ internal ref struct DecodePass
     {
         var result = new JsonObject();
         Span<char> buffer = stackalloc char[64];
-        List<string>? nulls = null;
+        HashSet<string>? nulls = null;
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
             var field = FindField(schema, buffer);
@@ -123,6 +123,7 @@ internal ref struct DecodePass
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
             var key = _reader.GetString()!;
+            if (key.Length > ApiLimits.KeyLength) throw new JsonException($"a key is longer than {ApiLimits.KeyLength} characters");
             if (result.ContainsKey(key)) Report("duplicate field", key);
             _reader.Read();
             if (_reader.TokenType == JsonTokenType.Null && element is { IsStructural: true, IsNullable: false }) continue;

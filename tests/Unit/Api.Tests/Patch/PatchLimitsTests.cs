@@ -36,6 +36,14 @@ public class PatchLimitsTests
     }
 
     [Fact]
+    public void Removals_from_a_large_object_are_limited()
+    {
+        var members = string.Join(',', Enumerable.Range(0, 20_000).Select(i => $"\"{i}\":0"));
+        var removals = Enumerable.Range(17_000, 3000).Reverse().Select(i => $$"""{"op":"remove","path":"/{{i}}"}""");
+        Refused(422, "removes too many members", $"{{{members}}}", $"[{string.Join(',', removals)}]");
+    }
+
+    [Fact]
     public void Moving_does_not_make_an_object_deeper_than_the_limit()
     {
         var chain = string.Concat(Enumerable.Repeat("{\"a\":", 40)) + "{}" + new string('}', 40);

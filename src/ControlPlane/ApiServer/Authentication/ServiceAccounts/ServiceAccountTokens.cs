@@ -13,6 +13,7 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
     TimeProvider time) : ITokenAuthenticator
 {
     private const int MaxRemembered = 4096;
+    private const int LongestRemembered = 4096;
     private readonly ConcurrentDictionary<string, TokenClaims> _verified = new(StringComparer.Ordinal);
 
     public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
@@ -29,7 +30,7 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
             claims = TokenClaims.TryRead(json);
             if (claims is null) return TokenResult.Failure("service account token is missing required claims");
             if (_verified.Count >= MaxRemembered) _verified.Clear();
-            _verified[digest] = claims;
+            if (token.Length <= LongestRemembered) _verified[digest] = claims;
         }
 
         var accepted = claims.Audiences.Intersect(audiences, StringComparer.Ordinal).ToList();

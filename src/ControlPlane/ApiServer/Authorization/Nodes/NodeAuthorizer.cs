@@ -14,6 +14,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
 {
     private static readonly IReadOnlyList<PolicyRule> Rules = NodeRole.Rules;
     private readonly ConcurrentDictionary<string, Cached> _graphs = new(StringComparer.Ordinal);
+    private volatile object? _stamp;
 
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes a, CancellationToken cancellationToken)
     {
@@ -117,7 +118,11 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
         if (_graphs.TryGetValue(node, out var cached) && cached.Stamp == stamp) return cached.Graph;
         var own = new ObjectFilter(objects.Resource("", "pods"), "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
         var graph = new NodeGraph(own.Select(pods.Items), claims, volumes);
-        _graphs[node] = new Cached(stamp, graph);
+
+        // Reviews can ask about any name, so only nodes with pods are kept, and only graphs that are up to date.
+        if (_stamp?.Equals(stamp) != true) _graphs.Clear();
+        _stamp = stamp;
+        if (!graph.IsEmpty) _graphs[node] = new Cached(stamp, graph);
         return graph;
     }
 

@@ -30,6 +30,8 @@ internal sealed class NodeGraph
         }
     }
 
+    public bool IsEmpty => _edges.Count == 0;
+
     public bool Reaches(string resource, string ns, string name) => _edges.Contains((resource, ns, name));
 
     private void AddVolume(PersistentVolumeClaim? claim, ObjectSnapshot volumes)

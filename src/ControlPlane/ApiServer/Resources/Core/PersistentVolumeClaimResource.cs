@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -42,7 +43,7 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         Validate(c, obj, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
-        if (old.StorageClass.Length > 0 && obj.StorageClass != old.StorageClass && now.StorageClassName == was.StorageClassName)
+        if (old.StorageClass.Length > 0 && obj.StorageClass != old.StorageClass && (HasAnnotation(old) || HasAnnotation(obj)))
             errors.Invalid(FieldPath.Of("metadata", "annotations").Key(VolumeAnnotations.StorageClassBeta), obj.StorageClass,
                 FieldErrors.Immutable);
         PersistentVolumeClaimSpec allowed = was;
@@ -68,4 +69,6 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
             && old.Status?.Capacity?.TryGetValue("storage", out Quantity capacity) == true && obj.RequestedStorage <= capacity)
             errors.Forbidden(Spec.Child("resources").Child("requests").Child("storage"), "field can not be less than status.capacity");
     }
+
+    private static bool HasAnnotation(PersistentVolumeClaim claim) => claim.Annotations.ContainsKey(VolumeAnnotations.StorageClassBeta);
 }
