@@ -37,6 +37,15 @@ public sealed class TimelineTests
         Assert.Equal(("No API server can use the store", "mk heal apiserver-1"), (problem.Title, problem.Repair));
     }
 
+    [Fact]
+    public void A_node_without_any_process_is_one_problem()
+    {
+        var stopped = new[] { ProcessKind.Kubelet, ProcessKind.Proxy }.Select(kind => Running($"{kind}", kind))
+            .Select(p => p with { State = "stopped", Process = p.Process with { Node = 3 } });
+        var problem = Assert.Single(Problems.Find([Running("store-1", ProcessKind.Store), .. stopped]));
+        Assert.Equal(("node-3 does not respond", "mk start node-3"), (problem.Title, problem.Repair));
+    }
+
     private static ProcessStatus Running(string name, ProcessKind kind) => new()
     {
         Process = new ProcessSpec { Name = name, Kind = kind, FileName = name, Arguments = [], Address = "", LogFile = name },

@@ -25,14 +25,14 @@ public sealed class HistoryTests
         Assert.Contains(reason, Assert.Throws<CommandException>(() => Moment.TimeOf(text, Now)).Message, StringComparison.Ordinal);
 
     [Fact]
-    public async Task The_last_revision_of_a_time_is_found_unless_it_is_compacted()
+    public async Task The_last_revision_of_a_time_is_found_or_else_the_oldest()
     {
         static Moment At(long revision) => new(revision, Now.AddSeconds(revision / 10 * 2));
         static Task<Moment> FindAsync(int second) =>
             Moment.SearchAsync(Now.AddSeconds(second), At(1000), r => Task.FromResult(r < 300 ? null : At(r)));
 
         Assert.Equal((509, 309, 1000), ((await FindAsync(101)).Revision, (await FindAsync(60)).Revision, (await FindAsync(500)).Revision));
-        Assert.Contains("(revision 300)", (await Assert.ThrowsAsync<CommandException>(() => FindAsync(59))).Message, StringComparison.Ordinal);
+        Assert.Equal(300, (await FindAsync(59)).Revision);
     }
 
     [Fact]

@@ -97,7 +97,7 @@ export class Diagram {
 
   createNode(n) {
     const parts = { state: h('span', { class: 'badge' }), agents: h('div', { class: 'agents' }), pods: h('ul'), more: h('p', { class: 'more' }) };
-    const card = h('section', { class: 'node', 'aria-label': `node-${n}` }, h('h3', {}, `node-${n}`, parts.state), parts.agents, parts.pods, parts.more);
+    const card = h('section', { class: 'node', 'aria-label': `node-${n}` }, h('h3', { onclick: () => this.onSelect(`kubelet-node-${n}`) }, `node-${n}`, parts.state), parts.agents, parts.pods, parts.more);
     card.dataset.node = `node-${n}`;
     card.parts = parts;
     return card;

@@ -9,6 +9,8 @@ import { Timeline } from './timeline.js';
 import { Tour } from './tour.js';
 import { address, request } from './session.js';
 
+const MAX_SILENCE = 6000;
+
 const byId = id => document.getElementById(id);
 const history = new History();
 const status = new Status(byId('status'), run);
@@ -52,7 +54,11 @@ function show() {
 
 function connect() {
   const updates = new EventSource(address('/updates'));
+  let silence;
   updates.addEventListener('view', e => {
+    // A console that is frozen keeps the connection open.
+    clearTimeout(silence);
+    silence = setTimeout(() => status.disconnected(false), MAX_SILENCE);
     history.add(JSON.parse(e.data));
     if (!history.isPast) show();
     timeline.moved();

@@ -27,7 +27,7 @@ export class Status {
     setText(this.titles, '');
     setText(this.state, isFinal
       ? 'This page is no longer signed in, or too many are open. `mk console` prints its address.'
-      : 'The console does not respond, and what you see is old. `mk start console` starts it.');
+      : 'The console does not respond, and what you see is old. `mk status` says why.');
     this.list.replaceChildren();
     this.list.known = undefined;
   }

@@ -21,7 +21,7 @@ export class Timeline {
     this.pauseButton = h('button', { type: 'button', class: 'quiet', 'aria-pressed': 'false', onclick: () => this.pause(!this.isPaused) }, 'Pause');
     this.title = h('h2', {}, 'Timeline');
     this.list = h('ol');
-    this.empty = h('p', { class: 'empty' }, 'Nothing has happened yet. Select a box and kill it, or run a drill.');
+    this.empty = h('p', { class: 'empty' });
     this.slider = h('input', { type: 'range', min: '0', max: '0', value: '0', 'aria-label': 'Go back in time', oninput: () => this.slide() });
     this.moment = h('span');
     this.earlier = h('output');
@@ -82,6 +82,7 @@ export class Timeline {
     const shown = this.entries.filter(e => !this.selected || e.process === this.selected || (!e.process && e.kind !== 'event')).slice(-MAX_SHOWN).reverse();
     // The entries stay the same elements, so that the keyboard keeps its place when others are added.
     sync(this.list, shown, e => e, e => this.create(e), (item, e) => set(item, 'data-later', Date.parse(e.time) > end));
+    setText(this.empty, this.selected ? `Nothing has happened to ${this.selected} yet.` : 'Nothing has happened yet. Select a box and kill it, or run a drill.');
     this.empty.hidden = shown.length > 0;
   }
 

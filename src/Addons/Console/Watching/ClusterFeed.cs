@@ -63,7 +63,7 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         var processes = root.GetProperty("processes").EnumerateArray().ToList();
         var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetInt32() : 0).Where(n => n > 0);
         Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes.Select(n => $"node-{n}")).ToFrozenSet();
-        pages.Show("view", line);
+        pages.Show(OpenPages.ViewName, line);
         pages.Append([.. root.GetProperty("changes").EnumerateArray().Select(c => c.GetRawText())]);
     }
 }

@@ -11,6 +11,7 @@ internal sealed record Update(string Name, string Json);
 internal sealed class OpenPages
 {
     public const string TimelineName = "timeline";
+    public const string ViewName = "view";
     private const int MaxPages = 20;
     private const int MaxEntries = 1000;
 
@@ -93,6 +94,7 @@ internal sealed class OpenPages
                 lock (_gate)
                 {
                     _running.Remove(running);
+                    _latest.Remove(ViewName); // the next page would take it for the present
                     if (_open.Count == 0 && _opened.Task.IsCompleted) _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
                 }
             }

@@ -25,7 +25,9 @@ public static class ProcessCommands
         yield return Build("pause", "Freeze processes (SIGSTOP): they keep their connections but do not respond", time,
             (process, _, _) => Sent(process, process.Pause(), "paused"));
         yield return Build("resume", "Continue paused processes (SIGCONT)", time,
-            (process, _, _) => Sent(process, process.Resume(), "resumed"));
+            (process, _, _) => process.Find() is { IsPaused: false }
+                ? Task.FromResult("is not paused")
+                : Sent(process, process.Resume(), "resumed"));
         yield return Ended(time);
     }
 

@@ -16,6 +16,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(3);
 
     private readonly DrillWorkload _workload = new(client, cluster.Spec.Network, time);
+    private bool _hasBegun;
 
     /// <summary>Gets each step at the time when it is printed.</summary>
     public Action<Drill, TimelineEvent>? Progress { get; init; }
@@ -25,6 +26,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     {
         await output.WriteLineAsync(DrillText.Introduction(drill));
         await RequireHealthyAsync(cancellationToken);
+        _hasBegun = true;
         var service = await _workload.EnsureAsync(cancellationToken);
         var before = await PodAudit.ReadAsync(client, cancellationToken);
         var startedAt = time.GetUtcNow();
@@ -58,7 +60,10 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         };
     }
 
-    public ValueTask DisposeAsync() => _workload.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (_hasBegun) await _workload.DeleteAsync();
+    }
 
     /// <summary>The first step that fails ends the steps, because the following ones depend on it.</summary>
     private async Task StepsAsync(Drill drill, DrillRun run, Timeline timeline)
@@ -75,6 +80,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
         finally
         {
             // Also after an interruption: a drill leaves nothing broken.
+            if (run.CancellationToken.IsCancellationRequested) await output.WriteLineAsync("\nInterrupted. Repairing the cluster…");
             await RepairAsync();
         }
     }

@@ -23,7 +23,8 @@ public static class Problems
         ];
         // Nobody can renew a Lease without the API. That is a consequence, and not a problem of its own.
         if (api.Any(p => p.IsOutage)) leaders.RemoveAll(p => p is { IsOutage: true, Repair: "" });
-        var nodes = processes.Where(p => p.Process.Node > 0 && IsDown(p)).Select(OnNode);
+        var nodes = processes.Where(p => p.Process.Node > 0).GroupBy(p => p.Process.Node)
+            .SelectMany(node => node.All(IsDown) ? [WholeNode([.. node])] : node.Where(IsDown).Select(OnNode));
         return [.. api.Concat(leaders).Concat(nodes).OfType<Problem>().OrderByDescending(p => p.IsOutage)];
     }
 
@@ -31,17 +32,19 @@ public static class Problems
     public static IReadOnlyList<Problem> OfApi(IReadOnlyList<ProcessStatus> processes)
     {
         var found = new[] { Store(processes), Space(processes), Api(processes), LoadBalancer(processes) }.OfType<Problem>().ToList();
-        return found.Exists(p => p.IsOutage) || Connection(processes) is not { } lost ? found : [lost, .. found];
+        return found.Exists(p => p.IsOutage) || Connection(processes) is not { } lost
+            ? found
+            : [lost, .. found.Where(p => p.Id != lost.Id)];
     }
 
-    /// <summary>The store and an API server work, but not with each other.</summary>
+    /// <summary>The store and an API server work, but not with each other. An outage of the store ends like this.</summary>
     private static Problem? Connection(IReadOnlyList<ProcessStatus> processes)
     {
         var servers = Of(processes, ProcessKind.ApiServer).Where(s => !IsDown(s)).ToList();
         if (servers.Count == 0 || !servers.TrueForAll(s => s.Reason.Contains("[-]etcd", StringComparison.Ordinal))) return null;
         return new Problem("No API server can use the store", Frozen, "API servers answer reads from their caches. " + PodsContinue,
             Command("heal", [.. servers.Where(s => s.Faults.Count > 0)]))
-        { Id = "connection", Since = CausedAt(servers), IsOutage = true };
+        { Id = "store", Since = CausedAt(servers), IsOutage = true };
     }
 
     /// <summary>All members report the alarm, whichever of them has raised it.</summary>
@@ -116,6 +119,18 @@ public static class Problems
             down.Count == candidates.Count ? $"No {name} responds" : $"No {name} leads: a standby takes over when the Lease has expired",
             fails, "Reads and writes of the API. " + PodsContinue, down.Count == candidates.Count ? Repair(down) : "")
         { Id = name, Since = CausedAt(down), IsOutage = true };
+    }
+
+    private static Problem WholeNode(List<ProcessStatus> processes)
+    {
+        var node = ClusterNetwork.NodeName(processes[0].Process.Node);
+        var repair = Repair(processes);
+        var isOneCommand = repair.Split(' ').Length == 2 + processes.Count;
+        return new Problem($"{node} does not respond",
+            $"If {node} is dead or cut off, so are its pods: requests to them fail until it is NotReady after 40 seconds. "
+                + "After 5 more minutes they are replaced on other nodes.",
+            "The other nodes, and Services that have pods there.", isOneCommand ? $"mk {repair.Split(' ')[1]} {node}" : repair)
+        { Id = node, Since = CausedAt(processes), IsOutage = true };
     }
 
     private static Problem OnNode(ProcessStatus process)

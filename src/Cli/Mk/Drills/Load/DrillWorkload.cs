@@ -11,7 +11,7 @@ using MiniKube.Machinery.Cluster;
 namespace MiniKube.Cli.Mk.Drills.Load;
 
 /// <summary>The objects that drills work with, in a namespace of their own: three web servers behind a Service.</summary>
-internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, TimeProvider time) : IAsyncDisposable
+internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, TimeProvider time)
 {
     public const string Namespace = "mk-drill";
 
@@ -19,6 +19,7 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
     public const string Written = "mk-drill=written";
 
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan DeleteLimit = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>An object of the load, with one value.</summary>
@@ -102,16 +103,21 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
         await client.Resource<Service>().DeleteCollectionAsync(Namespace, selection, null, cancellationToken);
     }
 
-    /// <summary>Deletes the namespace, and does not wait for it.</summary>
-    public async ValueTask DisposeAsync()
+    /// <summary>Deletes the namespace, and does not wait for it. After an interruption, the cluster may still be recovering. If it does
+    /// not, the next drill uses what is left.</summary>
+    public async Task DeleteAsync()
     {
-        try
+        for (var begin = time.GetTimestamp(); time.GetElapsedTime(begin) < DeleteLimit; await Task.Delay(PollInterval, time))
         {
-            await client.Resource<Namespace>().DeleteAsync(null, Namespace, null, CancellationToken.None);
-        }
-        catch (Exception e) when (e is StatusException or HttpRequestException)
-        {
-            // It was not created, or the cluster has not recovered. The next drill uses what is left.
+            try
+            {
+                await client.Resource<Namespace>().DeleteAsync(null, Namespace, null, CancellationToken.None);
+                return;
+            }
+            catch (Exception e) when (e is StatusException or HttpRequestException)
+            {
+                if (e is StatusException { Code: < 500 }) return;
+            }
         }
     }
 

@@ -19,12 +19,17 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         await ReadAsync(session, null, cancellationToken) ?? throw new CommandException("the server has no current revision");
 
     /// <param name="text">One of the <see cref="Forms"/>.</param>
-    /// <exception cref="CommandException">The text is malformed, or the store no longer has that time.</exception>
+    /// <exception cref="CommandException">The text is malformed, or in the future.</exception>
     public static async Task<Moment> FindAsync(ApiSession session, string text, TimeProvider time, CancellationToken cancellationToken)
     {
-        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) && revision > 0) return new(revision);
+        var now = await NowAsync(session, cancellationToken);
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var revision) && revision > 0)
+            return revision <= now.Revision ? new(revision) : throw new CommandException($"the latest revision is {now.Revision}");
         var wanted = TimeOf(text, time.GetLocalNow());
-        return await SearchAsync(wanted, await NowAsync(session, cancellationToken), r => ReadAsync(session, r, cancellationToken));
+        var found = await SearchAsync(wanted, now, r => ReadAsync(session, r, cancellationToken));
+        if (found.Time > wanted)
+            await Console.Error.WriteLineAsync($"Warning: the history does not go back that far; it begins at {found}");
+        return found;
     }
 
     /// <summary>A time without a date is the last one that has passed.</summary>
@@ -38,7 +43,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
         return given <= now ? given : throw new CommandException($"{text} is in the future");
     }
 
-    /// <summary>The last revision whose time is not after the wanted one, by bisection.</summary>
+    /// <summary>The last revision whose time is not after the wanted one, by bisection. If the store has none, its oldest.</summary>
     /// <param name="read">Returns null for a revision that has been compacted.</param>
     public static async Task<Moment> SearchAsync(DateTimeOffset wanted, Moment now, Func<long, Task<Moment?>> read)
     {
@@ -53,8 +58,7 @@ public sealed record Moment(long Revision, DateTimeOffset? Time = null)
             else (before, found) = (middle, moment);
         }
 
-        return found?.Time is not null ? found : throw new CommandException(
-            $"the history begins at {after}. The flag --history-retention of the API servers sets its length");
+        return found?.Time is not null ? found : after;
     }
 
     /// <summary>Only collections can be read at a revision, so a single object is selected by its name.</summary>
