@@ -93,6 +93,18 @@ public sealed class ValidationTests
     }
 
     [Fact]
+    public async Task Label_keys_of_an_affinity_become_part_of_its_selector()
+    {
+        var pod = await Strategies.CreateAsync(Strategies.Context(StoredObjects.Pods), JsonNode.Parse("""
+            {"metadata":{"name":"p","labels":{"app":"a","team":"t"}},"spec":{"containers":[{"name":"c","image":"i"}],
+             "affinity":{"podAntiAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[
+              {"topologyKey":"zone","labelSelector":{},"matchLabelKeys":["app","absent"],"mismatchLabelKeys":["team"]}]}}}}
+            """)!.AsObject());
+        Assert.Contains("""[{"key":"app","operator":"In","values":["a"]},{"key":"team","operator":"NotIn","values":["t"]}]""",
+            pod.ToJsonString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Init_containers_can_use_the_host_ports_of_other_containers()
     {
         var pod = JsonNode.Parse(
