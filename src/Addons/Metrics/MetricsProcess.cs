@@ -58,7 +58,7 @@ internal static class MetricsProcess
             kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
             {
                 listen.Use(new ConnectionShares(HealthServer.MaxConnections).Limit);
-                listen.UseHttps(https => ServerTls.Configure(https, () => certificate.Certificate, null, ClientCertificates.Requested));
+                listen.UseTls(() => certificate.Certificate, null, ClientCertificates.Requested);
             });
         });
         var app = builder.Build();

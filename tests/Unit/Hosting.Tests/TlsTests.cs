@@ -92,6 +92,28 @@ public sealed class TlsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("CN=a", 6000, true)]
+    [InlineData("CN=a", 13_000, false)]
+    [InlineData("CN=a, CN=b", 0, false)]
+    public async Task Certificates_that_are_very_large_or_ambiguous_are_refused(string subject, int padding, bool isServed)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509Extension("1.2.3.4", new byte[padding + 1], critical: false));
+        using var client = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddDays(1));
+        await using var port = await HealthServer.StartAsync(new HealthServerOptions { Port = 0, ClientTrust = () => [] },
+            new HealthChecks(), new MetricRegistry(), NullLoggerFactory.Instance, default);
+        for (var round = 0; round < 2; round++)
+        {
+            using var http = new HttpClient(new SocketsHttpHandler
+            {
+                SslOptions = { ClientCertificates = [client], RemoteCertificateValidationCallback = (_, _, _, _) => true },
+            });
+            Assert.Equal(isServed, await Record.ExceptionAsync(() => http.GetStringAsync(new Uri(port.Address, "/livez"))) is null);
+        }
+    }
+
     [Fact]
     public async Task A_renewed_certificate_is_served_at_the_next_handshake()
     {

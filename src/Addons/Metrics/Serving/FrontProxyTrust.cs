@@ -30,7 +30,6 @@ internal sealed class FrontProxyTrust(KubeClient client)
 
     public bool Allows(X509Certificate2? certificate) =>
         certificate is not null && _trust is { } trust
-            && (trust.AllowedNames.Length == 0
-                || trust.AllowedNames.Contains(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false), StringComparer.Ordinal))
+            && (trust.AllowedNames.Length == 0 || trust.AllowedNames.Contains(CertificateSubject.Of(certificate)?.User))
             && TlsTrust.IsIssuedBy(certificate, trust.Authorities, CertificateUsage.Client);
 }

@@ -42,18 +42,10 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
 
     private static UserInfo? UserOf(X509Certificate2 certificate)
     {
-        string? name = null;
-        var groups = new List<string>();
-        foreach (var part in certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false))
-        {
-            if (part.HasMultipleElements) continue;
-            if (part.GetSingleElementType().Value == "2.5.4.3") name = part.GetSingleElementValue();
-            else if (part.GetSingleElementType().Value == "2.5.4.10") groups.Add(part.GetSingleElementValue() ?? "");
-        }
-
+        if (CertificateSubject.Of(certificate) is not { User.Length: > 0 } subject) return null;
         var id = $"X509SHA256={certificate.GetCertHashString(HashAlgorithmName.SHA256).ToLowerInvariant()}";
         var extra = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal) { [UserInfo.CredentialId] = [id] };
-        return string.IsNullOrEmpty(name) ? null : new UserInfo { Name = name, Groups = groups, Extra = extra };
+        return new UserInfo { Name = subject.User, Groups = subject.Groups, Extra = extra };
     }
 
     private sealed record Verdict(X509Certificate2Collection Trust, UserInfo? User);

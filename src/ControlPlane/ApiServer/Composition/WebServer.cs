@@ -67,7 +67,7 @@ public static class WebServer
                 connection.Features.Set(sender);
                 return ServeAsync(next, connection, log);
             });
-            listen.UseHttps(https => ServerTls.Configure(https, certificate, null, ClientCertificates.Requested));
+            listen.UseTls(certificate, null, ClientCertificates.Requested);
             listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
         });
     }

@@ -62,16 +62,18 @@ public sealed class SigningRequest
         }
     }
 
-    // Implementations disagree about parts of a name with several values: some read groups from them that others ignore.
+    // Implementations disagree about parts of a name with several values: some read groups from them that others ignore. Of several
+    // common names, some read the first and others the last.
     private void ReadSubject()
     {
+        int commonNames = 0;
         foreach (X500RelativeDistinguishedName part in Subject.EnumerateRelativeDistinguishedNames(reversed: false))
         {
             if (part.HasMultipleElements)
                 throw new FormatException("multi-valued relative distinguished names are not supported");
             string? value = part.GetSingleElementValue();
             if (part.GetSingleElementType().Value == CommonNameId)
-                CommonName = value ?? "";
+                CommonName = ++commonNames == 1 ? value ?? "" : throw new FormatException("there must not be several common names");
             else if (part.GetSingleElementType().Value == OrganizationId)
                 Organizations.Add(value ?? "");
         }

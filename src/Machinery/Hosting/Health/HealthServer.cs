@@ -123,7 +123,7 @@ public sealed class HealthServer : IAsyncDisposable
         }
 
         var clients = options.ClientTrust is null ? ClientCertificates.None : ClientCertificates.Requested;
-        listen.UseHttps(https => ServerTls.Configure(https, certificate, options.ClientTrust, clients));
+        listen.UseTls(certificate, options.ClientTrust, clients);
     }
 
     private static async Task HandleAsync(HttpContext http, HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics)

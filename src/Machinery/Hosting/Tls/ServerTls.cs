@@ -1,6 +1,8 @@
 using System.Net.Security;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 
 namespace MiniKube.Machinery.Hosting.Tls;
@@ -11,7 +13,7 @@ public enum ClientCertificates
     /// <summary>Does not ask.</summary>
     None,
 
-    /// <summary>Asks and accepts any or none: who it is, is decided after the handshake.</summary>
+    /// <summary>Asks and accepts none, or any that can be read: who it is, is decided after the handshake.</summary>
     Requested,
 
     /// <summary>Refuses the handshake unless the certificate is of a trusted authority.</summary>
@@ -21,6 +23,21 @@ public enum ClientCertificates
 /// <summary>The server's side of a handshake, for Kestrel's <c>UseHttps</c>.</summary>
 public static class ServerTls
 {
+    /// <summary>For a port that others than the cluster's own processes can reach.</summary>
+    /// <inheritdoc cref="Configure"/>
+    public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
+        ClientCertificates clients)
+    {
+        var turn = new SemaphoreSlim(1);
+        listen.Use(next => connection => HandshakeInput.ServeAsync(connection, next, turn));
+        listen.UseHttps(https => Configure(https, certificate, trust, clients));
+        listen.Use(next => connection =>
+        {
+            connection.Features.Get<HandshakeInput>()!.End();
+            return next(connection);
+        });
+    }
+
     /// <param name="certificate">Asked at every handshake, so a renewed certificate needs no restart.</param>
     /// <param name="trust">The clients' authorities; needed for <see cref="ClientCertificates.Required"/>.</param>
     public static void Configure(HttpsConnectionAdapterOptions https, Func<X509Certificate2> certificate,
@@ -38,7 +55,8 @@ public static class ServerTls
             ClientCertificates.Requested => ClientCertificateMode.AllowCertificate,
             _ => ClientCertificateMode.NoCertificate,
         };
-        if (clients == ClientCertificates.Requested) https.ClientCertificateValidation = (_, _, _) => true;
+        if (clients == ClientCertificates.Requested)
+            https.ClientCertificateValidation = (peer, _, _) => CertificateSubject.Of(peer) is not null;
         if (clients != ClientCertificates.Required) return;
         ArgumentNullException.ThrowIfNull(trust);
         https.ClientCertificateValidation = (peer, _, _) => TlsTrust.IsIssuedBy(peer, trust(), CertificateUsage.Client);

@@ -56,7 +56,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
             // WebSockets of kubectl's kind upgrade an HTTP/1.1 connection.
             listen.Protocols = HttpProtocols.Http1;
             listen.Use(new ConnectionShares(MaxConnections).Limit);
-            listen.UseHttps(https => ServerTls.Configure(https, certificate, null, ClientCertificates.Requested));
+            listen.UseTls(certificate, null, ClientCertificates.Requested);
         });
     }
 
@@ -82,7 +82,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
             await http.Response.WriteAsync(ReasonPhrases.GetReasonPhrase(code), http.RequestAborted);
             return;
         }
-        var (user, groups) = KubeletAuthorization.Identity(certificate);
+        var (user, groups) = CertificateSubject.Of(certificate) ?? new CertificateSubject("", []);
         if (KubeletAuthorization.Allows(user, groups) || KubeletAuthorization.AllowsMonitoring(groups, http.Request))
         {
             await next(http);

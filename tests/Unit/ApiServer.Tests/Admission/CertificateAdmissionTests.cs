@@ -123,6 +123,15 @@ public sealed class CertificateAdmissionTests
         Assert.Contains("multi-valued", error.Message, StringComparison.Ordinal);
     }
 
+    /// <summary>The approver could read one of the names, and a kubelet the other.</summary>
+    [Fact]
+    public void A_request_with_several_common_names_is_refused()
+    {
+        byte[] request = Request(new X500DistinguishedName("CN=system:node:n1, O=system:nodes, CN=kube-apiserver-kubelet-client"));
+        FormatException error = Assert.Throws<FormatException>(() => SigningRequest.Parse(request));
+        Assert.Contains("several common names", error.Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_request_that_was_changed_after_signing_is_refused()
     {

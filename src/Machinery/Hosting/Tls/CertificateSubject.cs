@@ -1,0 +1,28 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MiniKube.Machinery.Hosting.Tls;
+
+/// <summary>Whom a client certificate names. All servers read it here: if two of them disagreed, one could approve an identity that the
+/// other takes for a different one.</summary>
+public sealed record CertificateSubject(string User, IReadOnlyList<string> Groups)
+{
+    private const string CommonName = "2.5.4.3";
+    private const string Organization = "2.5.4.10";
+
+    /// <summary>Null if it has several common names, or cannot be read.</summary>
+    public static CertificateSubject? Of(X509Certificate2 certificate)
+    {
+        try
+        {
+            _ = (certificate.NotBefore, certificate.NotAfter); // they are parsed on first use
+            var parts = certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false).Where(p => !p.HasMultipleElements)
+                .ToLookup(p => p.GetSingleElementType().Value, p => p.GetSingleElementValue() ?? "", StringComparer.Ordinal);
+            return parts[CommonName].Count() > 1 ? null : new(parts[CommonName].FirstOrDefault(""), [.. parts[Organization]]);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

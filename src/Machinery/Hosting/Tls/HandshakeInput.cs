@@ -1,0 +1,84 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+
+namespace MiniKube.Machinery.Hosting.Tls;
+
+/// <summary>Limits what a client sends during its handshake. The platform verifies every certificate of a chain before anybody knows the
+/// client, which takes up to 15 ms for each kilobyte. So large handshakes take turns, and very large ones are refused.</summary>
+/// <param name="turn">Shared by the connections of a port.</param>
+internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) : PipeReader, IDuplexPipe
+{
+    /// <summary>Enough for a greeting with post-quantum keys, and one certificate.</summary>
+    private const int UsualBytes = 4 * 1024;
+    private const int MostBytes = 12 * 1024;
+
+    private readonly PipeReader _input = transport.Input;
+    private ReadOnlySequence<byte> _buffer;
+    private long _left = UsualBytes;
+    private bool _hasTurn;
+    private bool _hasEnded;
+
+    public PipeReader Input => this;
+
+    public PipeWriter Output => transport.Output;
+
+    /// <summary>Serves a connection. <paramref name="next"/> does the handshake, and then calls <see cref="End"/>.</summary>
+    public static async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, SemaphoreSlim turn)
+    {
+        var (transport, input) = (connection.Transport, new HandshakeInput(connection.Transport, turn));
+        connection.Transport = input;
+        connection.Features.Set(input);
+        try
+        {
+            await next(connection).ConfigureAwait(false);
+        }
+        finally
+        {
+            input.End();
+            connection.Transport = transport;
+        }
+    }
+
+    /// <summary>From now on, everything is passed on.</summary>
+    public void End()
+    {
+        if (_hasTurn && !_hasEnded) turn.Release();
+        _hasEnded = true;
+    }
+
+    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
+        _hasEnded ? _input.ReadAsync(cancellationToken) : ReadHandshakeAsync(cancellationToken);
+
+    public override bool TryRead(out ReadResult result)
+    {
+        result = default;
+        return _hasEnded && _input.TryRead(out result);
+    }
+
+    public override void AdvanceTo(SequencePosition consumed) => AdvanceTo(consumed, consumed);
+
+    public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
+    {
+        if (!_hasEnded) _left -= _buffer.Slice(0, consumed).Length;
+        _input.AdvanceTo(consumed, examined);
+    }
+
+    public override void CancelPendingRead() => _input.CancelPendingRead();
+
+    public override void Complete(Exception? exception = null) => _input.Complete(exception);
+
+    private async ValueTask<ReadResult> ReadHandshakeAsync(CancellationToken cancellationToken)
+    {
+        if (_left == 0)
+        {
+            if (_hasTurn) throw new IOException($"the handshake is longer than {MostBytes} bytes");
+            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            (_hasTurn, _left) = (true, MostBytes - UsualBytes);
+        }
+
+        var read = await _input.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _buffer = read.Buffer.Slice(0, Math.Min(_left, read.Buffer.Length));
+        return new ReadResult(_buffer, read.IsCanceled, read.IsCompleted && _buffer.Length == read.Buffer.Length);
+    }
+}
