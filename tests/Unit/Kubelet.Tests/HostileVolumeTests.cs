@@ -28,6 +28,7 @@ public sealed class HostileVolumeTests : IDisposable
     [InlineData("/etc/passwd")]
     [InlineData("self")]
     [InlineData("file/x")]
+    [InlineData("..\0/..\0/etc")]
     public void A_path_that_leads_out_or_nowhere_is_refused(string path)
     {
         Make("file", "");

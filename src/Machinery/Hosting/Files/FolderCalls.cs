@@ -24,7 +24,11 @@ public static partial class FolderCalls
 
     /// <summary>Opens a path for use as a place, not for its content, following links.</summary>
     public static SafeFileHandle OpenPath(string path) =>
-        Opened(Open(path, PathOnly | CloseOnExec)) ?? throw Failure("open", path);
+        Opened(Open(Whole(path), PathOnly | CloseOnExec)) ?? throw Failure("open", path);
+
+    /// <summary>For each path that is passed to the kernel as text.</summary>
+    /// <exception cref="IOException">It contains a zero, at which the kernel would stop reading.</exception>
+    public static string Whole(string path) => path.Contains('\0') ? throw new IOException("a path must not contain a zero") : path;
 
     /// <summary>Opens what bears the name, a link itself and not what it points to. Null when there is nothing.</summary>
     public static SafeFileHandle? OpenPath(SafeFileHandle folder, ReadOnlySpan<byte> name) => OpenBelow(folder, name, PathOnly | NoLinks);
@@ -132,7 +136,10 @@ public static partial class FolderCalls
 
     private static IOException Failure(string call, string path) => new($"{call} {path}: {Marshal.GetLastPInvokeErrorMessage()}");
 
-    private static byte[] Name(ReadOnlySpan<byte> name) => [.. name, 0];
+    /// <summary>The kernel reads a name up to its first zero. One that is longer would not be the name that the caller has checked.
+    /// </summary>
+    private static byte[] Name(ReadOnlySpan<byte> name) =>
+        name.ContainsAny((byte)0, (byte)'/') ? throw new IOException("a name must not contain a zero or a slash") : [.. name, 0];
 
     private static string Text(ReadOnlySpan<byte> name) => System.Text.Encoding.UTF8.GetString(name);
 

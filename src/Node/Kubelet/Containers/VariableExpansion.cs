@@ -13,6 +13,7 @@ public static class VariableExpansion
     {
         if (!input.Contains('$')) return input;
         var output = new StringBuilder(input.Length);
+        var lastEnd = input.LastIndexOf(')');
         for (var i = 0; i < input.Length; i++)
         {
             if (input[i] != '$' || i + 1 >= input.Length)
@@ -26,7 +27,7 @@ public static class VariableExpansion
                 i++;
                 continue;
             }
-            var end = input[i + 1] == '(' ? input.IndexOf(')', i + 2) : -1;
+            var end = input[i + 1] == '(' && i < lastEnd ? input.IndexOf(')', i + 2) : -1;
             if (end < 0)
             {
                 output.Append('$');

@@ -9,6 +9,9 @@ public static class InnerPath
     private const int MaxLinks = 40;
     private const int MaxDepth = 256;
 
+    /// <summary>Including those in links, and those that lead back.</summary>
+    private const int MaxSteps = 512;
+
     /// <param name="root">The folder to stay in. It remains the caller's.</param>
     /// <param name="folderMode">Folders that do not exist are made with this mode; null makes none.</param>
     /// <exception cref="IOException">The path leads out of the folder or to nothing, or has too many links or steps.</exception>
@@ -20,8 +23,9 @@ public static class InnerPath
             var rest = new Stack<byte[]>();
             Push(rest, Encoding.UTF8.GetBytes(path));
             var links = followLinks ? MaxLinks : 0;
-            while (rest.TryPop(out var step))
+            for (var steps = 0; rest.TryPop(out var step); steps++)
             {
+                if (steps == MaxSteps) throw new IOException("the path has too many steps");
                 if (step.AsSpan().SequenceEqual("."u8)) continue;
                 if (step.AsSpan().SequenceEqual(".."u8))
                 {

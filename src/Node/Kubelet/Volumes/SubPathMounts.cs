@@ -9,12 +9,14 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// next start, or with the pod.</summary>
 public sealed class SubPathMounts(KubeletPaths paths, string podUid, string container, ILogger log) : IDisposable
 {
+    private const int LongestPath = 4096;
     private readonly List<string> _mounted = [];
 
     /// <summary>Where the runtime finds the subPath. Folders that do not exist yet are made, with the mode of the volume's own.</summary>
     /// <exception cref="ContainerConfigException">The subPath leads out of the volume, or cannot be opened or mounted.</exception>
     public string Mount(VolumeMount mount, MountedVolume volume, string subPath)
     {
+        if (subPath.Length > LongestPath) throw new ContainerConfigException($"SubPath must not be longer than {LongestPath} characters");
         if (Path.IsPathRooted(subPath)) throw new ContainerConfigException($"error SubPath `{subPath}` must not be an absolute path");
         if (subPath.Split('/').Contains(".."))
             throw new ContainerConfigException($"unable to provision SubPath `{subPath}`: must not contain '..'");

@@ -17,18 +17,17 @@ public static class VolumeFiles
 
     /// <exception cref="VolumeException">A named key does not exist.</exception>
     public static IReadOnlyDictionary<string, VolumeFile> From(
-        ConfigMap map, IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional)
-    {
-        var data = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        foreach (var (key, value) in map.Data ?? new Dictionary<string, string>()) data[key] = Encoding.UTF8.GetBytes(value);
-        foreach (var (key, value) in map.BinaryData ?? new Dictionary<string, byte[]>()) data[key] = value;
-        return Select(data, items, defaultMode, optional, "configmap references non-existent config key: ");
-    }
+        ConfigMap map, IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional) => Select(
+            (map.Data?.Keys ?? []).Concat(map.BinaryData?.Keys ?? []),
+            key => map.BinaryData?.GetValueOrDefault(key)
+                ?? (map.Data?.GetValueOrDefault(key) is { } text ? Encoding.UTF8.GetBytes(text) : null),
+            items, defaultMode, optional, "configmap references non-existent config key: ");
 
     /// <exception cref="VolumeException">A named key does not exist.</exception>
     public static IReadOnlyDictionary<string, VolumeFile> From(
         Secret secret, IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional) =>
-        Select(secret.Data ?? new Dictionary<string, byte[]>(), items, defaultMode, optional, "references non-existent secret key: ");
+        Select(secret.Data?.Keys ?? [], key => secret.Data?.GetValueOrDefault(key), items, defaultMode, optional,
+            "references non-existent secret key: ");
 
     /// <summary>The path without empty and <c>.</c> parts, under which the file appears.</summary>
     /// <exception cref="VolumeException">The path would leave the volume, or collide with the writer's own names.</exception>
@@ -42,19 +41,15 @@ public static class VolumeFiles
         return string.Join('/', parts);
     }
 
-    private static Dictionary<string, VolumeFile> Select(
-        IReadOnlyDictionary<string, byte[]> data, IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional, string missing)
+    /// <summary>Reads only the keys that are named, and each of them once.</summary>
+    private static Dictionary<string, VolumeFile> Select(IEnumerable<string> keys, Func<string, byte[]?> read,
+        IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional, string missing)
     {
-        var files = new Dictionary<string, VolumeFile>(StringComparer.Ordinal);
-        var mode = defaultMode ?? DefaultMode;
-        if (items is not { Count: > 0 })
+        var (files, values) = (new Dictionary<string, VolumeFile>(StringComparer.Ordinal), new Dictionary<string, byte[]?>());
+        foreach (var item in items is { Count: > 0 } ? items : keys.Select(key => new KeyToPath { Key = key, Path = key }))
         {
-            foreach (var (key, value) in data) files[key] = new VolumeFile(value, mode);
-            return files;
-        }
-        foreach (var item in items)
-        {
-            if (data.TryGetValue(item.Key, out var value)) files[item.Path] = new VolumeFile(value, item.Mode ?? mode);
+            if (!values.TryGetValue(item.Key, out var value)) values[item.Key] = value = read(item.Key);
+            if (value is not null) files[item.Path] = new VolumeFile(value, item.Mode ?? defaultMode ?? DefaultMode);
             else if (!optional) throw new VolumeException(missing + item.Key);
         }
         return files;
