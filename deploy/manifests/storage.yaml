@@ -77,6 +77,7 @@ spec:
       variables.isVolume || variables.selectedNode in ['', variables.node]
       && variables.annotations.all(k, k in variables.oldAnnotations && variables.annotations[k] == variables.oldAnnotations[k])
       && variables.oldAnnotations.all(k, k in variables.annotations || k == 'volume.kubernetes.io/selected-node')
+      && (request.?subResource.orValue('') == '' || oldObject.?status.phase.orValue('') == 'Bound')
       && object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels
       && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
       && object.metadata.?finalizers == oldObject.metadata.?finalizers && object.?status.phase == oldObject.?status.phase

@@ -66,6 +66,8 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
 
     private async Task<bool> ServeOneAsync(NetworkStream stream, IPAddress client, CancellationToken cancellationToken)
     {
+        // A client that sends queries without a pause would keep the thread, and with it the loop that accepts the others.
+        await Task.Yield();
         var size = new byte[2];
         await stream.ReadExactlyAsync(size, cancellationToken);
         var length = BinaryPrimitives.ReadUInt16BigEndian(size);

@@ -1,7 +1,8 @@
-using System.Globalization;
+using System.Net;
 using System.Text;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using IPAddress = System.Net.IPAddress;
 
 namespace MiniKube.Addons.Metrics.Scraping;
 
@@ -27,11 +28,10 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
     /// <summary>Null if the node has not reported an address yet.</summary>
     public static Uri? AddressOf(Node node)
     {
-        var ip = node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP")?.Address;
+        if (!IPAddress.TryParse(node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP")?.Address, out var ip)) return null;
         var port = node.Status?.DaemonEndpoints?.KubeletEndpoint?.Port is > 0 and var p ? p : DefaultPort;
-        var host = ip?.Contains(':', StringComparison.Ordinal) == true ? $"[{ip}]" : ip;
-        return Uri.TryCreate(string.Create(CultureInfo.InvariantCulture, $"https://{host}:{port}"), UriKind.Absolute, out var uri)
-            ? uri : null;
+        var kubelet = new IPEndPoint(ip, Math.Min(port, IPEndPoint.MaxPort));
+        return Uri.TryCreate($"https://{kubelet}", UriKind.Absolute, out var uri) ? uri : null;
     }
 
     /// <param name="pods">The pods of the node.</param>

@@ -70,8 +70,9 @@ internal sealed class ScrapeLoop(KubeClient client, UsageStore store, MetricsOpt
             var pods = await _names.ListAsync<Pod>(null, new ListOptions { FieldSelector = $"spec.nodeName={node}" }, cancellationToken);
             store.Add(node, await kubelet.ReadAsync(pods, cancellationToken));
         }
-        catch (Exception e) when (IsTemporary(e, cancellationToken))
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            // Whatever a node reports or responds, it must not end the loop.
             store.Miss(node);
             log.ScrapeFailed(node, e.Message);
         }
