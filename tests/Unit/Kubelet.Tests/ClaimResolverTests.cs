@@ -44,6 +44,15 @@ public sealed class ClaimResolverTests
     }
 
     [Fact]
+    public async Task A_folder_is_never_passed_on_as_a_device()
+    {
+        var pod = Pod(Container("main") with { VolumeDevices = [new VolumeDevice { Name = "v", DevicePath = "/dev/v" }] });
+        var folder = new Volume { Name = "v", EmptyDir = new EmptyDirVolumeSource() };
+        var refusal = await Assert.ThrowsAsync<VolumeException>(() => Resolver().ResolveAsync(pod, folder, default));
+        Assert.Contains("is specified in volumeDevices", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_volume_of_another_node_is_refused()
     {
         var term = new NodeSelectorTerm

@@ -8,7 +8,7 @@ public sealed class ClaimResolver(IStorageObjects objects, Func<KubeNode?> node)
     /// <exception cref="ObjectUnavailableException">The API server did not answer.</exception>
     public async Task<ResolvedVolume> ResolveAsync(Pod pod, Volume volume, CancellationToken cancellationToken)
     {
-        if (PodClaim.Of(pod, volume) is not { } used) return new ResolvedVolume(volume);
+        if (PodClaim.Of(pod, volume) is not { } used) return CheckMode(pod, new ResolvedVolume(volume));
         var name = used.Name;
         try
         {
@@ -21,9 +21,7 @@ public sealed class ClaimResolver(IStorageObjects objects, Func<KubeNode?> node)
             // The rest of the object is of no use for mounting, and the record of the volume contains this.
             var origin = persistent.Annotations.Where(a => a.Key == VolumeAnnotations.ProvisionedBy).ToDictionary();
             var source = persistent with { Metadata = new ObjectMeta { Name = persistent.Name, Annotations = origin }, Status = null };
-            var resolved = new ResolvedVolume(volume, source);
-            CheckMode(pod, resolved);
-            return resolved;
+            return CheckMode(pod, new ResolvedVolume(volume, source));
         }
         catch (VolumeException e)
         {
@@ -51,12 +49,14 @@ public sealed class ClaimResolver(IStorageObjects objects, Func<KubeNode?> node)
             throw new VolumeException("no matching NodeSelectorTerms");
     }
 
-    private static void CheckMode(Pod pod, ResolvedVolume volume)
+    /// <summary>Given a folder as a device, the runtime allows every device that a container has created in it.</summary>
+    private static ResolvedVolume CheckMode(Pod pod, ResolvedVolume volume)
     {
         var containers = pod.Spec.AllContainers().ToArray();
         if (volume.IsBlock && containers.Any(c => c.VolumeMounts?.Any(m => m.Name == volume.Name) == true))
             throw new VolumeException($"volume {volume.Name} has volumeMode Block, but is specified in volumeMounts");
         if (!volume.IsBlock && containers.Any(c => c.VolumeDevices?.Any(d => d.Name == volume.Name) == true))
             throw new VolumeException($"volume {volume.Name} has volumeMode Filesystem, but is specified in volumeDevices");
+        return volume;
     }
 }
