@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -112,6 +113,24 @@ public sealed class TlsTests : IDisposable
             });
             Assert.Equal(isServed, await Record.ExceptionAsync(() => http.GetStringAsync(new Uri(port.Address, "/livez"))) is null);
         }
+    }
+
+    [Fact]
+    public async Task A_client_does_not_request_the_issuer_that_a_server_names()
+    {
+        using var target = new TcpListener(IPAddress.Loopback, 0);
+        target.Start();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=pod", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509AuthorityInformationAccessExtension(null, [$"http://{target.LocalEndpoint}/"]));
+        using var issued = request.Create(new X500DistinguishedName("CN=unknown"), X509SignatureGenerator.CreateForECDsa(key),
+            DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddDays(1), [1]);
+        using var server = issued.CopyWithPrivateKey(key);
+        await using var port = await HealthServer.StartAsync(new HealthServerOptions { Port = 0, Certificate = () => server },
+            new HealthChecks(), new MetricRegistry(), NullLoggerFactory.Instance, default);
+        using var http = new HttpClient(new SocketsHttpHandler { SslOptions = ClientTls.Unverified() });
+        Assert.Equal("ok", await http.GetStringAsync(new Uri(port.Address, "/livez")));
+        Assert.False(target.Pending());
     }
 
     [Fact]

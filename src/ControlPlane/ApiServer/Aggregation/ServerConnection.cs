@@ -74,11 +74,6 @@ public sealed class ServerConnection
             authorities.ImportFromPem(Encoding.UTF8.GetString(pem));
             return ClientTls.Options(() => authorities, identity);
         }
-        var options = new SslClientAuthenticationOptions();
-        if (identity is not null)
-            options.LocalCertificateSelectionCallback = (_, _, _, _, _) => identity();
-        if (spec.InsecureSkipTLSVerify == true)
-            options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        return options;
+        return spec.InsecureSkipTLSVerify == true ? ClientTls.Unverified(identity) : ClientTls.Options(trust: null, identity);
     }
 }

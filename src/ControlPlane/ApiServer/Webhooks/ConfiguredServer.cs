@@ -57,8 +57,7 @@ public sealed class ConfiguredServer
 
     private static SslClientAuthenticationOptions Tls(string authorities, Func<X509Certificate2>? certificate)
     {
-        if (authorities.Length == 0)
-            return new() { LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate() };
+        if (authorities.Length == 0) return ClientTls.Options(trust: null, certificate);
         var trust = new X509Certificate2Collection();
         trust.ImportFromPem(authorities);
         ConfigurationFile.Require(trust.Count > 0, "certificate authority", "data does not contain any valid certificates");

@@ -74,6 +74,7 @@ public sealed class WebhookClient
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             PooledConnectionLifetime = TimeSpan.FromMinutes(1), // endpoints come and go
             ConnectCallback = address.ConnectAsync,
+            SslOptions = ClientTls.Options(trust: null, certificate: null),
         };
         if (authorities is { Length: > 0 })
         {

@@ -19,7 +19,12 @@ internal sealed class TransportSecurity
     public static SslClientAuthenticationOptions Options(ClientConfig config)
     {
         var security = new TransportSecurity(config);
-        var options = new SslClientAuthenticationOptions { AllowTlsResume = false };
+        var options = new SslClientAuthenticationOptions
+        {
+            AllowTlsResume = false,
+            // The platform would otherwise request any URL that the server's certificate names as its issuer.
+            CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
+        };
         if (config.InsecureSkipTlsVerify) options.RemoteCertificateValidationCallback = (_, _, _, _) => true;
         else if (config.CertificateAuthority is { } authority)
             options.RemoteCertificateValidationCallback = Pinned(authority, config.TlsServerName);

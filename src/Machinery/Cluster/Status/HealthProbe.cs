@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Status;
 
@@ -13,7 +14,7 @@ internal static class HealthProbe
     {
         UseProxy = false,
         ConnectTimeout = timeout,
-        SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
+        SslOptions = ClientTls.Unverified(),
     })
     {
         Timeout = timeout,

@@ -6,18 +6,25 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <summary>The client's side of a handshake, for <see cref="SocketsHttpHandler.SslOptions"/>.</summary>
 public static class ClientTls
 {
-    /// <param name="trust">The server's authorities: pinned, the machine's own store does not count.</param>
+    /// <param name="trust">The server's authorities, instead of those of the machine. Null trusts those of the machine.</param>
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
-    public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection> trust, Func<X509Certificate2>? certificate)
-    {
-        var options = new SslClientAuthenticationOptions
+    public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
+        Create(trust is null ? null : (_, peer, chain, errors) => IsTrusted(peer, chain, errors, trust()), certificate);
+
+    /// <summary>Accepts any server.</summary>
+    public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>
+        Create(static (_, _, _, _) => true, certificate);
+
+    private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback? verify,
+        Func<X509Certificate2>? certificate) => new()
         {
-            RemoteCertificateValidationCallback = (_, peer, chain, errors) => IsTrusted(peer, chain, errors, trust()),
+            RemoteCertificateValidationCallback = verify,
+            LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate(),
             AllowTlsResume = false,
+
+            // Before it calls anybody, the platform would otherwise request any URL that the server's certificate names as its issuer.
+            CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
         };
-        if (certificate is not null) options.LocalCertificateSelectionCallback = (_, _, _, _, _) => certificate();
-        return options;
-    }
 
     private static bool IsTrusted(X509Certificate? peer, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection trust)
     {

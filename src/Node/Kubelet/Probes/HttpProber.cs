@@ -1,5 +1,5 @@
-using System.Net.Security;
 using System.Net.Sockets;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Probes;
 
@@ -16,7 +16,7 @@ public sealed class HttpProber : IProber, IDisposable
         AllowAutoRedirect = false,
         PooledConnectionLifetime = TimeSpan.Zero,
         ActivityHeadersPropagator = null,
-        SslOptions = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
+        SslOptions = ClientTls.Unverified(),
     });
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>

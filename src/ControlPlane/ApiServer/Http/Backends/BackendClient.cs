@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Security;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
@@ -16,7 +16,7 @@ public sealed class BackendClient(Func<IPAddress, bool> allows) : IDisposable
         ConnectTimeout = TimeSpan.FromSeconds(10),
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
         ConnectCallback = ProxyableAddress.Connector(allows),
-        SslOptions = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, _, _, _) => true },
+        SslOptions = ClientTls.Unverified(),
     });
 
     public void Dispose() => Invoker.Dispose();

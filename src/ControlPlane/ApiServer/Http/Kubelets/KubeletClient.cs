@@ -86,9 +86,6 @@ public sealed class KubeletClient : IDisposable
             var trust = new ReloadingTrust(options.KubeletCertificateAuthority, time);
             return ClientTls.Options(() => trust.Current, own is null ? null : () => own.Current);
         }
-        var any = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = static (_, _, _, _) => true };
-        if (own is not null)
-            any.LocalCertificateSelectionCallback = (_, _, _, _, _) => own.Current;
-        return any;
+        return ClientTls.Unverified(own is null ? null : () => own.Current);
     }
 }

@@ -106,9 +106,7 @@ internal sealed partial class PeerStream : IDisposable
             if (url.Scheme != Uri.UriSchemeHttps) return new PeerStream(stream, socket);
             var tls = new SslStream(stream);
             stream = tls;
-            SslClientAuthenticationOptions authentication = options.Trust is null
-                ? new()
-                : ClientTls.Options(options.Trust, options.Certificate);
+            SslClientAuthenticationOptions authentication = ClientTls.Options(options.Trust, options.Certificate);
             authentication.TargetHost = url.DnsSafeHost;
             await tls.AuthenticateAsClientAsync(authentication, cancellationToken);
             return new PeerStream(stream, socket);
