@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text;
 using MiniKube.Node.Kubelet.Volumes.Types.Local;
 
@@ -158,6 +159,22 @@ public sealed class HostileVolumeTests : IDisposable
         var files = new Dictionary<string, VolumeFile> { ["a"] = VolumeFile.Text("1", 420), ["a/b"] = VolumeFile.Text("2", 420) };
         for (var i = 0; i < 3; i++) Assert.ThrowsAny<Exception>(() => new AtomicWriter(TimeProvider.System).Write(_folder, files, null));
         Assert.Empty(Directory.GetFileSystemEntries(_folder));
+    }
+
+    [Fact]
+    public void A_lease_on_a_file_holds_nobody_up()
+    {
+        const int SetSignal = 10, SetLease = 1024, WriteLease = 1, IgnoredSignal = 23;
+        var files = new Dictionary<string, VolumeFile> { ["a"] = VolumeFile.Text("1", 420) };
+        var writer = new AtomicWriter(TimeProvider.System);
+        writer.Write(_folder, files, null);
+        using var held = File.OpenHandle(Path.Combine(_folder, "a"));
+        Assert.Equal((0, 0), (Control(held, SetSignal, IgnoredSignal), Control(held, SetLease, WriteLease)));
+        Assert.Throws<IOException>(() => Read("a"));
+        Assert.True(writer.Write(_folder, files, null), "a file that cannot be compared is written again");
+
+        [DllImport("libc", EntryPoint = "fcntl")]
+        static extern int Control(SafeHandle file, int command, int argument);
     }
 
     [Fact]

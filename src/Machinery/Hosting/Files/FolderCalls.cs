@@ -10,6 +10,8 @@ namespace MiniKube.Machinery.Hosting.Files;
 public static partial class FolderCalls
 {
     private const int CloseOnExec = 0x80000;
+    private const int NoWaiting = 0x800;
+    private const int WriteAnew = 0x201;
     private const int PathOnly = 0x200000;
     private const int RemoveFolderFlag = 0x200;
     private const int EmptyPath = 0x1000;
@@ -25,6 +27,12 @@ public static partial class FolderCalls
     /// <summary>Opens a path for use as a place, not for its content, following links.</summary>
     public static SafeFileHandle OpenPath(string path) =>
         Opened(Open(Whole(path), PathOnly | CloseOnExec)) ?? throw Failure("open", path);
+
+    /// <summary>Opens an existing file to read it, or to replace its content. A container that has a lease on the file could make the
+    /// caller wait for 45 seconds: then this fails instead.</summary>
+    public static FileStream OpenWithoutWaiting(string path, FileAccess access) => new(
+        Opened(Open(Whole(path), NoWaiting | CloseOnExec | (access == FileAccess.Write ? WriteAnew : 0))) ?? throw Failure("open", path),
+        access, bufferSize: 0);
 
     /// <summary>For each path that is passed to the kernel as text.</summary>
     /// <exception cref="IOException">It contains a zero, at which the kernel would stop reading.</exception>

@@ -23,11 +23,17 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
         {
             var file = paths.SystemFile(context.Pod.Uid, Path.GetFileName(path));
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);
-            if (path == Hosts || new FileInfo(file) is not { Exists: true, Length: > 0 }) File.WriteAllText(file, text);
+            if (path == Hosts || new FileInfo(file) is not { Exists: true, Length: > 0 }) Write(file, text);
             var isReadOnly = path != Hosts && container.SecurityContext?.ReadOnlyRootFilesystem == true;
             mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file, Readonly = isReadOnly });
         }
         return mounts;
+    }
+
+    private static void Write(string path, string text)
+    {
+        using var file = File.Exists(path) ? FolderCalls.OpenWithoutWaiting(path, FileAccess.Write) : File.Create(path);
+        file.Write(Encoding.UTF8.GetBytes(text));
     }
 
     /// <summary>The contents of a resolv.conf; empty for no configuration.</summary>

@@ -91,7 +91,7 @@ public sealed class Inode : IDisposable
 
     /// <exception cref="IOException">It is not a plain file: reading a pipe or a device may never end.</exception>
     public FileStream OpenRead() => Kind == InodeKind.File
-        ? new FileStream(Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 1)
+        ? FolderCalls.OpenWithoutWaiting(Path, FileAccess.Read)
         : throw new IOException("not a regular file");
 
     public void Dispose() => _handle.Dispose();

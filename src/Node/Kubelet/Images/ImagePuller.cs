@@ -154,7 +154,7 @@ public sealed class ImagePuller(
     private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)
     {
         var secrets = new List<Secret>();
-        foreach (var reference in pod.Spec?.ImagePullSecrets ?? [])
+        foreach (var reference in (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name))
         {
             try
             {

@@ -57,8 +57,21 @@ public sealed class AtomicWriter(TimeProvider time)
         var existing = Directory.EnumerateFiles(current, "*", SearchOption.AllDirectories)
             .Select(f => Path.GetRelativePath(current, f))
             .ToHashSet();
-        return existing.SetEquals(files.Keys)
-            && files.All(f => File.ReadAllBytes(Path.Combine(current, f.Key)).AsSpan().SequenceEqual(f.Value.Content));
+        return existing.SetEquals(files.Keys) && files.All(f => Contains(Path.Combine(current, f.Key), f.Value.Content));
+    }
+
+    private static bool Contains(string path, byte[] content)
+    {
+        try
+        {
+            using var file = FolderCalls.OpenWithoutWaiting(path, FileAccess.Read);
+            var found = new byte[content.Length + 1];
+            return found.AsSpan(0, file.ReadAtLeast(found, found.Length, throwOnEndOfStream: false)).SequenceEqual(content);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private static void Fill(string folder, IReadOnlyDictionary<string, VolumeFile> files, long? group)
