@@ -149,7 +149,9 @@ public sealed class Reflector<T>
 
     private async Task PauseAsync(Exception error, CancellationToken cancellationToken)
     {
-        var pause = error is StatusException { RetryAfter: { } asked } && asked > _pause ? asked : Jittered(_pause);
+        var pause = error is StatusException { RetryAfter: { } asked } && asked > _pause
+            ? (asked < LongestPauseAfterRefusal ? asked : LongestPauseAfterRefusal)
+            : Jittered(_pause);
         ClientLog.ReflectorFailed(_log, Kind, pause, ConnectionErrors.Describe(error));
         try
         {

@@ -32,8 +32,7 @@ public sealed class GarbageCollector : KeyedController
         _time = context.Time;
         _slow = new WorkQueue<string>(context.Time);
         _client = new MetadataClient(Client);
-        _monitors = new ResourceMonitors(Client, o => Enqueue(_graph.Upsert(o)), Gone, uid => Enqueue(_graph.Remove(uid)), context.Time,
-            Log);
+        _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
@@ -121,7 +120,7 @@ public sealed class GarbageCollector : KeyedController
     {
         var latest = await _client.FindAsync(known.Resource, known.Namespace, known.Name, cancellationToken);
         if (latest?.Uid == known.Uid) return latest;
-        Gone(known.Uid);
+        Gone(known.Resource.GroupResource, known.Uid);
         return null;
     }
 
@@ -143,11 +142,25 @@ public sealed class GarbageCollector : KeyedController
             : OwnerState.Solid;
     }
 
-    private void Gone(string uid)
+    private void Seen(PartialObject now)
     {
-        if (_graph.Find(uid)?.Object is { } known) _absent.Add(OwnerIdentity.Of(known));
-        Enqueue(_graph.Remove(uid));
+        if (!IsOfAnother(now.Resource.GroupResource, now.Uid)) Enqueue(_graph.Upsert(now));
     }
+
+    private void Gone(GroupResource resource, string uid)
+    {
+        if (_graph.Find(uid)?.Object is { } known && known.Resource.GroupResource == resource) _absent.Add(OwnerIdentity.Of(known));
+        Lost(resource, uid);
+    }
+
+    private void Lost(GroupResource resource, string uid)
+    {
+        if (!IsOfAnother(resource, uid)) Enqueue(_graph.Remove(uid));
+    }
+
+    /// <summary>An aggregated API server can report any uid, including that of an object in another group.</summary>
+    private bool IsOfAnother(GroupResource resource, string uid) =>
+        _graph.Find(uid)?.Object is { } known && known.Resource.GroupResource != resource;
 
     private WorkQueue<string> QueueOf(string uid) => _graph.Find(uid) is { IsSlow: true } ? _slow : Queue;
 

@@ -15,8 +15,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <param name="seen">An object exists, in this state.</param>
 /// <param name="gone">The object with this uid was deleted.</param>
 /// <param name="lost">The resource of the object with this uid is no longer served, so its deletion will not be reported.</param>
-internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> seen, Action<string> gone, Action<string> lost,
-    TimeProvider time, ILogger log)
+internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> seen, Action<GroupResource, string> gone,
+    Action<GroupResource, string> lost, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
@@ -124,7 +124,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         foreach (var (name, monitor) in _monitors.Where(m => !wanted.ContainsKey(m.Key)).ToList())
         {
             _monitors.Remove(name);
-            foreach (var uid in await monitor.StopAsync()) lost(uid);
+            foreach (var uid in await monitor.StopAsync()) lost(monitor.Resource.GroupResource, uid);
         }
 
         foreach (var (name, resource) in wanted)
@@ -140,8 +140,10 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private ResourceMonitor Monitor(ResourceType resource, IEnumerable<string> known, CancellationToken cancellationToken)
     {
         if (resource.GroupResource != Definitions)
-            return new ResourceMonitor(client, resource, known, seen, gone, time, log, cancellationToken);
-        return new ResourceMonitor(client, resource, known, o => Changed(seen, o), uid => Changed(gone, uid), time, log, cancellationToken);
+            return new ResourceMonitor(client, resource, known, seen, Gone, time, log, cancellationToken);
+        return new ResourceMonitor(client, resource, known, o => Changed(seen, o), uid => Changed(Gone, uid), time, log, cancellationToken);
+
+        void Gone(string uid) => gone(resource.GroupResource, uid);
     }
 
     private void Changed<T>(Action<T> report, T value)
