@@ -43,6 +43,9 @@ public static class ApiLimits
     /// <summary>The characters of all warnings of an answer.</summary>
     public const int WarningText = 4096;
 
+    /// <summary>The warnings of a webhook's response that are used, and its audit annotations.</summary>
+    public const int WebhookRemarks = 100;
+
     /// <summary>How deep our own readers follow what a server sends or a store holds: an object that is deeper than
     /// <see cref="ObjectDepth"/> came there in another way, and can still be seen and deleted.</summary>
     public const int ReaderDepth = 512;

@@ -27,21 +27,20 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
     {
         var policies = await _policies.FindAsync(a, cancellationToken);
         if (policies.Count == 0 || a.Object is null) return;
-        var mutation = new PolicyMutation(a, new PolicyAuthorizer(authorizer, a.User, cancellationToken), AdmissionRequest.Of(a),
-            policies[0].Namespace);
+        var decisions = new PolicyAuthorizer(authorizer, a.User, cancellationToken);
         var reinvocation = a.Reinvocation ??= new Reinvocation();
         reinvocation.Enter(a.Object);
         string? refusal = null;
         foreach (var policy in policies)
         {
             var errors = policy.Error is { } error ? new List<string> { error } : [];
-            var budget = new PolicyBudget();
+            var mutation = new PolicyMutation(a, policy, decisions, errors);
             foreach (var parameters in policy.Parameters)
             {
                 cancellationToken.ThrowIfCancellationRequested();
                 var step = new Step(policy.Name, policy.BindingName, Identify(parameters));
                 if (!reinvocation.Includes(step)) continue;
-                if (await mutation.ApplyAsync(policy.Compiled, parameters, budget, errors) is not { } hasChanged) continue;
+                if (await mutation.ApplyAsync(parameters, cancellationToken) is not { } hasChanged) continue;
                 reinvocation.OnCalled(step, ((MutatingAdmissionPolicySpec)policy.Spec).ReinvocationPolicy == "IfNeeded", hasChanged);
             }
 

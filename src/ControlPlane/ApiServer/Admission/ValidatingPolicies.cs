@@ -25,18 +25,18 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
     {
         var policies = await _policies.FindAsync(a, cancellationToken);
         if (policies.Count == 0) return;
-        var request = AdmissionRequest.Of(a);
         var decisions = new PolicyAuthorizer(authorizer, a.User, cancellationToken);
         var refusals = new List<PolicyViolation>();
         var audit = a.Context.Audit is { } audited ? new PolicyAudit(audited) : null;
         foreach (var policy in policies)
         {
             var binding = (ValidatingAdmissionPolicyBindingSpec)policy.Binding;
-            var budget = new PolicyBudget();
+            var seen = await RequestMatch.InVersionAsync(a, policy.Resource, cancellationToken);
+            var (request, budget) = (AdmissionRequest.Of(a, policy.Resource), new PolicyBudget());
             foreach (var parameters in policy.Parameters)
             {
                 cancellationToken.ThrowIfCancellationRequested();
-                var scope = new PolicyScope(policy.Compiled, a, decisions, request, policy.Namespace, parameters, budget);
+                var scope = new PolicyScope(policy.Compiled, seen, decisions, request, policy.Namespace, parameters, budget);
                 var annotate = audit?.AnnotationsOf(policy.Name);
                 foreach (var violation in await PolicyEvaluation.EvaluateAsync(policy.Compiled, scope, policy.IgnoresErrors, annotate))
                 {

@@ -48,6 +48,23 @@ public sealed class ValidatingPolicyTests
     }
 
     [Fact]
+    public async Task A_policy_sees_the_object_in_the_version_that_it_names()
+    {
+        _objects.With(Group, "validatingadmissionpolicies", """
+            {"metadata":{"name":"p"},"spec":{"validations":[{"expression":"!has(object.spec.targetCPUUtilizationPercentage)"}],
+             "matchConstraints":{"resourceRules":[{"apiGroups":["autoscaling"],"apiVersions":["v1"],"operations":["*"],"resources":["*"]}]}}}
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        var write = Requests.Write(_objects, "horizontalpodautoscalers", """
+            {"apiVersion":"autoscaling/v2","kind":"HorizontalPodAutoscaler","metadata":{"name":"web"},"spec":{"maxReplicas":2,
+             "metrics":[{"type":"Resource","resource":{"name":"cpu","target":{"type":"Utilization","averageUtilization":50}}}]}}
+            """, "autoscaling");
+        Assert.Equal("v2", write.Resource.Version);
+        var error = await Assert.ThrowsAsync<StatusException>(() => Plugin().ValidateAsync(write, default).AsTask());
+        Assert.Contains("failed expression", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Parameters_messages_and_reasons()
     {
         Policy("""

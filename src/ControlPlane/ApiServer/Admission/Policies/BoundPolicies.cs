@@ -7,12 +7,13 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
 /// <summary>A policy that a binding puts into effect for a request.</summary>
+/// <param name="Resource">The resource in the version that the policy is written for.</param>
 /// <param name="Namespace">The namespace of the request, if it is in one.</param>
 /// <param name="Parameters">The policy is evaluated once for each.</param>
 /// <param name="Error">Why the binding cannot be applied, if it cannot.</param>
 internal sealed record BoundPolicy(
-    string Name, IPolicySpec Spec, CompiledPolicy Compiled, string BindingName, IPolicyBindingSpec Binding, JsonObject? Namespace,
-    IReadOnlyList<JsonObject?> Parameters, string? Error)
+    string Name, IPolicySpec Spec, CompiledPolicy Compiled, string BindingName, IPolicyBindingSpec Binding, ResourceDescriptor Resource,
+    JsonObject? Namespace, IReadOnlyList<JsonObject?> Parameters, string? Error)
 {
     public bool IgnoresErrors => Spec.FailurePolicy == "Ignore";
 }
@@ -43,12 +44,12 @@ internal sealed class BoundPolicies(
             if (binding.SpecOf(stored) is not { PolicyName: { } name } bound || policies.Find("", name) is not { } source
                 || policy.SpecOf(source) is not { } spec)
                 continue;
-            if (!RequestMatch.Matches(spec.MatchConstraints, a, space.Labels)
-                || !RequestMatch.Matches(bound.MatchResources, a, space.Labels))
+            if (RequestMatch.Match(spec.MatchConstraints, a, space.Labels, served()) is not { } resource
+                || RequestMatch.Match(bound.MatchResources, a, space.Labels, served()) is null)
                 continue;
             var compiled = _compiled.GetValue(source, _ => new CompiledPolicy(spec));
             var (parameters, error) = await ParametersAsync(spec, bound, a, cancellationToken);
-            found.Add(new BoundPolicy(name, spec, compiled, stored.Name, bound, space.Object?.Document, parameters, error));
+            found.Add(new BoundPolicy(name, spec, compiled, stored.Name, bound, resource, space.Object?.Document, parameters, error));
         }
 
         return found;

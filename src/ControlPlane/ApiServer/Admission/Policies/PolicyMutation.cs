@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Cel;
@@ -10,25 +11,28 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
-/// <summary>Changes the object of a request as mutating policies say.</summary>
-internal sealed class PolicyMutation(AdmissionAttributes a, PolicyAuthorizer authorizer, JsonObject request, JsonObject? space)
+/// <summary>Changes the object of a request as a mutating policy says. The policy sees it in the version that its rules name.</summary>
+/// <param name="errors">Gets the mutations that failed. They change nothing.</param>
+internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, PolicyAuthorizer authorizer, List<string> errors)
 {
-    private readonly SchemaNode _schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? a.Resource.Schema;
+    private readonly SchemaNode _schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? policy.Resource.Schema;
+    private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
+    private readonly PolicyBudget _budget = new();
 
-    /// <summary>Applies all mutations of a policy, one after the other. Each sees what the one before has changed.</summary>
-    /// <param name="errors">Gets the mutations that failed. They change nothing.</param>
+    /// <summary>Applies all mutations of the policy, one after the other. Each sees what the one before has changed.</summary>
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
-    public async ValueTask<bool?> ApplyAsync(CompiledPolicy policy, JsonObject? parameters, PolicyBudget budget, List<string> errors)
+    public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
     {
-        var (matches, error) = await PolicyEvaluation.MatchAsync(policy, Scope());
+        var seen = await RequestMatch.InVersionAsync(a, policy.Resource, cancellationToken);
+        var (matches, error) = await PolicyEvaluation.MatchAsync(policy.Compiled, Scope());
         if (error is not null) errors.Add(error);
         if (!matches) return null;
         var hasChanged = false;
-        foreach (var mutation in policy.Mutations)
+        foreach (var mutation in policy.Compiled.Mutations)
         {
             try
             {
-                hasChanged |= Apply(await Scope().EvaluateAsync(mutation));
+                hasChanged |= Apply(seen, await Scope().EvaluateAsync(mutation));
             }
             catch (Exception e) when (e is FormatException or PatchException || (e is StatusException status && status.Code < 500))
             {
@@ -36,31 +40,33 @@ internal sealed class PolicyMutation(AdmissionAttributes a, PolicyAuthorizer aut
             }
         }
 
-        return hasChanged;
+        if (!hasChanged || ReferenceEquals(seen, a)) return hasChanged;
+        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken);
+        return ObjectChange.Set(a, converted, a.Resource.Schema);
 
-        PolicyScope Scope() => new(policy, a, authorizer, request, space, parameters, budget);
+        PolicyScope Scope() => new(policy.Compiled, seen, authorizer, _request, policy.Namespace, parameters, _budget);
     }
 
-    private bool Apply(in CelValue value)
+    private bool Apply(AdmissionAttributes seen, in CelValue value)
     {
         if (value.IsError) throw new FormatException(value.Error);
         JsonObject? changed;
         if (value.Kind == CelKind.List)
         {
-            changed = Patch(value);
+            changed = Patch(seen.Object!.Document, value);
         }
         else
         {
             var fields = DocumentWriter.Write(value) as JsonObject ?? throw new FormatException($"{value} is not an object");
-            changed = FieldOverlay.Apply(a.Object!.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
+            changed = FieldOverlay.Apply(seen.Object!.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
         }
 
         return changed is not null
-            && ObjectChange.Set(a, new ApiObject(BodyDecoder.Decode(changed, _schema, FieldValidation.Strict)), _schema);
+            && ObjectChange.Set(seen, new ApiObject(BodyDecoder.Decode(changed, _schema, FieldValidation.Strict)), _schema);
     }
 
     /// <summary>Null if a test operation says that the patch is not for this object.</summary>
-    private JsonObject? Patch(in CelValue operations)
+    private static JsonObject? Patch(JsonObject document, in CelValue operations)
     {
         if (operations.AsList.Count > ApiLimits.PatchOperations)
             throw new FormatException($"a JSON patch can have at most {ApiLimits.PatchOperations} operations");
@@ -79,7 +85,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, PolicyAuthorizer aut
 
         try
         {
-            return JsonPatch.Apply(a.Object!.Document, patch);
+            return JsonPatch.Apply(document, patch);
         }
         catch (PatchException e) when (e.IsFailedTest)
         {

@@ -1,25 +1,48 @@
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
-/// <summary>Which requests a policy or a binding is for.</summary>
+/// <summary>Which requests a policy, a binding or a webhook is for.</summary>
 internal static class RequestMatch
 {
     /// <param name="namespaceLabels">Null where the request is for neither a namespace nor something in one.</param>
+    /// <returns>The resource in the version that the rules name; null if they are not for the request.</returns>
     /// <exception cref="FormatException">A selector is not valid.</exception>
-    public static bool Matches(MatchResources? resources, AdmissionAttributes a, IReadOnlyDictionary<string, string>? namespaceLabels)
+    public static ResourceDescriptor? Match(MatchResources? resources, AdmissionAttributes a,
+        IReadOnlyDictionary<string, string>? namespaceLabels, ResourceMap served)
     {
-        if (resources is null) return true;
+        if (resources is null) return a.Resource;
         if (namespaceLabels is not null && resources.NamespaceSelector is { } spaces && !Selector.From(spaces).Matches(namespaceLabels))
-            return false;
-        if (resources.ObjectSelector is { } objects && !IsSelected(Selector.From(objects), a)) return false;
-        // A resource has the same content in all versions that are served, so a rule for one of them can be for all.
-        var anyVersion = resources.MatchPolicy != "Exact";
-        if (resources.ExcludeResourceRules?.Any(r => Matches(r, a.Resource, anyVersion, a)) == true) return false;
-        return resources.ResourceRules is not { Count: > 0 } rules || rules.Any(r => Matches(r, a.Resource, anyVersion, a));
+            return null;
+        if (resources.ObjectSelector is { } objects && !IsSelected(Selector.From(objects), a)) return null;
+        var otherVersions = resources.MatchPolicy != "Exact";
+        if (Version(resources.ExcludeResourceRules ?? [], otherVersions, served, a) is not null) return null;
+        return resources.ResourceRules is { Count: > 0 } rules ? Version(rules, otherVersions, served, a) : a.Resource;
     }
+
+    /// <summary>The resource of the request if a rule names it, or else the first of its other versions that one does.</summary>
+    public static ResourceDescriptor? Version(IReadOnlyList<IRequestRule> rules, bool otherVersions, ResourceMap served,
+        AdmissionAttributes a)
+    {
+        if (rules.Any(r => Matches(r, a.Resource, a))) return a.Resource;
+        return otherVersions ? rules.SelectMany(r => served.OtherVersions(a.Resource).Where(v => Matches(r, v, a))).FirstOrDefault() : null;
+    }
+
+    /// <summary>The request with its objects in another version.</summary>
+    public static async ValueTask<AdmissionAttributes> InVersionAsync(AdmissionAttributes a, ResourceDescriptor resource,
+        CancellationToken cancellationToken) =>
+        resource.Equals(a.Resource) || !a.HasWholeObject ? a : new AdmissionAttributes
+        {
+            Context = a.Context,
+            Operation = a.Operation,
+            Object = a.Object is null ? null : await VersionConversion.ConvertAsync(a.Object, a.Resource, resource, cancellationToken),
+            OldObject = a.OldObject is null
+                ? null
+                : await VersionConversion.ConvertAsync(a.OldObject, a.Resource, resource, cancellationToken),
+        };
 
     /// <summary>Whether the object matches, before or after the change.</summary>
     public static bool IsSelected(Selector selector, AdmissionAttributes a) =>
@@ -28,10 +51,10 @@ internal static class RequestMatch
         || (a.Object is null && a.OldObject is null && selector.Matches(new Dictionary<string, string>()));
 
     /// <param name="resource">The resource of the request, or the same one in another version.</param>
-    public static bool Matches(IRequestRule rule, ResourceDescriptor resource, bool anyVersion, AdmissionAttributes a) =>
+    private static bool Matches(IRequestRule rule, ResourceDescriptor resource, AdmissionAttributes a) =>
         Contains(rule.Operations, a.Operation.ToString().ToUpperInvariant())
         && Contains(rule.ApiGroups, resource.Group)
-        && (anyVersion || Contains(rule.ApiVersions, resource.Version))
+        && Contains(rule.ApiVersions, resource.Version)
         && rule.Resources?.Any(r => MatchesResource(r, resource.Resource, a.Subresource)) == true
         && rule.Scope switch { "Cluster" => a.Namespace.Length == 0, "Namespaced" => a.Namespace.Length > 0, _ => true }
         && (rule.ResourceNames is not { Count: > 0 } names || names.Contains(a.ObjectName));

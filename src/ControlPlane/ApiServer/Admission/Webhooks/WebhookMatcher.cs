@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
 
@@ -22,32 +21,12 @@ internal sealed class WebhookMatcher(
     /// <exception cref="StatusException">403: a match condition failed; or the object cannot be converted.</exception>
     public async ValueTask<WebhookCall?> MatchAsync(AdmissionWebhook webhook)
     {
-        if (Version(webhook) is not { } resource) return null;
+        if (RequestMatch.Version(webhook.Rules, webhook.MatchesOtherVersions, served, a) is not { } resource) return null;
         if (space.Labels is not null && !webhook.Namespaces.Matches(space.Labels)) return null;
         if (!RequestMatch.IsSelected(webhook.Objects, a)) return null;
-        var call = new WebhookCall(webhook, resource, await InVersionAsync(resource));
+        var call = new WebhookCall(webhook, resource, await RequestMatch.InVersionAsync(a, resource, cancellationToken));
         return webhook.Conditions is null || await SatisfiesAsync(webhook.Conditions, call) ? call : null;
     }
-
-    private ResourceDescriptor? Version(AdmissionWebhook webhook)
-    {
-        if (webhook.Rules.Any(r => RequestMatch.Matches(r, a.Resource, anyVersion: false, a))) return a.Resource;
-        return !webhook.MatchesOtherVersions
-            ? null
-            : webhook.Rules.SelectMany(_ => served.OtherVersions(a.Resource), (rule, resource) => (rule, resource))
-                .FirstOrDefault(p => RequestMatch.Matches(p.rule, p.resource, anyVersion: false, a)).resource;
-    }
-
-    private async ValueTask<AdmissionAttributes> InVersionAsync(ResourceDescriptor resource) =>
-        resource.Equals(a.Resource) || !a.HasWholeObject ? a : new AdmissionAttributes
-        {
-            Context = a.Context,
-            Operation = a.Operation,
-            Object = a.Object is null ? null : await VersionConversion.ConvertAsync(a.Object, a.Resource, resource, cancellationToken),
-            OldObject = a.OldObject is null
-                ? null
-                : await VersionConversion.ConvertAsync(a.OldObject, a.Resource, resource, cancellationToken),
-        };
 
     private async ValueTask<bool> SatisfiesAsync(CompiledPolicy conditions, WebhookCall call)
     {
