@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -51,8 +52,18 @@ public static class JsonTree
             JsonValueKind.Array => ToArray(value, repeated, ref left),
             JsonValueKind.String => JsonValue.Create(value.GetString()),
             JsonValueKind.Null => null,
+            JsonValueKind.Number when !value.TryGetInt64(out _) => Number(value),
             _ => JsonValue.Create(value),
         };
+    }
+
+    /// <summary>Each number gets one spelling, so that <c>80</c> and <c>8e1</c> are the same key of a list.</summary>
+    private static JsonNode? Number(JsonElement value)
+    {
+        if (!value.TryGetDouble(out var number) || !double.IsFinite(number)) throw new JsonException("a number is out of range");
+        var isInteger = double.IsInteger(number) && Math.Abs(number) < long.MaxValue;
+        var text = isInteger ? ((long)number).ToString(CultureInfo.InvariantCulture) : number.ToString(CultureInfo.InvariantCulture);
+        return JsonNode.Parse(text.Replace('E', 'e'));
     }
 
     private static JsonObject ToObject(JsonElement value, ICollection<string>? repeated, ref int left)

@@ -17,6 +17,9 @@ public sealed class ValuePattern(string text)
     /// <summary>The largest number of repetitions, those of groups within groups multiplied: the limit of Go.</summary>
     private const int MostRepetitions = 1000;
 
+    /// <summary>The time and the memory that it takes to prepare a pattern grow steeply with the characters that it tells apart.</summary>
+    private const int MostBeyondAscii = 100;
+
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public static string? Complaint(string pattern) => new ValuePattern(pattern).Complaint();
 
@@ -24,6 +27,8 @@ public sealed class ValuePattern(string text)
     internal string? Complaint()
     {
         if (Measure(text) is null) return "error parsing regexp: invalid repeat count";
+        if (BeyondAscii(text) > MostBeyondAscii)
+            return $"error parsing regexp: expression too large: more than {MostBeyondAscii} characters and classes beyond ASCII";
         try
         {
             Matches("");
@@ -135,6 +140,9 @@ public sealed class ValuePattern(string text)
         return groups.Sum(g => g.Size);
     }
 
+    private static int BeyondAscii(string pattern) => pattern.Where(c => !char.IsAscii(c)).Distinct().Count()
+        + pattern.Split('\\').Skip(1).Where(e => e is ['u' or 'p' or 'P', ..]).Select(e => e[..Math.Min(e.Length, 5)]).Distinct().Count();
+
     /// <summary>The bracket that ends a class such as <c>[^](]</c>. What is in it has no other meaning.</summary>
     private static int EndOfClass(string pattern, int at)
     {
@@ -152,13 +160,12 @@ public sealed class ValuePattern(string text)
     /// <summary>The upper bound of <c>{n}</c>, <c>{n,}</c> or <c>{n,m}</c>; null where the brace stands for itself.</summary>
     private static int? Repetitions(string pattern, int at)
     {
-        var end = pattern.IndexOf('}', at);
-        if (end < 0) return null;
+        var end = at + 1 + pattern.AsSpan(at + 1).IndexOfAnyExcept("0123456789,");
+        if (pattern[end] != '}') return null;
         var largest = 0;
         foreach (var bound in pattern[(at + 1)..end].Split(','))
         {
             if (bound.Length == 0) continue;
-            if (!bound.All(char.IsAsciiDigit)) return null;
             largest = Math.Max(largest, int.TryParse(bound, CultureInfo.InvariantCulture, out var number) ? number : int.MaxValue);
         }
 
@@ -188,7 +195,7 @@ public sealed class ValuePattern(string text)
     /// <summary>The characters of a class such as <c>[:alpha:]</c>; null where it is none, and the position stays.</summary>
     private static string? Posix(string pattern, ref int at)
     {
-        var end = pattern.IndexOf(":]", at + 2, StringComparison.Ordinal);
+        var end = pattern.IndexOf(":]", at + 2, Math.Min(pattern.Length - at - 2, "xdigit:]".Length), StringComparison.Ordinal);
         var characters = end < 0 ? null : pattern[(at + 2)..end] switch
         {
             "alnum" => "0-9A-Za-z",

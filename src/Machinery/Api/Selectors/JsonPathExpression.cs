@@ -53,7 +53,9 @@ public sealed class JsonPathExpression
             }
         }
 
-        return new JsonPathExpression(steps, fromRoot);
+        return steps.Count <= ApiLimits.ReaderDepth
+            ? new JsonPathExpression(steps, fromRoot)
+            : throw new FormatException($"a path can have at most {ApiLimits.ReaderDepth} steps");
     }
 
     public IEnumerable<JsonNode?> Select(JsonNode root, JsonNode? current)

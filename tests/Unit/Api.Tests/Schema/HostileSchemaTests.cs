@@ -19,6 +19,22 @@ public sealed class HostileSchemaTests
         { "{\"type\":\"string\",\"pattern\":\"[ab]*a[ab]{900}c\"}", $"\"{new string('a', 100)}\"" },
     };
 
+    [Fact]
+    public void A_pattern_tells_only_so_many_characters_apart()
+    {
+        Assert.Null(ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 100).Select(c => (char)c))));
+        Assert.Contains("too large", ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 101).Select(c => (char)c))),
+            StringComparison.Ordinal);
+        Assert.Contains("too large", ValuePattern.Complaint(Repeat(101, i => $"\\u{0x4E00 + i:X}")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_number_has_one_spelling_and_is_finite()
+    {
+        Assert.Equal("[80,80,80,0.5,0,9007199254740993]", JsonTree.Parse("[80,80.0,8e1,0.50,1e-999,9007199254740993]"u8)!.ToJsonString());
+        Assert.Throws<JsonException>(() => JsonTree.Parse("1e999"u8));
+    }
+
     [Theory]
     [MemberData(nameof(Elements))]
     public void Validation_ends_when_it_takes_too_many_steps(string element, string value)

@@ -64,8 +64,8 @@ public class StructuralSchemaTests
     [InlineData("""{"replicas":0}""", "spec.replicas: Invalid value: 0: spec.replicas in body should be greater than or equal to 1")]
     [InlineData("""{"ratio":0}""", "spec.ratio: Invalid value: 0: spec.ratio in body should be greater than 0")]
     [InlineData("""{"ratio":0.7}""", "spec.ratio: Invalid value: 0.7: spec.ratio in body should be a multiple of 0.5")]
-    [InlineData("""{"share":1e30}""", "spec.share: Invalid value: 1e30: spec.share in body should be less than or equal to 1")]
-    [InlineData("""{"share":-1e30}""", "spec.share: Invalid value: -1e30: spec.share in body should be greater than or equal to -1")]
+    [InlineData("""{"share":1e30}""", "spec.share: Invalid value: 1e+30: spec.share in body should be less than or equal to 1")]
+    [InlineData("""{"share":-1e30}""", "spec.share: Invalid value: -1e+30: spec.share in body should be greater than or equal to -1")]
     [InlineData("""{"hosts":["10.0.0.1"]}""",
         "spec.hosts: Invalid value: \"\": \"spec.hosts\" must not validate the schema (not)")]
     [InlineData("""{"hosts":["a.example"]}""", null)]
