@@ -50,6 +50,9 @@ public class NodeAuthorizerTests
     [InlineData("n1", "get", "", "nodes", "", "", "n2", false)]
     [InlineData("n1", "create", "", "events", "", "default", "", true)]
     [InlineData("n1", "patch", "", "pods", "status", "default", "p", true)]
+    [InlineData("n2", "patch", "", "pods", "status", "default", "p", false)]
+    [InlineData("n1", "patch", "", "nodes", "status", "", "n1", true)]
+    [InlineData("n2", "patch", "", "nodes", "status", "", "n1", false)]
     [InlineData("n1", "delete", "", "nodes", "", "", "n1", false)]
     [InlineData("n1", "list", "apps", "deployments", "", "default", "", false)]
     public async Task A_node_is_kept_to_its_own(string node, string verb, string group, string resource, string sub, string ns,

@@ -30,6 +30,8 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             ("", "persistentvolumes") => await RelatedAsync(a, node, ["get"], "", cancellationToken),
             ("", "serviceaccounts") => await RelatedAsync(a, node, ["create"], "token", cancellationToken),
             ("", "pods") when a.Verb is "get" or "list" or "watch" => await PodsAsync(a, node, cancellationToken),
+            // The errors of a patch can quote the object, so a node must not get as far as admission with that of another.
+            ("", "pods" or "nodes") when a.Verb == "patch" && await IsOfAnotherAsync(a, node, cancellationToken) => Related(false, node),
             ("", "nodes") when a.Verb is "get" or "list" or "watch" => OwnNode(a, node),
             ("storage.k8s.io", "volumeattachments") => await AttachmentAsync(a, node, cancellationToken),
             ("coordination.k8s.io", "leases") =>
@@ -41,6 +43,14 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
 
     private static AuthorizationDecision ByRules(AuthorizationAttributes a) =>
         Rules.Any(r => RuleMatching.Allows(r, a)) ? AuthorizationDecision.Allow() : AuthorizationDecision.NoOpinion();
+
+    private async ValueTask<bool> IsOfAnotherAsync(AuthorizationAttributes a, string node, CancellationToken cancellationToken)
+    {
+        if (a.Resource == "nodes") return a.Name != node;
+        var pods = objects.Resource("", "pods");
+        return await objects.FindAsync(pods, a.Namespace, a.Name, cancellationToken) is { } pod
+            && !new ObjectFilter(pods, "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node)).Matches(pod);
+    }
 
     private static AuthorizationDecision OwnNode(AuthorizationAttributes a, string node)
     {
