@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Http;
@@ -104,6 +105,15 @@ public sealed class RequestParsingTests
         http.Request.QueryString = new QueryString(query);
 
         Assert.Equal(expected, ListQuery.Read(http.Request.Query).Watch);
+    }
+
+    [Theory]
+    [InlineData("/api/v1/namespaces/ns/pods/p/proxy/x", "get")]
+    [InlineData("/api/v1/namespaces/ns/pods/p/exec", null)]
+    public void Only_a_proxy_takes_the_method_OPTIONS(string path, string? verb)
+    {
+        Assert.True(RequestInfo.TryParse(path, out RequestInfo info));
+        Assert.Equal(verb, RequestVerbs.Find(new DefaultHttpContext { Request = { Method = "OPTIONS" } }.Request, info));
     }
 
     [Theory]

@@ -17,6 +17,7 @@ public static class RequestVerbs
         return request.Method switch
         {
             "GET" or "HEAD" => watches ? "watch" : named ? "get" : "list",
+            "OPTIONS" when info.Subresource == "proxy" => "get",
             "POST" => "create",
             "PUT" when named => "update",
             "PATCH" when named => "patch",
