@@ -35,9 +35,7 @@ internal static class CustomResourceDescriptors
         return new ResourceDescriptor
         {
             Type = type,
-            Strategy = new CustomResourceStrategy(definition.Metadata!.Name!, type.Schema!,
-                // Objects are selected as they are stored, and a field may be elsewhere then.
-                converter is null ? SelectableFields(version) : new Dictionary<string, Func<JsonObject, string>>()),
+            Strategy = new CustomResourceStrategy(definition.Metadata!.Name!, type.Schema!, SelectableFields(version)),
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
             Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale) : new ScalePaths(),
             StatusKeepsMetadata = true,

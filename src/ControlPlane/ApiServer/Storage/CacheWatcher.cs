@@ -69,7 +69,8 @@ public sealed class CacheWatcher : IDisposable
         return (was, now) switch
         {
             (false, true) => new WatchItem(WatchItemType.Added, change.Object, change.Revision),
-            (true, true) => new WatchItem(WatchItemType.Modified, change.Object, change.Revision),
+            (true, true) => new WatchItem(WatchItemType.Modified, change.Object, change.Revision,
+                filter.NeedsConversion ? change : null),
             (true, false) => new WatchItem(WatchItemType.Deleted, change.Left, change.Revision),
             _ => null,
         };

@@ -28,7 +28,8 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 }
 
 /// <summary>An event for one watcher. A bookmark has no object.</summary>
-public readonly record struct WatchItem(WatchItemType Type, StoredObject? Object, long Revision);
+/// <param name="Change">Of a modification, for filters that need to convert both states.</param>
+public readonly record struct WatchItem(WatchItemType Type, StoredObject? Object, long Revision, CachedEvent? Change = null);
 
 public enum WatchItemType
 {

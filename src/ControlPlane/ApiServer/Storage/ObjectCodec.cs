@@ -128,7 +128,8 @@ public static class ObjectCodec
         return [.. text[..start], .. version, .. text[(start + old.Length)..]];
     }
 
-    private static string[] Fields(ResourceDescriptor resource, byte[] json)
+    /// <summary>The values of the selectable fields.</summary>
+    public static string[] Fields(ResourceDescriptor resource, byte[] json)
     {
         IReadOnlyDictionary<string, Func<JsonObject, string>> fields = resource.Strategy.SelectableFields;
         if (fields.Count == 0)

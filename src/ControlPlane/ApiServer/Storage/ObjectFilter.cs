@@ -10,6 +10,7 @@ public sealed class ObjectFilter
     private readonly string? _name;
     private readonly Selector _labels;
     private readonly (int Index, string Value, bool Negated)[] _fields;
+    private readonly (int Index, string Value, bool Negated)[] _converted;
 
     /// <param name="ns">Empty for all.</param>
     /// <exception cref="FormatException">The kind does not support selecting by a field.</exception>
@@ -17,7 +18,7 @@ public sealed class ObjectFilter
     {
         _ns = ns;
         _labels = labels;
-        var terms = new List<(int, string, bool)>();
+        var terms = new List<(int Index, string Value, bool Negated)>();
         string[] names = [.. resource.Strategy.SelectableFields.Keys];
         foreach (FieldRequirement r in fieldSelector.Requirements)
         {
@@ -32,7 +33,8 @@ public sealed class ObjectFilter
             else
                 throw new FormatException($"field label not supported: {r.Field}");
         }
-        _fields = [.. terms];
+        _converted = resource.StoredAs?.Converter is null ? [] : [.. terms.Where(t => t.Index >= 0)];
+        _fields = [.. terms.Except(_converted)];
     }
 
     private const int NameField = -1;
@@ -44,7 +46,14 @@ public sealed class ObjectFilter
     public string? Name => _name;
 
     /// <summary>Everything in the namespace matches.</summary>
-    public bool IsEverything => _name is null && _labels.IsEverything && _fields.Length == 0;
+    public bool IsEverything => _name is null && _labels.IsEverything && _fields.Length == 0 && !NeedsConversion;
+
+    /// <summary>Some fields exist only after a webhook has converted the object. Only <see cref="MatchesConverted"/> looks at
+    /// them.</summary>
+    public bool NeedsConversion => _converted.Length > 0;
+
+    public bool MatchesConverted(StoredObject served) =>
+        _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
 
     public bool Matches(StoredObject obj)
     {

@@ -90,7 +90,7 @@ public static class VersionConversion
             Name = obj.Name,
             ResourceVersion = obj.ResourceVersion,
             Labels = served.Metadata.Labels,
-            Fields = obj.Fields,
+            Fields = ObjectCodec.Fields(resource, served.Json),
             Json = served.Json,
         };
     }

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
@@ -28,7 +29,8 @@ public sealed class WebhookConversionTests : IAsyncLifetime
               "conversion":{"strategy":"Webhook","webhook":{"clientConfig":CLIENT,"conversionReviewVersions":["v1"]}},
               "versions":[
                {"name":"v1","served":true,"storage":true,"schema":{"openAPIV3Schema":{"type":"object","properties":{"hostPort":{"type":"string"}}}}},
-               {"name":"v2","served":true,"storage":false,"schema":{"openAPIV3Schema":{"type":"object","properties":{
+               {"name":"v2","served":true,"storage":false,"selectableFields":[{"jsonPath":".host"}],
+                "schema":{"openAPIV3Schema":{"type":"object","properties":{
                 "host":{"type":"string"},"port":{"type":"string"},"mode":{"type":"string","default":"tcp"}}}}}]}}
             """.Replace("CLIENT", _hook.Client, StringComparison.Ordinal)));
         _v2 = CustomResourceDescriptors.Of(definition, FakeWebhook.Clients(_objects)).Single(r => r.Version == "v2");
@@ -49,6 +51,16 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         }
 
         Assert.Equal(2, Assert.Single(_hook.Requests)["objects"]!.AsArray().Count);
+    }
+
+    [Fact]
+    public async Task Fields_are_selected_after_the_conversion()
+    {
+        var filter = new ObjectFilter(_v2, "", Selector.Everything, FieldSelector.Parse("host=x,metadata.name!=d"));
+        StoredObject[] stored = [Stored("a", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("b", "example.com/v2", "\"host\":\"x\""),
+            Stored("c", "example.com/v1", "\"hostPort\":\"z:3\""), Stored("d", "example.com/v2", "\"host\":\"x\"")];
+        var served = await _v2.ToServedAsync([.. stored.Where(filter.Matches)], default);
+        Assert.Equal(["a", "b"], served.Where(filter.MatchesConverted).Select(o => o.Name));
     }
 
     [Fact]

@@ -24,14 +24,15 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor)
     /// <summary>The requested objects, at one revision.</summary>
     public async ValueTask<ListPage> PageAsync(ApiRequest request, ListQuery query)
     {
-        ListPage page = await FindAsync(request, query);
-        return page with { Items = await request.Resource.ToServedAsync(page.Items, request.Aborted) };
-    }
-
-    private async ValueTask<ListPage> FindAsync(ApiRequest request, ListQuery query)
-    {
         Selection.Check(query);
         ObjectFilter filter = Selection.Filter(request, query);
+        ListPage page = await FindAsync(request, query, filter);
+        IReadOnlyList<StoredObject> served = await request.Resource.ToServedAsync(page.Items, request.Aborted);
+        return page with { Items = filter.NeedsConversion ? [.. served.Where(filter.MatchesConverted)] : served };
+    }
+
+    private async ValueTask<ListPage> FindAsync(ApiRequest request, ListQuery query, ObjectFilter filter)
+    {
         KindCache cache = caches.For(request.Resource);
         if (query.Continue.Length > 0)
             return await ContinueAsync(cache, filter, query, request.Aborted);

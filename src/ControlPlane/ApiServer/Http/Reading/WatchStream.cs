@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>The frames of one watch connection. Objects are written as the cached bytes: nothing is encoded per watcher, unless it
 /// requested a Table, only metadata, or protobuf.</summary>
-internal sealed class WatchStream(ApiRequest request, ResponseFormat format)
+internal sealed class WatchStream(ApiRequest request, ResponseFormat format, ObjectFilter? filter = null)
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
     private readonly ObjectWriter _writer = new(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
@@ -40,6 +40,12 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format)
             WriteBookmark(item.Revision, initialEventsEnd: false);
             return;
         }
+        if (filter is { NeedsConversion: true })
+        {
+            if (await SelectAsync(item, filter) is not { } selected)
+                return;
+            item = selected;
+        }
         StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
         served = request.Projection?.Of(served) ?? served;
         if (_protobuf is not null)
@@ -59,6 +65,18 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format)
         LastRevision = Math.Max(LastRevision, item.Revision);
         if (_output.UnflushedBytes >= BodySender.PieceBytes)
             await FlushAsync();
+    }
+
+    /// <summary>The event for a watcher that selects by converted fields; null if there is none.</summary>
+    private async ValueTask<WatchItem?> SelectAsync(WatchItem item, ObjectFilter fields)
+    {
+        bool now = await MatchesAsync(item.Object!);
+        if (item.Change is not { } change || now == await MatchesAsync(change.Previous!))
+            return now ? item : null;
+        return now ? item with { Type = WatchItemType.Added } : new WatchItem(WatchItemType.Deleted, change.Left, item.Revision);
+
+        async ValueTask<bool> MatchesAsync(StoredObject obj) =>
+            fields.MatchesConverted(await request.Resource.ToServedAsync(obj, request.Aborted));
     }
 
     public void WriteBookmark(long revision, bool initialEventsEnd)

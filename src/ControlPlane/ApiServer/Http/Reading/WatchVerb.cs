@@ -29,7 +29,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token);
-        var output = new WatchStream(request, format);
+        var output = new WatchStream(request, format, filter);
         output.Begin();
         try
         {
