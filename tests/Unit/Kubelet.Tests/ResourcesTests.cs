@@ -66,6 +66,7 @@ public sealed class ResourcesTests
         Assert.Equal(1000, OomScore.Of(Pod(), Container("a"), memory));
         Assert.Equal(-997, OomScore.Of(Pod().With(s => s with { PriorityClassName = "system-node-critical" }), Container("a"), memory));
         Assert.Equal(750, OomScore.Of(Pod(Sized("a", null, "1Gi")), Sized("a", null, "1Gi"), memory));
+        Assert.Equal(976, OomScore.Of(Pod(Sized("a", null, "100Mi")), Sized("a", null, "100Mi"), memory));
     }
 
     [Fact]

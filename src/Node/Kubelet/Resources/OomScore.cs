@@ -16,7 +16,7 @@ public static class OomScore
             case QosClass.BestEffort: return 1000;
             default:
                 var request = Amount.Units(PodResources.RequestsOf(container), "memory") ?? 0;
-                var score = 1000 - (1000 * (decimal)request / Math.Max(nodeMemoryBytes, 1));
+                var score = 1000 - decimal.Truncate(1000 * (decimal)request / Math.Max(nodeMemoryBytes, 1));
                 return (long)Math.Clamp(score, 3m, 999m);
         }
     }
