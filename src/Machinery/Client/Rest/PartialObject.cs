@@ -54,7 +54,7 @@ public sealed record PartialObject(ResourceType Resource, ObjectMeta Metadata) :
     {
         try
         {
-            return [.. Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>())!)];
+            return [.. Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>())).OfType<OwnerReference>()];
         }
         catch (JsonException)
         {
