@@ -18,7 +18,7 @@ public sealed class ValuePattern(string text)
     private const int MostRepetitions = 1000;
 
     /// <summary>The time and the memory that it takes to prepare a pattern grow steeply with the characters that it tells apart.</summary>
-    private const int MostBeyondAscii = 100;
+    private const int MostCharacters = 128;
 
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public static string? Complaint(string pattern) => new ValuePattern(pattern).Complaint();
@@ -27,8 +27,8 @@ public sealed class ValuePattern(string text)
     internal string? Complaint()
     {
         if (Measure(text) is null) return "error parsing regexp: invalid repeat count";
-        if (BeyondAscii(text) > MostBeyondAscii)
-            return $"error parsing regexp: expression too large: more than {MostBeyondAscii} characters and classes beyond ASCII";
+        if (Characters(text) > MostCharacters)
+            return $"error parsing regexp: expression too large: more than {MostCharacters} different characters";
         try
         {
             Matches("");
@@ -140,8 +140,10 @@ public sealed class ValuePattern(string text)
         return groups.Sum(g => g.Size);
     }
 
-    private static int BeyondAscii(string pattern) => pattern.Where(c => !char.IsAscii(c)).Distinct().Count()
-        + pattern.Split('\\').Skip(1).Where(e => e is ['u' or 'p' or 'P', ..]).Select(e => e[..Math.Min(e.Length, 5)]).Distinct().Count();
+    /// <summary>The different characters of a pattern, including those that are written as a number or as a class of Unicode.</summary>
+    internal static int Characters(string pattern) => pattern.Distinct().Count() + pattern.Split('\\').Skip(1)
+        .Where(e => e is ['u' or 'x' or 'c' or 'p' or 'P' or (>= '0' and <= '7'), ..])
+        .DistinctBy(e => e[..Math.Min(e.Length, 5)]).Count();
 
     /// <summary>The bracket that ends a class such as <c>[^](]</c>. What is in it has no other meaning.</summary>
     private static int EndOfClass(string pattern, int at)

@@ -43,6 +43,15 @@ public sealed class HostileExpressionTests
     }
 
     [Fact]
+    public void A_deep_list_is_not_hashed_to_look_it_up()
+    {
+        var nest = Compile($"{new string('[', 200)}self{new string(']', 200)}");
+        CelValue value = 1L;
+        for (var i = 0; i < 2000; i++) value = nest.Evaluate([value]).Value;
+        Assert.True(Compile("!(self in {1: 1})").Evaluate([value]).Value.IsTrue);
+    }
+
+    [Fact]
     public void What_takes_long_is_taken_from_the_budget_of_the_object()
     {
         var outcome = Compile("self.replace('', self) != ''").Evaluate([new string('x', 3000)]);

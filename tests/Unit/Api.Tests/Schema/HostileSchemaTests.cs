@@ -22,10 +22,10 @@ public sealed class HostileSchemaTests
     [Fact]
     public void A_pattern_tells_only_so_many_characters_apart()
     {
-        Assert.Null(ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 100).Select(c => (char)c))));
-        Assert.Contains("too large", ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 101).Select(c => (char)c))),
+        Assert.Null(ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 128).Select(c => (char)c))));
+        Assert.Contains("too large", ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 129).Select(c => (char)c))),
             StringComparison.Ordinal);
-        Assert.Contains("too large", ValuePattern.Complaint(Repeat(101, i => $"\\u{0x4E00 + i:X}")), StringComparison.Ordinal);
+        Assert.Contains("too large", ValuePattern.Complaint(Repeat(129, i => $"\\x{i:x2}")), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Cel.Values;
@@ -12,6 +13,9 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 /// again, so that objects remain changeable when their definition becomes stricter.</summary>
 internal sealed class RuleEvaluation
 {
+    /// <summary>A rule such as <c>true</c> has no cost, but takes time.</summary>
+    private const long LeastCost = 3;
+
     private readonly List<FieldError> _errors = [];
     private long _budget = CelLimits.CostOfObject;
 
@@ -33,7 +37,7 @@ internal sealed class RuleEvaluation
             return;
         foreach (CompiledRule rule in tree.Rules)
         {
-            if (_budget >= 0 && (old is not null || rule.HandlesNewValues))
+            if (_budget >= 0 && _errors.Count <= ApiLimits.FieldErrors && (old is not null || rule.HandlesNewValues))
                 Evaluate(rule, tree.Schema, value, old, path);
         }
         switch (value)
@@ -88,7 +92,7 @@ internal sealed class RuleEvaluation
     private CelValue Run(CelProgram program, CelValue[] inputs)
     {
         CelOutcome outcome = program.Evaluate(inputs, Math.Min(_budget, CelLimits.CostOfCall));
-        _budget -= outcome.Spent;
+        _budget -= Math.Max(outcome.Spent, LeastCost);
         return outcome.Value;
     }
 

@@ -34,7 +34,13 @@ internal class DictionaryMap(Dictionary<CelValue, CelValue> entries) : CelMap
 
     public override IEnumerable<CelValue> Keys => entries.Keys;
 
-    public override bool TryGet(in CelValue key, out CelValue value) => entries.TryGetValue(key, out value);
+    /// <summary>What cannot be a key is not hashed: a list can take any time and any depth of the stack.</summary>
+    public override bool TryGet(in CelValue key, out CelValue value)
+    {
+        value = default;
+        return key.Kind is CelKind.Bool or CelKind.Int or CelKind.Uint or CelKind.Double or CelKind.String
+            && entries.TryGetValue(key, out value);
+    }
 
     /// <summary>Returns an error where the key is there already, or cannot be one.</summary>
     public static CelValue? Add(Dictionary<CelValue, CelValue> entries, in CelValue key, in CelValue value)
