@@ -44,7 +44,7 @@ public static class ApiLimits
     public const int WarningText = 4096;
 
     /// <summary>The warnings of a webhook's response that are used, and its audit annotations.</summary>
-    public const int WebhookRemarks = 100;
+    public const int WebhookMessages = 100;
 
     /// <summary>How deep our own readers follow what a server sends or a store holds: an object that is deeper than
     /// <see cref="ObjectDepth"/> came there in another way, and can still be seen and deleted.</summary>

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
@@ -13,12 +14,13 @@ internal static class ObjectChange
     private static readonly string[] SystemMetadata = ["uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
         "deletionGracePeriodSeconds"];
 
+    /// <param name="version">The version of the objects, if it is not that of the request.</param>
     /// <returns>Whether the object has changed.</returns>
     /// <exception cref="StatusException">400: it has another name or namespace.</exception>
-    public static bool Set(AdmissionAttributes a, ApiObject changed, SchemaNode schema)
+    public static bool Set(AdmissionAttributes a, ApiObject changed, SchemaNode schema, ResourceDescriptor? version = null)
     {
         KeepIdentity(changed.Metadata, a.Object!.Metadata);
-        if (a.HasWholeObject) DocumentRules.Default(a.Resource, changed);
+        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.Set(changed.Json);

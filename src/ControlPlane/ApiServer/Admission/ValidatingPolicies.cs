@@ -31,7 +31,7 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
         foreach (var policy in policies)
         {
             var binding = (ValidatingAdmissionPolicyBindingSpec)policy.Binding;
-            var seen = await RequestMatch.InVersionAsync(a, policy.Resource, cancellationToken);
+            if (await policy.ConvertAsync(a, cancellationToken) is not { } seen) continue;
             var (request, budget) = (AdmissionRequest.Of(a, policy.Resource), new PolicyBudget());
             foreach (var parameters in policy.Parameters)
             {

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
@@ -16,6 +17,19 @@ internal sealed record BoundPolicy(
     JsonObject? Namespace, IReadOnlyList<JsonObject?> Parameters, string? Error)
 {
     public bool IgnoresErrors => Spec.FailurePolicy == "Ignore";
+
+    /// <summary>The request in the policy's version. Null if the conversion fails and the policy ignores errors.</summary>
+    public async ValueTask<AdmissionAttributes?> ConvertAsync(AdmissionAttributes a, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await RequestMatch.InVersionAsync(a, Resource, cancellationToken);
+        }
+        catch (StatusException) when (IgnoresErrors)
+        {
+            return null;
+        }
+    }
 }
 
 /// <summary>Finds the policies of one kind that are for a request.</summary>

@@ -23,7 +23,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
     public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
     {
-        var seen = await RequestMatch.InVersionAsync(a, policy.Resource, cancellationToken);
+        if (await policy.ConvertAsync(a, cancellationToken) is not { } seen) return null;
         var (matches, error) = await PolicyEvaluation.MatchAsync(policy.Compiled, Scope());
         if (error is not null) errors.Add(error);
         if (!matches) return null;
@@ -61,8 +61,8 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             changed = FieldOverlay.Apply(seen.Object!.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
         }
 
-        return changed is not null
-            && ObjectChange.Set(seen, new ApiObject(BodyDecoder.Decode(changed, _schema, FieldValidation.Strict)), _schema);
+        return changed is not null && ObjectChange.Set(
+            seen, new ApiObject(BodyDecoder.Decode(changed, _schema, FieldValidation.Strict)), _schema, policy.Resource);
     }
 
     /// <summary>Null if a test operation says that the patch is not for this object.</summary>

@@ -58,8 +58,8 @@ internal sealed class WebhookCaller(ILogger log)
             throw ApiErrors.InternalError($"failed calling webhook \"{call.Webhook.Name}\": {e.Message}", e);
         }
 
-        foreach (var warning in response.Warnings?.Take(ApiLimits.WebhookRemarks) ?? []) call.Request.Context.AddWarning(warning ?? "");
-        foreach (var (key, value) in response.AuditAnnotations?.Take(ApiLimits.WebhookRemarks) ?? []) Annotate(call, key, value ?? "");
+        foreach (var warning in response.Warnings?.Take(ApiLimits.WebhookMessages) ?? []) call.Request.Context.AddWarning(warning ?? "");
+        foreach (var (key, value) in response.AuditAnnotations?.Take(ApiLimits.WebhookMessages) ?? []) Annotate(call, key, value ?? "");
         return response.Allowed ? response : throw Refusal(call.Webhook.Name, response);
     }
 
