@@ -18,7 +18,7 @@ public sealed class ValuePattern(string text)
     private const int MostRepetitions = 1000;
 
     /// <summary>The time and the memory that it takes to prepare a pattern grow steeply with the characters that it tells apart.</summary>
-    private const int MostCharacters = 128;
+    internal const int MostCharacters = 128;
 
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public static string? Complaint(string pattern) => new ValuePattern(pattern).Complaint();
@@ -162,10 +162,10 @@ public sealed class ValuePattern(string text)
     /// <summary>The upper bound of <c>{n}</c>, <c>{n,}</c> or <c>{n,m}</c>; null where the brace stands for itself.</summary>
     private static int? Repetitions(string pattern, int at)
     {
-        var end = at + 1 + pattern.AsSpan(at + 1).IndexOfAnyExcept("0123456789,");
-        if (pattern[end] != '}') return null;
+        var length = pattern.AsSpan(at + 1).IndexOfAnyExcept("0123456789,");
+        if (length < 0 || pattern[at + 1 + length] != '}') return null;
         var largest = 0;
-        foreach (var bound in pattern[(at + 1)..end].Split(','))
+        foreach (var bound in pattern.Substring(at + 1, length).Split(','))
         {
             if (bound.Length == 0) continue;
             largest = Math.Max(largest, int.TryParse(bound, CultureInfo.InvariantCulture, out var number) ? number : int.MaxValue);

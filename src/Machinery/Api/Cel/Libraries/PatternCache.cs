@@ -18,8 +18,8 @@ internal static class PatternCache
     public static ValuePattern? Find(string pattern, CelBudget? budget)
     {
         if (Patterns.TryGetValue(pattern, out var known)) return known;
-        long characters = ValuePattern.Characters(pattern);
-        budget?.Work(4000 + (100L * pattern.Length) + (600 * characters * characters));
+        long characters = Math.Min(ValuePattern.Characters(pattern), ValuePattern.MostCharacters);
+        budget?.Work(4000 + (100L * pattern.Length) + (4 * characters * characters * characters));
         var made = new ValuePattern(pattern);
         if (made.Complaint() is not null) return null;
         if (Patterns.Count >= Kept) Patterns.Clear();
