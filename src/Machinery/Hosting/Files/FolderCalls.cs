@@ -11,7 +11,8 @@ public static partial class FolderCalls
 {
     private const int CloseOnExec = 0x80000;
     private const int NoWaiting = 0x800;
-    private const int WriteAnew = 0x201;
+    private const int WriteOnly = 0x1;
+    private const int Truncate = 0x200;
     private const int PathOnly = 0x200000;
     private const int RemoveFolderFlag = 0x200;
     private const int EmptyPath = 0x1000;
@@ -26,17 +27,19 @@ public static partial class FolderCalls
 
     /// <summary>Opens a path for use as a place, not for its content, following links.</summary>
     public static SafeFileHandle OpenPath(string path) =>
-        Opened(Open(Whole(path), PathOnly | CloseOnExec)) ?? throw Failure("open", path);
+        Opened(Open(CheckPath(path), PathOnly | CloseOnExec)) ?? throw Failure("open", path);
 
     /// <summary>Opens an existing file to read it, or to replace its content. A container that has a lease on the file could make the
     /// caller wait for 45 seconds: then this fails instead.</summary>
-    public static FileStream OpenWithoutWaiting(string path, FileAccess access) => new(
-        Opened(Open(Whole(path), NoWaiting | CloseOnExec | (access == FileAccess.Write ? WriteAnew : 0))) ?? throw Failure("open", path),
-        access, bufferSize: 0);
+    public static FileStream OpenWithoutWaiting(string path, FileAccess access)
+    {
+        var flags = NoWaiting | CloseOnExec | (access == FileAccess.Write ? WriteOnly | Truncate : 0);
+        return new FileStream(Opened(Open(CheckPath(path), flags)) ?? throw Failure("open", path), access, bufferSize: 0);
+    }
 
     /// <summary>For each path that is passed to the kernel as text.</summary>
     /// <exception cref="IOException">It contains a zero, at which the kernel would stop reading.</exception>
-    public static string Whole(string path) => path.Contains('\0') ? throw new IOException("a path must not contain a zero") : path;
+    public static string CheckPath(string path) => path.Contains('\0') ? throw new IOException("a path must not contain a zero") : path;
 
     /// <summary>Opens what bears the name, a link itself and not what it points to. Null when there is nothing.</summary>
     public static SafeFileHandle? OpenPath(SafeFileHandle folder, ReadOnlySpan<byte> name) => OpenBelow(folder, name, PathOnly | NoLinks);

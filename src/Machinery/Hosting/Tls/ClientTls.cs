@@ -22,7 +22,7 @@ public static class ClientTls
             LocalCertificateSelectionCallback = certificate is null ? null : (_, _, _, _, _) => certificate(),
             AllowTlsResume = false,
 
-            // Before it calls anybody, the platform would otherwise request any URL that the server's certificate names as its issuer.
+            // Otherwise the platform requests any URL that a certificate names as its issuer, even before the validation callback.
             CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
         };
 

@@ -9,13 +9,13 @@ namespace MiniKube.Machinery.Hosting.Tls;
 /// <param name="turn">Shared by the connections of a port.</param>
 internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) : PipeReader, IDuplexPipe
 {
-    /// <summary>Enough for a greeting with post-quantum keys, and one certificate.</summary>
+    /// <summary>Enough for a ClientHello with post-quantum keys, and one certificate.</summary>
     private const int UsualBytes = 4 * 1024;
     private const int MostBytes = 12 * 1024;
 
     private readonly PipeReader _input = transport.Input;
     private ReadOnlySequence<byte> _buffer;
-    private long _left = UsualBytes;
+    private long _left = MostBytes;
     private bool _hasTurn;
     private bool _hasEnded;
 
@@ -43,7 +43,7 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
     /// <summary>From now on, everything is passed on.</summary>
     public void End()
     {
-        if (_hasTurn && !_hasEnded) turn.Release();
+        EndTurn();
         _hasEnded = true;
     }
 
@@ -70,15 +70,23 @@ internal sealed class HandshakeInput(IDuplexPipe transport, SemaphoreSlim turn) 
 
     private async ValueTask<ReadResult> ReadHandshakeAsync(CancellationToken cancellationToken)
     {
-        if (_left == 0)
-        {
-            if (_hasTurn) throw new IOException($"the handshake is longer than {MostBytes} bytes");
-            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
-            (_hasTurn, _left) = (true, MostBytes - UsualBytes);
-        }
-
+        // The turn is for computing: a client that sends nothing must not hold it.
+        EndTurn();
+        if (_left == 0) throw new IOException($"the handshake is longer than {MostBytes} bytes");
         var read = await _input.ReadAsync(cancellationToken).ConfigureAwait(false);
         _buffer = read.Buffer.Slice(0, Math.Min(_left, read.Buffer.Length));
+        if (MostBytes - _left + _buffer.Length > UsualBytes)
+        {
+            await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            _hasTurn = true;
+        }
+
         return new ReadResult(_buffer, read.IsCanceled, read.IsCompleted && _buffer.Length == read.Buffer.Length);
+    }
+
+    private void EndTurn()
+    {
+        if (_hasTurn) turn.Release();
+        _hasTurn = false;
     }
 }

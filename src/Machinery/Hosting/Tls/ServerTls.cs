@@ -13,17 +13,17 @@ public enum ClientCertificates
     /// <summary>Does not ask.</summary>
     None,
 
-    /// <summary>Asks and accepts none, or any that can be read: who it is, is decided after the handshake.</summary>
+    /// <summary>Asks, and accepts any readable certificate or none. The client is authenticated after the handshake.</summary>
     Requested,
 
     /// <summary>Refuses the handshake unless the certificate is of a trusted authority.</summary>
     Required,
 }
 
-/// <summary>The server's side of a handshake, for Kestrel's <c>UseHttps</c>.</summary>
+/// <summary>The server's side of a handshake.</summary>
 public static class ServerTls
 {
-    /// <summary>For a port that others than the cluster's own processes can reach.</summary>
+    /// <summary>For a port that untrusted clients can reach. It limits their handshakes, too.</summary>
     /// <inheritdoc cref="Configure"/>
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
         ClientCertificates clients)

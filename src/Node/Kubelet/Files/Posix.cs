@@ -16,11 +16,11 @@ internal static partial class Posix
 
     /// <summary>Sets owner and group; −1 leaves one as it is.</summary>
     public static void ChangeOwner(string path, long uid, long gid) =>
-        Check(LChown(Whole(path), unchecked((uint)uid), unchecked((uint)gid)), "chown", path);
+        Check(LChown(CheckPath(path), unchecked((uint)uid), unchecked((uint)gid)), "chown", path);
 
     /// <param name="sizeBytes">0 for half of the machine's memory.</param>
     public static void MountMemory(string path, long sizeBytes, UnixFileMode mode, long group) => Check(
-        Mount("tmpfs", Whole(path), "tmpfs", 0,
+        Mount("tmpfs", CheckPath(path), "tmpfs", 0,
             $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}"),
         "mount", path);
 
@@ -29,7 +29,7 @@ internal static partial class Posix
     {
         var isBind = options.Contains("bind") || options.Contains("rbind");
         var flags = (isBind ? BindMount : 0) | (options.Contains("ro") ? ReadOnlyMount : 0);
-        Check(Mount(Whole(source), Whole(target), type, flags, string.Join(',', options.Except(["bind", "rbind", "ro"]))), "mount", target);
+        Check(Mount(CheckPath(source), CheckPath(target), type, flags, string.Join(',', options.Except(["bind", "rbind", "ro"]))), "mount", target);
 
         // Linux ignores the flags when it binds, so they are set afterwards.
         if (flags != (BindMount | ReadOnlyMount) || Mount(source, target, null, flags | Remount, null) == 0) return;
@@ -40,7 +40,7 @@ internal static partial class Posix
 
     /// <summary>Shows a file or folder at a second place too, which must exist and be of the same kind.</summary>
     public static void Bind(string source, string target) =>
-        Check(Mount(Whole(source), Whole(target), null, BindMount, null), "mount", target);
+        Check(Mount(CheckPath(source), CheckPath(target), null, BindMount, null), "mount", target);
 
     /// <summary>The file system that a path is in: whether it is the root of a container, how many files it can have, and how many more.
     /// </summary>
@@ -48,15 +48,15 @@ internal static partial class Posix
     {
         const long overlay = 0x794c7630;
         Span<byte> answer = stackalloc byte[256];
-        Check(StatFs(Whole(path), ref MemoryMarshal.GetReference(answer)), "statfs", path);
+        Check(StatFs(CheckPath(path), ref MemoryMarshal.GetReference(answer)), "statfs", path);
         return (BitConverter.ToInt64(answer) == overlay, BitConverter.ToInt64(answer[40..]), BitConverter.ToInt64(answer[48..]));
     }
 
     /// <summary>Renames over whatever bears the new name, links themselves and not what they point to.</summary>
-    public static void Rename(string from, string to) => Check(RenameCall(Whole(from), Whole(to)), "rename", from);
+    public static void Rename(string from, string to) => Check(RenameCall(CheckPath(from), CheckPath(to)), "rename", from);
 
     /// <summary>Takes the mount off the tree at once, even when something still uses it. Absent mounts are no error.</summary>
-    public static void Unmount(string path) => _ = Umount2(Whole(path), DetachLazily | DoNotFollow);
+    public static void Unmount(string path) => _ = Umount2(CheckPath(path), DetachLazily | DoNotFollow);
 
     public static bool IsMountPoint(string path) =>
         File.ReadLines("/proc/self/mountinfo").Any(line => line.Split(' ') is { Length: > 4 } fields && Unescape(fields[4]) == path);
