@@ -38,7 +38,8 @@ public sealed record ApiServerOptions
         "Path to the certificate of the authority that signs the kubelets' certificates. If empty, any certificate is accepted.")]
     public string KubeletCertificateAuthority { get; init; } = "";
 
-    [Flag("service-cluster-ip-range", "A CIDR notation IP range from which to assign service cluster IPs.")]
+    [Flag("service-cluster-ip-range",
+        "A CIDR notation IP range from which to assign service cluster IPs. For dual stack, an IPv6 range follows after a comma.")]
     public string ServiceClusterIpRange { get; init; } = "10.96.0.0/16";
 
     [Flag("control-plane-endpoint",

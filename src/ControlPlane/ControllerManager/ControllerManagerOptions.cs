@@ -1,5 +1,6 @@
-using System.Net;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
+using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Hosting.Options;
 
@@ -17,7 +18,7 @@ public sealed record ControllerManagerOptions
     [FlagGroup]
     public AutoscalerFlags Autoscaler { get; init; } = new();
 
-    [Flag("cluster-cidr", "CIDR range for pods in the cluster.")]
+    [Flag("cluster-cidr", "CIDR range for pods in the cluster. For dual stack, an IPv6 range follows after a comma.")]
     public string ClusterCidr { get; init; } = "10.244.0.0/16";
 
     [Flag("service-cluster-ip-range",
@@ -27,8 +28,14 @@ public sealed record ControllerManagerOptions
     [Flag("allocate-node-cidrs", "Allocate a CIDR for the pods of each node.")]
     public bool AllocateNodeCidrs { get; init; }
 
-    [Flag("node-cidr-mask-size", "Mask size of a node's CIDR.")]
+    [Flag("node-cidr-mask-size", "Mask size of a node's IPv4 CIDR.")]
     public int NodeCidrMaskSize { get; init; } = 24;
+
+    [Flag("node-cidr-mask-size-ipv4", "The same as --node-cidr-mask-size.")]
+    public int? NodeCidrMaskSizeIPv4 { get; init; }
+
+    [Flag("node-cidr-mask-size-ipv6", "Mask size of a node's IPv6 CIDR.")]
+    public int NodeCidrMaskSizeIPv6 { get; init; } = 64;
 
     [Flag("node-monitor-grace-period", "Time that a running node may be unresponsive before it is marked unhealthy.")]
     public TimeSpan NodeMonitorGracePeriod { get; init; } = TimeSpan.FromSeconds(50);
@@ -69,10 +76,15 @@ public sealed record ControllerManagerOptions
         "Accepted for compatibility; all controllers use the identity of the controller manager, each with a user agent of its own.")]
     public bool UseServiceAccountCredentials { get; init; }
 
+    /// <exception cref="FormatException">The cluster CIDR is invalid.</exception>
+    /// <exception cref="ArgumentException">A mask size does not fit it.</exception>
+    public IReadOnlyList<CidrAllocator> NodeCidrAllocators() => [.. IpFamily.ParseNetworks(ClusterCidr)
+        .Zip([NodeCidrMaskSizeIPv4 ?? NodeCidrMaskSize, NodeCidrMaskSizeIPv6], (network, size) => new CidrAllocator(network, size))];
+
     /// <summary>The first error in the options, or null.</summary>
     public string? Validate()
     {
-        if (AllocateNodeCidrs && !IPNetwork.TryParse(ClusterCidr, out _)) return $"--cluster-cidr: \"{ClusterCidr}\" is not a valid CIDR";
+        if (AllocateNodeCidrs && IpFamily.WhyNoNetworks(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
         if (RootCaFile.Length > 0 && !File.Exists(RootCaFile)) return $"--root-ca-file: {RootCaFile} does not exist";
         if (MaxEndpointsPerSlice is < 1 or > 1000) return "--max-endpoints-per-slice must be between 1 and 1000";
         if (Signing.Validate() is { } error) return error;

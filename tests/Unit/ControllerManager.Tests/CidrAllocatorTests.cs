@@ -26,4 +26,12 @@ public sealed class CidrAllocatorTests
         allocator.Occupy("10.244.0.0/23");
         Assert.Equal("10.244.2.0/24", allocator.Allocate());
     }
+
+    [Fact]
+    public void AnIPv6NetworkIsDividedAndOtherFamiliesAreIgnored()
+    {
+        var allocator = new CidrAllocator(IPNetwork.Parse("fd00:10:244::/62"), 64);
+        foreach (var cidr in new[] { "fd00:10:244::/63", "0.0.0.0/0", "fd00:11::/64" }) allocator.Occupy(cidr);
+        Assert.Equal(("fd00:10:244:2::/64", "fd00:10:244:3::/64", null), (allocator.Allocate(), allocator.Allocate(), allocator.Allocate()));
+    }
 }

@@ -121,4 +121,17 @@ public sealed class EndpointSlicePlanTests
         Assert.Equal("10.0.0.2", Assert.Single(subset.NotReadyAddresses!).Ip);
         Assert.Null(EndpointsPlan.For(Service(), pods, endpoints));
     }
+
+    [Fact]
+    public void EachFamilyOfAServiceHasItsOwnSlices()
+    {
+        static Service Of(params string[] families) => Service(8080) with { Spec = Service(8080).Spec! with { IpFamilies = families } };
+        Pod[] pods = [new() { Status = new() { PodIP = "10.244.0.2", PodIPs = [new() { Ip = "10.244.0.2" }, new() { Ip = "fd00::2" }] } }];
+        var slices = Stored(Plan(Of("IPv6", "IPv4"), pods));
+        Assert.Equal([("IPv6", "fd00::2"), ("IPv4", "10.244.0.2")], slices.Select(s => (s.AddressType, s.Endpoints![0].Addresses[0])));
+        Assert.Equal("fd00::2", EndpointsPlan.For(Of("IPv6", "IPv4"), pods, null)!.Subsets![0].NotReadyAddresses![0].Ip);
+
+        var downgrade = Plan(Of("IPv6"), pods, slices);
+        Assert.Equal((0, 0, "IPv4"), (downgrade.Create.Count, downgrade.Update.Count, Assert.Single(downgrade.Delete).AddressType));
+    }
 }

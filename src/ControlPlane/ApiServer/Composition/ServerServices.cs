@@ -27,7 +27,7 @@ public static class ServerServices
         services.AddSingleton<IObjectReader>(storage.Reader);
         services.AddSingleton(storage.Served);
         services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time));
-        services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange.Split(',')[0], options.ServiceNodePortRange));
+        services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
         services.AddSingleton(_ => new KubeletClient(options, time, ProxyableAddress.Allows));
         services.AddSingleton(_ => new BackendClient(ProxyableAddress.Allows));
         services.AddSingleton(new WebhookClients(storage.Reader, time, ProxyableAddress.Allows));

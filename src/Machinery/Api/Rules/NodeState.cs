@@ -2,11 +2,17 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;
 
-/// <summary>What the status of a node says.</summary>
+/// <summary>What the spec and the status of a node say.</summary>
 public static class NodeState
 {
     extension(Node node)
     {
         public bool IsReady => node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true;
+
+        /// <summary>The networks of the node's pods, one for each address family. Empty until they are allocated.</summary>
+        public IReadOnlyList<string> PodCidrs =>
+            node.Spec?.PodCIDRs is { Count: > 0 } all ? all : node.Spec?.PodCIDR is { Length: > 0 } one ? [one] : [];
+
+        public IEnumerable<string> InternalIPs => (node.Status?.Addresses ?? []).Where(a => a.Type == "InternalIP").Select(a => a.Address);
     }
 }

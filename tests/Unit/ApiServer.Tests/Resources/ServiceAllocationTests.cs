@@ -8,6 +8,8 @@ using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 
@@ -166,6 +168,56 @@ public sealed class ServiceAllocationTests
         Assert.Equal(new HashSet<string> { "10.96.0.1", "10.96.0.2" }, await ClaimedIpsAsync());
     }
 
+    [Theory]
+    [InlineData("{}", "SingleStack IPv4")]
+    [InlineData("""{"ipFamilies": ["IPv6"]}""", "SingleStack IPv6")]
+    [InlineData("""{"clusterIP": "FD00::0:9"}""", "SingleStack IPv6")]
+    [InlineData("""{"ipFamilyPolicy": "PreferDualStack"}""", "PreferDualStack IPv4 IPv6")]
+    [InlineData("""{"ipFamilyPolicy": "RequireDualStack", "clusterIPs": ["fd00::9"]}""", "RequireDualStack IPv6 IPv4")]
+    public async Task In_a_dual_stack_cluster_a_service_has_an_address_of_each_of_its_families(string spec, string expected)
+    {
+        ServiceSpec given = SpecOf(await CreateAsync(Service("a", JsonNode.Parse(spec)!.AsObject()), DualStack));
+
+        Assert.Equal(expected, string.Join(' ', [given.IpFamilyPolicy, .. given.IpFamilies!]));
+        Assert.Equal(given.IpFamilies, given.ClusterIPs!.Select(ip => IpFamily.Of(ip)!.Name));
+        Assert.Equal(given.ClusterIPs![0], given.ClusterIP);
+        Assert.Equal([.. given.ClusterIPs], await ClaimedIpsAsync());
+    }
+
+    [Theory]
+    [InlineData("""{"ipFamilies": ["IPv4", "IPv6"]}""", "must be 'RequireDualStack' or 'PreferDualStack' when multiple IP families")]
+    [InlineData("""{"ipFamilies": ["IPv6"], "clusterIP": "10.96.0.9"}""", "expected an IPv6 address as indicated by `ipFamilies[0]`")]
+    [InlineData("""{"ipFamilyPolicy": "PreferDualStack", "clusterIPs": ["fd00::8", "fd00::9"]}""", "no more than one IP for each IP family")]
+    [InlineData("""{"ipFamilyPolicy": "PreferDualStack", "clusterIPs": ["10.96.0.9", "fd01::9"]}""", "The range of valid IPs is fd00::/112")]
+    public async Task Families_that_do_not_fit_are_refused_and_no_address_stays_taken(string spec, string message)
+    {
+        StatusException refused =
+            await Assert.ThrowsAsync<StatusException>(() => CreateAsync(Service("a", JsonNode.Parse(spec)!.AsObject()), DualStack));
+
+        Assert.Contains(message, refused.Message, StringComparison.Ordinal);
+        Assert.Empty(await ClaimedIpsAsync());
+    }
+
+    [Fact]
+    public async Task The_policy_alone_adds_and_releases_the_second_address()
+    {
+        JsonObject service = await CreateAsync(Service("a", new()), DualStack);
+        string first = Ip(service);
+        foreach ((string policy, int addresses) in new[] { ("RequireDualStack", 2), ("SingleStack", 1) })
+        {
+            JsonObject changed = service.DeepClone().AsObject();
+            changed["spec"]!["ipFamilyPolicy"] = policy;
+            service = await UpdateAsync(changed, service, DualStack);
+
+            Assert.Equal((first, addresses), (Ip(service), SpecOf(service).ClusterIPs!.Count));
+            Assert.Equal([.. SpecOf(service).ClusterIPs!], await ClaimedIpsAsync());
+        }
+    }
+
+    private static ServiceNetwork DualStack => ServiceNetwork.Parse("10.96.0.0/16,fd00::/112", "30000-32767");
+
+    private static ServiceSpec SpecOf(JsonObject service) => new ApiObject(service).As<Service>().Spec!;
+
     private static JsonObject Service(string name, JsonObject spec)
     {
         if (spec["ports"] is null)
@@ -194,12 +246,12 @@ public sealed class ServiceAllocationTests
         return await Strategies.CreateAsync(Context(name, network), service);
     }
 
-    private async Task<JsonObject> UpdateAsync(JsonObject document, JsonObject old)
+    private async Task<JsonObject> UpdateAsync(JsonObject document, JsonObject old, ServiceNetwork? network = null)
     {
         var service = new ApiObject(document);
         DocumentRules.Default(ServiceResource.Descriptor, service);
-        IAllocation? allocation = await ServiceResource.Descriptor.Strategy.BeginUpdateAsync(Context("a"), service, new ApiObject(old),
-            CancellationToken.None);
+        IAllocation? allocation = await ServiceResource.Descriptor.Strategy.BeginUpdateAsync(Context("a", network), service,
+            new ApiObject(old), CancellationToken.None);
         await allocation!.FinishAsync(written: true, CancellationToken.None);
         return service.Document;
     }

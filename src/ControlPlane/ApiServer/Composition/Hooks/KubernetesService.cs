@@ -70,7 +70,7 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
         ApiVersion = "networking.k8s.io/v1",
         Kind = "ServiceCIDR",
         Metadata = new ObjectMeta { Name = Service },
-        Spec = new ServiceCIDRSpec { Cidrs = [network.ClusterIps.ToString()] },
+        Spec = new ServiceCIDRSpec { Cidrs = [.. network.ClusterIps.Select(range => range.ToString())] },
     };
 
     private Service TheService() => new()
@@ -81,7 +81,7 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
         Spec = new ServiceSpec
         {
             Type = "ClusterIP",
-            ClusterIP = network.Address(1).ToString(),
+            ClusterIP = network.ClusterIps[0].Address(1).ToString(),
             Ports = [new ServicePort { Name = PortName, Protocol = "TCP", Port = 443, TargetPort = port }],
         },
     };

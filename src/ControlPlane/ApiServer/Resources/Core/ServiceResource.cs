@@ -82,7 +82,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
     {
         Validate(c, obj, errors);
         if (obj.Spec is not null && old.Spec is not null)
-            ServiceRules.CheckUpdate(obj.Spec, old.Spec, Spec, errors);
+            ServiceRules.CheckUpdate(obj.Spec, old.Spec, errors);
     }
 
     private static async ValueTask<IAllocation> FillAsync(

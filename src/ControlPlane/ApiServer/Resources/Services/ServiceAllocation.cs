@@ -41,7 +41,7 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     {
         if (spec.Ports?.Count > ServiceRules.MaxPorts)
             return spec; // validation refuses it
-        ServiceSpec filled = ServiceTypes.NeedsClusterIp(spec) ? await WithIpAsync(spec, old, cancellationToken) : spec;
+        ServiceSpec filled = ServiceTypes.NeedsClusterIp(spec) ? await WithIpsAsync(spec, old, cancellationToken) : spec;
         if (filled.Type is "NodePort" or "LoadBalancer")
             filled = await WithNodePortsAsync(filled, old, cancellationToken);
         if (ServiceTypes.NeedsHealthCheckPort(filled))
@@ -60,37 +60,49 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     internal static IEnumerable<int> Ports(ServiceSpec? spec) => spec?.Type is not ("NodePort" or "LoadBalancer") ? []
         : (spec.Ports ?? []).Select(p => p.NodePort ?? 0).Append(spec.HealthCheckNodePort ?? 0).Where(p => p > 0).Distinct();
 
-    private async ValueTask<ServiceSpec> WithIpAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)
+    private async ValueTask<ServiceSpec> WithIpsAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)
     {
-        if (string.IsNullOrEmpty(spec.ClusterIP) && spec.ClusterIPs is { Count: > 0 } wanted)
-            spec = spec with { ClusterIP = wanted[0] };
-        spec = ServiceFamilies.Fill(spec, name);
+        if (spec.ClusterIPs is not { Count: > 0 } named)
+            spec = spec with { ClusterIPs = string.IsNullOrEmpty(spec.ClusterIP) ? null : [spec.ClusterIP] };
+        else if (string.IsNullOrEmpty(spec.ClusterIP))
+            spec = spec with { ClusterIP = named[0] };
+        spec = ServiceFamilies.Fill(spec, old, _network.Families, name);
         if (spec.ClusterIP == ServiceTypes.Headless)
-            return spec with { ClusterIPs = [ServiceTypes.Headless] };
-        if (string.IsNullOrEmpty(spec.ClusterIP))
+            return spec;
+        List<string> ips = [];
+        foreach (IpFamily family in spec.IpFamilies!.Select(IpFamily.Named).OfType<IpFamily>())
         {
-            IPAddress any = await _claims.ClaimAnyIpAsync(cancellationToken)
-                ?? throw ApiErrors.InternalError("failed to allocate a serviceIP: range is full");
-            _takenIps.Add(any.ToString());
-            return spec with { ClusterIP = any.ToString(), ClusterIPs = [any.ToString()] };
+            string? wanted = spec.ClusterIPs?.ElementAtOrDefault(ips.Count);
+            ips.Add(string.IsNullOrEmpty(wanted) ? await ClaimAnyIpAsync(family, cancellationToken)
+                : Ips(old).Contains(wanted) ? wanted
+                : await ClaimIpAsync(wanted, family, cancellationToken));
         }
-        if (!Ips(old).Contains(spec.ClusterIP, StringComparer.Ordinal))
-            await ClaimIpAsync(spec.ClusterIP, cancellationToken);
-        return spec.ClusterIPs is { Count: > 0 } ? spec : spec with { ClusterIPs = [spec.ClusterIP] };
+        bool contradicts = !string.IsNullOrEmpty(spec.ClusterIP) && spec.ClusterIP != spec.ClusterIPs![0]; // reported by validation
+        return spec with { ClusterIP = contradicts ? spec.ClusterIP : ips[0], ClusterIPs = ips };
     }
 
-    private async ValueTask ClaimIpAsync(string text, CancellationToken cancellationToken)
+    private async ValueTask<string> ClaimAnyIpAsync(IpFamily family, CancellationToken cancellationToken)
+    {
+        IPAddress any = await _claims.ClaimAnyIpAsync(family, cancellationToken)
+            ?? throw ApiErrors.InternalError("failed to allocate a serviceIP: range is full");
+        _takenIps.Add(any.ToString());
+        return any.ToString();
+    }
+
+    /// <returns>The address in its usual form, which is the name of its claim.</returns>
+    private async ValueTask<string> ClaimIpAsync(string text, IpFamily family, CancellationToken cancellationToken)
     {
         if (!IPAddress.TryParse(text, out IPAddress? address))
-            return; // reported by validation
-        IReadOnlyList<ServiceNetwork> ranges = await _claims.RangesAsync(cancellationToken);
-        if (!ranges.Any(r => r.Contains(address)))
+            return text; // reported by validation
+        IReadOnlyList<AddressRange> ranges = await _claims.RangesAsync(family, cancellationToken);
+        if (family.Normalize(text) is not { } normal || !ranges.Any(r => r.Contains(address)))
             throw Refuse(Spec.Child("clusterIPs"), new JsonArray(text),
                 $"failed to allocate IP {text}: the provided IP ({text}) is not in the valid range. "
-                + $"The range of valid IPs is {string.Join(", ", ranges.Select(r => r.ClusterIps))}");
+                + $"The range of valid IPs is {string.Join(", ", ranges)}");
         if (!await _claims.TryClaimIpAsync(address, cancellationToken))
             throw Refuse(Spec.Child("clusterIPs"), new JsonArray(text), $"failed to allocate IP {text}: provided IP is already allocated");
-        _takenIps.Add(text);
+        _takenIps.Add(normal);
+        return normal;
     }
 
     private async ValueTask<ServiceSpec> WithNodePortsAsync(ServiceSpec spec, ServiceSpec? old, CancellationToken cancellationToken)

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Networking;
 using Address = System.Net.IPAddress;
 
@@ -26,11 +27,11 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
         TryCreateAsync(NodePortClaim.Descriptor, PortName(port), cancellationToken);
 
     /// <returns>The claimed address, or null if the range is full.</returns>
-    public async ValueTask<Address?> ClaimAnyIpAsync(CancellationToken cancellationToken)
+    public async ValueTask<Address?> ClaimAnyIpAsync(IpFamily family, CancellationToken cancellationToken)
     {
         ObjectSnapshot taken = await context.Objects.SnapshotAsync(IPAddressResource.Descriptor, cancellationToken);
-        foreach (ServiceNetwork range in await RangesAsync(cancellationToken))
-            foreach (long offset in Order(1, range.Size, range.ReservedIps))
+        foreach (AddressRange range in await RangesAsync(family, cancellationToken))
+            foreach (long offset in Order(1, range.Size, range.Reserved))
             {
                 Address address = range.Address(offset);
                 if (taken.Find("", address.ToString()) is null && await TryClaimIpAsync(address, cancellationToken))
@@ -40,18 +41,13 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
     }
 
     /// <summary>The server's own range, followed by those of all ServiceCIDRs that are ready.</summary>
-    public async ValueTask<IReadOnlyList<ServiceNetwork>> RangesAsync(CancellationToken cancellationToken)
+    public async ValueTask<IReadOnlyList<AddressRange>> RangesAsync(IpFamily family, CancellationToken cancellationToken)
     {
-        ObjectSnapshot ranges = await context.Objects.SnapshotAsync(ServiceCIDRResource.Descriptor, cancellationToken);
-        return
-        [
-            _network,
-            .. ranges.InNamespace("").Select(r => r.As<ServiceCIDR>()).Where(IsReady)
-                .SelectMany(r => r.Spec?.Cidrs ?? [])
-                .Select(_network.WithRange)
-                .OfType<ServiceNetwork>()
-                .Where(n => n != _network),
-        ];
+        ObjectSnapshot objects = await context.Objects.SnapshotAsync(ServiceCIDRResource.Descriptor, cancellationToken);
+        IEnumerable<AddressRange?> added = objects.InNamespace("").Select(r => r.As<ServiceCIDR>()).Where(IsReady)
+            .SelectMany(r => r.Spec?.Cidrs ?? [])
+            .Select(cidr => System.Net.IPNetwork.TryParse(cidr, out var network) ? new AddressRange(network) : null);
+        return [.. _network.ClusterIps.Union(added.OfType<AddressRange>()).Where(r => r.Family == family && r.Size > 0)];
     }
 
     private static bool IsReady(ServiceCIDR range) =>
@@ -90,6 +86,7 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
     {
         if (context.DryRun)
             return await context.Objects.GetFreshAsync(resource, "", name, cancellationToken) is null;
+        IpFamily family = name.Contains(':') ? IpFamily.V6 : IpFamily.V4;
         var claim = new IPAddress
         {
             ApiVersion = resource.GroupVersion,
@@ -97,7 +94,7 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
             Metadata = new ObjectMeta
             {
                 Name = name,
-                Labels = new Dictionary<string, string> { [Family] = "IPv4", [ManagedBy] = "ipallocator.k8s.io" },
+                Labels = new Dictionary<string, string> { [Family] = family.Name, [ManagedBy] = "ipallocator.k8s.io" },
             },
             Spec = new IPAddressSpec { ParentRef = new ParentReference { Resource = "services", Namespace = ns, Name = service } },
         };

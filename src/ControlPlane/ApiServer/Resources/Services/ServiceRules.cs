@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
@@ -43,13 +42,11 @@ internal static class ServiceRules
         Outside(spec, path, errors);
     }
 
-    public static void CheckUpdate(ServiceSpec spec, ServiceSpec old, FieldPath path, FieldErrors errors)
+    public static void CheckUpdate(ServiceSpec spec, ServiceSpec old, FieldErrors errors)
     {
         if (!ServiceTypes.NeedsClusterIp(spec) || !ServiceTypes.NeedsClusterIp(old) || string.IsNullOrEmpty(old.ClusterIP))
             return;
-        if (old.ClusterIP != spec.ClusterIP)
-            errors.Invalid(path.Child("clusterIPs").Index(0), new JsonArray([.. (spec.ClusterIPs ?? []).Select(ip => (JsonNode)ip)]),
-                "may not change once set");
+        ServiceFamilies.CheckUpdate(spec, old, errors);
     }
 
     private static void ExternalName(ServiceSpec spec, FieldPath path, FieldErrors errors)

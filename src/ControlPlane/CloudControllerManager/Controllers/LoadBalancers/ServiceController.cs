@@ -58,6 +58,7 @@ public sealed class ServiceController : KeyedController
 
     private async Task EnsureAsync(Service service, CancellationToken cancellationToken)
     {
+        if (service.Spec?.IpFamilies is ["IPv6"]) throw new CloudException("load balancers have IPv4 addresses, and the Service has none");
         var wanted = LoadBalancerPlan.For(service, _nodes.List());
         await _writer.AddFinalizerAsync(service, cancellationToken);
         var known = _ensured.GetValueOrDefault(service.Key);

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -18,14 +19,14 @@ public sealed class RouteController : KeyedController
     private const string Condition = "NetworkUnavailable";
 
     private readonly IRoutes _routes;
-    private readonly IPNetwork _clusterCidr;
+    private readonly IReadOnlyList<IPNetwork> _clusterCidrs;
     private readonly TimeSpan _period;
     private readonly ILister<Node> _nodes;
 
-    private RouteController(ControllerContext context, IRoutes routes, IPNetwork clusterCidr, TimeSpan period)
+    private RouteController(ControllerContext context, IRoutes routes, IReadOnlyList<IPNetwork> clusterCidrs, TimeSpan period)
         : base(context, "route-controller", workers: 1)
     {
-        (_routes, _clusterCidr, _period) = (routes, clusterCidr, period);
+        (_routes, _clusterCidrs, _period) = (routes, clusterCidrs, period);
         var nodes = Watch<Node>();
         _nodes = nodes.Lister;
         nodes.AddHandler(_ => Queue.Add(All), (before, now) => { if (IsChanged(before, now)) Queue.Add(All); }, _ => Queue.Add(All));
@@ -33,20 +34,20 @@ public sealed class RouteController : KeyedController
 
     /// <summary>Null if routes are switched off, or the cluster CIDR is not known.</summary>
     public static RouteController? Create(ControllerContext context, IRoutes routes, CloudControllerManagerOptions options) =>
-        options.ConfigureCloudRoutes && IPNetwork.TryParse(options.ClusterCidr, out var network)
-            ? new RouteController(context, routes, network, options.RouteReconciliationPeriod)
+        options.ConfigureCloudRoutes && options.ClusterCidr.Length > 0
+            ? new RouteController(context, routes, IpFamily.ParseNetworks(options.ClusterCidr), options.RouteReconciliationPeriod)
             : null;
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         try
         {
-            var plan = RoutePlan.For(_nodes.List(), await _routes.ListAsync(cancellationToken), _clusterCidr);
+            var plan = RoutePlan.For(_nodes.List(), await _routes.ListAsync(cancellationToken), _clusterCidrs);
             foreach (var route in plan.Delete) await DeleteAsync(route, cancellationToken);
             var failed = new HashSet<string>(StringComparer.Ordinal);
             foreach (var (route, node) in plan.Create)
                 if (!await CreateAsync(route, node, cancellationToken)) failed.Add(node.Name);
-            foreach (var node in _nodes.List().Where(n => RoutePlan.PodCidrs(n).Count > 0))
+            foreach (var node in _nodes.List().Where(n => n.PodCidrs.Count > 0))
                 await ReportAsync(node, hasRoutes: !failed.Contains(node.Name), cancellationToken);
         }
         catch (CloudException e)
@@ -58,7 +59,7 @@ public sealed class RouteController : KeyedController
     }
 
     private static bool IsChanged(Node before, Node now) =>
-        CloudNode.Of(before) != CloudNode.Of(now) || !RoutePlan.PodCidrs(before).SequenceEqual(RoutePlan.PodCidrs(now));
+        CloudNode.Of(before) != CloudNode.Of(now) || !before.PodCidrs.SequenceEqual(now.PodCidrs);
 
     /// <summary>A route that cannot be deleted must not keep new nodes from getting theirs.</summary>
     private async Task DeleteAsync(CloudRoute route, CancellationToken cancellationToken)

@@ -1,6 +1,7 @@
 using System.Net;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.Routes;
@@ -9,18 +10,15 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.Routes;
 /// <param name="Create">Each with the node that it leads to.</param>
 public sealed record RoutePlan(IReadOnlyList<(CloudRoute Route, Node Node)> Create, IReadOnlyList<CloudRoute> Delete)
 {
-    public static RoutePlan For(IEnumerable<Node> nodes, IReadOnlyCollection<CloudRoute> routes, IPNetwork clusterCidr)
+    public static RoutePlan For(IEnumerable<Node> nodes, IReadOnlyCollection<CloudRoute> routes, params IReadOnlyList<IPNetwork> clusterCidrs)
     {
         // Pods still run on a node that is being deleted, until its finalizers are removed.
-        var wanted = nodes.SelectMany(n => PodCidrs(n).Select(c => (Route: new CloudRoute(n.Name, c), Node: n))).ToList();
+        var wanted = nodes.SelectMany(n => n.PodCidrs.Select(c => (Route: new CloudRoute(n.Name, c), Node: n))).ToList();
         var (existing, kept) = (routes.ToHashSet(), wanted.Select(w => w.Route).ToHashSet());
         return new RoutePlan(
             [.. wanted.Where(w => !existing.Contains(w.Route))],
-            [.. routes.Where(r => !kept.Contains(r) && IsWithin(r, clusterCidr))]);
+            [.. routes.Where(r => !kept.Contains(r) && clusterCidrs.Any(c => IsWithin(r, c)))]);
     }
-
-    public static IReadOnlyList<string> PodCidrs(Node node) =>
-        node.Spec?.PodCIDRs is { Count: > 0 } all ? all : node.Spec?.PodCIDR is { Length: > 0 } one ? [one] : [];
 
     private static bool IsWithin(CloudRoute route, IPNetwork clusterCidr) =>
         IPNetwork.TryParse(route.Cidr, out var network) && clusterCidr.Contains(network.BaseAddress);

@@ -23,10 +23,19 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
     public static EndpointSlicePlan For(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
         IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice)
     {
+        var families = service.Spec?.IpFamilies ?? [IpFamily.V4.Name];
+        Pod[] selected = [.. pods];
+        var plans = families.Select(family => ForPrimaryFamily(service with { Spec = service.Spec! with { IpFamilies = [family] } },
+            selected, zoneOf, [.. existing.Where(s => s.AddressType == family)], maxPerSlice)).ToList();
+        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
+            [.. plans.SelectMany(p => p.Delete), .. existing.Where(s => !families.Contains(s.AddressType))]);
+    }
+
+    private static EndpointSlicePlan ForPrimaryFamily(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
+        IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice)
+    {
         var (create, update) = (new List<EndpointSlice>(), new List<EndpointSlice>());
-        var wrongType = existing.Where(s => s.AddressType != "IPv4").ToList();
-        var byPorts = existing.Where(s => s.AddressType == "IPv4")
-            .GroupBy(s => PortsKey(s.Ports ?? []), StringComparer.Ordinal)
+        var byPorts = existing.GroupBy(s => PortsKey(s.Ports ?? []), StringComparer.Ordinal)
             .ToDictionary(g => g.Key, g => g.ToList(), StringComparer.Ordinal);
         var left = new List<EndpointSlice>();
         foreach (var group in WantedByPorts(service, pods, zoneOf))
@@ -43,7 +52,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         left.AddRange(byPorts.Values.SelectMany(s => s));
         if (create.Count == 0 && update.Count == 0 && left.Count == existing.Count) KeepPlaceholder(service, left, create, update);
         Reuse(service, create, update, left);
-        return new EndpointSlicePlan(create, update, [.. left, .. wrongType]);
+        return new EndpointSlicePlan(create, update, left);
     }
 
     /// <summary>
@@ -65,7 +74,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         IEnumerable<Pod> pods, Func<string, string?> zoneOf)
     {
         var groups = new SortedDictionary<string, (IReadOnlyList<EndpointPort> Ports, List<Endpoint> Endpoints)>(StringComparer.Ordinal);
-        foreach (var pod in pods.Where(ServicePods.CanServe).OrderBy(p => p.Key, StringComparer.Ordinal))
+        foreach (var pod in pods.Where(p => ServicePods.Address(p, service) is not null).OrderBy(p => p.Key, StringComparer.Ordinal))
         {
             IReadOnlyList<EndpointPort> ports = [.. from port in service.Spec?.Ports ?? []
                                                     let number = ServicePods.TargetPort(pod, port)
@@ -92,7 +101,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         var zone = node is null ? null : zoneOf(node);
         return new Endpoint
         {
-            Addresses = [pod.Status!.PodIP!],
+            Addresses = [ServicePods.Address(pod, service)!],
             Conditions = new EndpointConditions
             {
                 Ready = service.Spec?.PublishNotReadyAddresses == true || (serving && !terminating),
@@ -175,7 +184,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
             Annotations = AnnotationsFor(service, null),
             OwnerReferences = [ControllerReference.To(service)],
         },
-        AddressType = "IPv4",
+        AddressType = ServicePods.Family(service).Name,
         Ports = ports,
         Endpoints = endpoints,
     };

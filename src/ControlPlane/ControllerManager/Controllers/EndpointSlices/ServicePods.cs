@@ -9,10 +9,13 @@ public static class ServicePods
 {
     public const string HeadlessLabel = "service.kubernetes.io/headless";
 
-    /// <summary>A pod can only serve if it has not ended and has an address that is valid for endpoints. One invalid address would prevent
-    /// the other endpoints from being written.</summary>
-    public static bool CanServe(Pod pod) =>
-        !pod.IsTerminal && pod.Status?.PodIP is { Length: > 0 } address && EndpointRules.Address(address) is null;
+    /// <summary>The address at which a pod serves the primary family of a Service. Null if it has ended, or has no address that is valid
+    /// for endpoints: one invalid address would prevent the other endpoints from being written.</summary>
+    public static string? Address(Pod pod, Service service) =>
+        !pod.IsTerminal && Family(service).AddressOf(pod) is { } address && EndpointRules.Address(address) is null ? address : null;
+
+    /// <summary>The primary family of a Service.</summary>
+    public static IpFamily Family(Service service) => service.Spec?.IpFamilies is ["IPv6", ..] ? IpFamily.V6 : IpFamily.V4;
 
     public static bool IsHeadless(Service service) => service.Spec?.ClusterIP == "None";
 
@@ -36,8 +39,8 @@ public static class ServicePods
 
     /// <summary>Whether the endpoints of the two states of a pod could differ.</summary>
     public static bool Differ(Pod old, Pod now) =>
-        CanServe(old) != CanServe(now) || old.IsReady != now.IsReady || old.IsBeingDeleted != now.IsBeingDeleted
-        || old.Status?.PodIP != now.Status?.PodIP || old.Spec?.NodeName != now.Spec?.NodeName
+        old.IsTerminal != now.IsTerminal || old.IsReady != now.IsReady || old.IsBeingDeleted != now.IsBeingDeleted
+        || IpFamily.All.Any(f => f.AddressOf(old) != f.AddressOf(now)) || old.Spec?.NodeName != now.Spec?.NodeName
         || !SameLabels(old.Labels, now.Labels);
 
     private static bool SameLabels(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>

@@ -41,9 +41,9 @@ public static class EndpointsPlan
         var groups =
             new SortedDictionary<string, (IReadOnlyList<EndpointPort> Ports, List<EndpointAddress> Ready, List<EndpointAddress> NotReady)>(
                 StringComparer.Ordinal);
-        foreach (var pod in pods.Where(
-            p => ServicePods.CanServe(p) && (!p.IsBeingDeleted || service.Spec?.PublishNotReadyAddresses == true)).OrderBy(
-                p => p.Status!.PodIP, StringComparer.Ordinal))
+        foreach (var pod in pods.Where(p => ServicePods.Address(p, service) is not null)
+            .Where(p => !p.IsBeingDeleted || service.Spec?.PublishNotReadyAddresses == true)
+            .OrderBy(p => ServicePods.Address(p, service), StringComparer.Ordinal))
         {
             IReadOnlyList<EndpointPort> ports = [.. from port in service.Spec?.Ports ?? []
                                                     let number = ServicePods.TargetPort(pod, port)
@@ -72,7 +72,7 @@ public static class EndpointsPlan
 
     private static EndpointAddress Address(Pod pod, Service service) => new()
     {
-        Ip = pod.Status!.PodIP!,
+        Ip = ServicePods.Address(pod, service)!,
         Hostname = ServicePods.Hostname(pod, service),
         NodeName = pod.Spec?.NodeName is { Length: > 0 } node ? node : null,
         TargetRef = ServicePods.Reference(pod),

@@ -1,6 +1,6 @@
-using System.Net;
-using System.Text;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -8,79 +8,70 @@ using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 
-/// <summary>Allocates a part of the cluster CIDR to each node. A node keeps its CIDR as long as it exists.</summary>
+/// <summary>Allocates a part of each cluster CIDR to each node. A node keeps its CIDRs as long as it exists.</summary>
 public sealed class NodeIpamController : KeyedController
 {
     private readonly ILister<Node> _nodes;
-    private readonly CidrAllocator _allocator;
-    private readonly Dictionary<string, string> _given = new(StringComparer.Ordinal);
+    private readonly IReadOnlyList<CidrAllocator> _allocators;
+    private readonly Dictionary<string, IReadOnlyList<string>> _given = new(StringComparer.Ordinal);
     private bool _occupied;
 
-    public NodeIpamController(ControllerContext context, CidrAllocator allocator)
+    /// <param name="allocators">One for each address family.</param>
+    public NodeIpamController(ControllerContext context, IReadOnlyList<CidrAllocator> allocators)
         : base(context, "node-ipam-controller", workers: 1)
     {
-        _allocator = allocator;
+        _allocators = allocators;
         var nodes = Watch<Node>();
         _nodes = nodes.Lister;
-        nodes.AddHandler(n => Queue.Add(n.Name), (_, n) => { if (CidrOf(n) is null) Queue.Add(n.Name); }, n => Queue.Add(n.Name));
+        nodes.AddHandler(n => Queue.Add(n.Name), (_, n) => { if (n.PodCidrs.Count == 0) Queue.Add(n.Name); }, n => Queue.Add(n.Name));
     }
 
     /// <summary>Returns null if node CIDRs are not allocated by this cluster.</summary>
-    /// <exception cref="ArgumentException">The cluster CIDR or the mask size is invalid.</exception>
-    public static NodeIpamController? Create(ControllerContext context, ControllerManagerOptions options)
-    {
-        if (!options.AllocateNodeCidrs) return null;
-        if (!IPNetwork.TryParse(options.ClusterCidr, out var network))
-            throw new ArgumentException($"--cluster-cidr: \"{options.ClusterCidr}\" is not a valid CIDR");
-        return new NodeIpamController(context, new CidrAllocator(network, options.NodeCidrMaskSize));
-    }
+    public static NodeIpamController? Create(ControllerContext context, ControllerManagerOptions options) =>
+        options.AllocateNodeCidrs ? new NodeIpamController(context, options.NodeCidrAllocators()) : null;
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         OccupyKnown();
-        if (_nodes.Get(null, key) is not { } node)
+        var node = _nodes.Get(null, key);
+        if (node is null || node.PodCidrs.Count > 0)
         {
-            if (_given.Remove(key, out var freed)) _allocator.Release(freed);
-            return;
-        }
-        if (CidrOf(node) is { } has)
-        {
-            Note(key, has);
+            Note(key, node?.PodCidrs ?? []);
             return;
         }
         if (node.IsBeingDeleted) return;
-        if (!_given.TryGetValue(key, out var cidr))
-        {
-            if (_allocator.Allocate() is not { } allocated)
-            {
-                Events.Event(node, "Normal", "CIDRNotAvailable", $"Node {node.Name} status is now: CIDRNotAvailable");
-                throw new InvalidOperationException($"no pod CIDR is left for node {node.Name}");
-            }
-            _given[key] = cidr = allocated;
-        }
-        var patch = Encoding.UTF8.GetBytes(
-            $$$"""{"metadata":{"uid":"{{{node.Uid}}}"},"spec":{"podCIDR":"{{{cidr}}}","podCIDRs":["{{{cidr}}}"]}}""");
-        await Client.Resource<Node>().PatchAsync(null, node.Name, PatchKind.StrategicMerge, patch, null, cancellationToken);
+        if (!_given.TryGetValue(key, out var cidrs)) cidrs = Allocate(node);
+        var patch = new Node { Metadata = new ObjectMeta { Uid = node.Uid }, Spec = new NodeSpec { PodCIDR = cidrs[0], PodCIDRs = cidrs } };
+        await Client.Resource<Node>().PatchAsync(null, key, PatchKind.StrategicMerge, ApiJson.Serialize(patch), null, cancellationToken);
+    }
+
+    private string[] Allocate(Node node)
+    {
+        string[] cidrs = [.. _allocators.Select(a => a.Allocate()).OfType<string>()];
+        Note(node.Name, cidrs);
+        if (cidrs.Length == _allocators.Count) return cidrs;
+        Note(node.Name, []);
+        Events.Event(node, "Normal", "CIDRNotAvailable", $"Node {node.Name} status is now: CIDRNotAvailable");
+        throw new InvalidOperationException($"no pod CIDR is left for node {node.Name}");
     }
 
     /// <summary>Marks the CIDRs of all nodes as allocated before the first allocation, so that no two nodes get the same one.</summary>
     private void OccupyKnown()
     {
         if (_occupied) return;
-        foreach (var node in _nodes.List())
-        {
-            if (CidrOf(node) is { } cidr) Note(node.Name, cidr);
-        }
+        foreach (var node in _nodes.List()) Note(node.Name, node.PodCidrs);
         _occupied = true;
     }
 
-    private void Note(string node, string cidr)
+    /// <summary>Releases the CIDRs that a node had, and occupies those that it has.</summary>
+    private void Note(string node, IReadOnlyList<string> cidrs)
     {
-        if (_given.TryGetValue(node, out var known) && known == cidr) return;
-        if (known is not null) _allocator.Release(known);
-        _given[node] = cidr;
-        _allocator.Occupy(cidr);
+        _given.Remove(node, out var before);
+        foreach (var allocator in _allocators)
+        {
+            foreach (var cidr in before ?? []) allocator.Release(cidr);
+            foreach (var cidr in cidrs) allocator.Occupy(cidr);
+        }
+        if (cidrs.Count > 0) _given[node] = cidrs;
     }
-
-    private static string? CidrOf(Node node) => node.Spec?.PodCIDR is { Length: > 0 } cidr ? cidr : null;
 }
