@@ -4,8 +4,8 @@ namespace MiniKube.Node.Proxy;
 
 internal static partial class ProxyLog
 {
-    [LoggerMessage(Level = LogLevel.Information, Message = "Starting proxy for node {Node}, pods in {ClusterCidr}")]
-    public static partial void Starting(this ILogger log, string node, string clusterCidr);
+    [LoggerMessage(Level = LogLevel.Information, Message = "Starting proxy for node {Node}, pods in {ClusterCidr}, with {Mode}")]
+    public static partial void Starting(this ILogger log, string node, string clusterCidr, string mode);
 
     [LoggerMessage(Level = LogLevel.Information,
         Message = "Synced rules: {Chains} chains written for {Ports} Service ports in {Milliseconds:F1} ms")]

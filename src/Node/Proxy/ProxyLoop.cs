@@ -7,7 +7,6 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
-using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Services;
@@ -25,8 +24,7 @@ public sealed class ProxyLoop
     private readonly ProxyOptions _options;
     private readonly string _nodeName;
     private readonly Uri _server;
-    private readonly IptablesSync _iptables;
-    private readonly RouteTable _routes;
+    private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
     private readonly ICommandRunner _commands;
@@ -38,7 +36,8 @@ public sealed class ProxyLoop
     private readonly SharedInformer<EndpointSlice> _slices;
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
-    private IReadOnlyList<ServicePortState> _applied = [];
+    private readonly Dictionary<IpFamily, ServiceTable> _tables = [];
+    private readonly Dictionary<IpFamily, IReadOnlyList<ServicePortState>> _applied = [];
     private DateTimeOffset _lastRules = DateTimeOffset.MinValue;
 
     /// <param name="server">The API server that this proxy uses.</param>
@@ -47,8 +46,7 @@ public sealed class ProxyLoop
     {
         (_healthChecks, _server) = (healthChecks, server);
         (_options, _nodeName, _commands, _metrics, _time, _log) = (options, nodeName, commands, metrics, time, log);
-        _iptables = new IptablesSync(new ProcessIptables(commands), ["filter", "nat"]);
-        _routes = new RouteTable(commands);
+        _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
@@ -69,7 +67,7 @@ public sealed class ProxyLoop
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        foreach (var problem in KernelSettings.Apply()) _log.SettingRefused(problem);
+        foreach (var problem in KernelSettings.Apply(_options)) _log.SettingRefused(problem);
         await Task.WhenAll(_services.WaitForSyncAsync(cancellationToken), _slices.WaitForSyncAsync(cancellationToken),
             _nodes.WaitForSyncAsync(cancellationToken));
         _queue.Add(Routes);
@@ -82,11 +80,9 @@ public sealed class ProxyLoop
 
     private static bool Differs(KubeNode old, KubeNode now) =>
         old.IsBeingDeleted != now.IsBeingDeleted || ZoneOf(old) != ZoneOf(now) ||
-        !RoutePlan.PodCidrs(old).SequenceEqual(RoutePlan.PodCidrs(now)) ||
-        !(old.Status?.Addresses ?? []).Select(a => (a.Type, a.Address)).SequenceEqual(
-            (now.Status?.Addresses ?? []).Select(a => (a.Type, a.Address)));
+        !old.PodCidrs.SequenceEqual(now.PodCidrs) || !old.InternalIPs.SequenceEqual(now.InternalIPs);
 
-    private static string? ZoneOf(KubeNode node) => node.Labels.GetValueOrDefault(WellKnownLabels.Zone);
+    private static string? ZoneOf(KubeNode? node) => node?.Labels.GetValueOrDefault(WellKnownLabels.Zone);
 
     private Task ReconcileAsync(string what, CancellationToken cancellationToken) => what switch
     {
@@ -101,24 +97,16 @@ public sealed class ProxyLoop
         if (wait > TimeSpan.Zero) await Task.Delay(wait, _time, cancellationToken);
         _lastRules = _time.GetUtcNow();
         var started = _time.GetTimestamp();
-        var self = _nodes.Lister.Get(null, _nodeName);
-        var ports = ServiceTable.Build(_services.Lister.List(), _slices.Lister.List(), _nodeName, self is null ? null : ZoneOf(self));
-        var rules = ServiceRules.Build(ports, _options.ClusterCidr, _healthChecks.Port);
-        var answered = AnsweredAddresses.Of(ports, _loadBalancers);
-        AnsweredAddresses.AddRules(rules, answered);
-        var podCidrs = self is null ? [] : RoutePlan.PodCidrs(self);
-        PodNetworkRules.AddTo(rules, podCidrs, _options.ClusterCidr);
-        PodNetworkRules.AddLimits(rules, podCidrs, ApiServers());
         try
         {
-            var changed = await _iptables.ApplyAsync(rules, cancellationToken);
-            await _addresses.ApplyAsync(answered, cancellationToken);
-            await ForgetFlowsAsync(ConntrackPlan.Between(_applied, ports), cancellationToken);
+            var changed = 0;
+            foreach (var rules in _families) changed += await WriteAsync(rules, cancellationToken);
+            var ports = _applied.Values.SelectMany(p => p).ToList();
+            await _addresses.ApplyAsync(AnsweredAddresses.Of(ports, _loadBalancers), cancellationToken);
             _healthChecks.Apply(LocalEndpoints.Of(ports));
-            _applied = ports;
             LastSynced = _time.GetUtcNow();
             var took = _time.GetElapsedTime(started);
-            _metrics.RulesSynced(took, ports.Count, _iptables.HeldChains);
+            _metrics.RulesSynced(took, ports.Count, _families.Sum(f => f.HeldChains));
             if (changed > 0) _log.RulesSynced(changed, ports.Count, took.TotalMilliseconds);
         }
         catch (CommandException)
@@ -128,23 +116,47 @@ public sealed class ProxyLoop
         }
     }
 
+    /// <returns>The number of chains that have changed.</returns>
+    private async Task<int> WriteAsync(FamilyRules rules, CancellationToken cancellationToken)
+    {
+        var (family, self) = (rules.Family, _nodes.Lister.Get(null, _nodeName));
+        if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self))
+            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self));
+        var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
+        var podCidrs = RoutePlan.PodCidrs(self, family);
+        var changed = await rules.ApplyAsync(ports, AnsweredAddresses.Of(ports, _loadBalancers), _healthChecks.Port, set =>
+        {
+            PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
+            if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
+        }, cancellationToken);
+        await ForgetFlowsAsync(ConntrackPlan.Between(_applied.GetValueOrDefault(family, []), ports, family), cancellationToken);
+        _applied[family] = ports;
+        return changed;
+    }
+
+    /// <summary>The API has IPv4 addresses only.</summary>
     private IEnumerable<IPEndPoint> ApiServers()
     {
         var published = _slices.Lister.Get("default", "kubernetes");
         return (published?.Endpoints ?? []).SelectMany(e => e.Addresses)
             .SelectMany(a => (published?.Ports ?? []).Select(p => (Address: a, Port: p.Port ?? 0)))
             .Append((Address: _server.Host, _server.Port))
-            .Where(s => s.Port > 0 && ServiceTable.IsIPv4(s.Address))
+            .Where(s => s.Port > 0 && IpFamily.V4.Normalize(s.Address) is not null)
             .Distinct().Order()
             .Select(s => new IPEndPoint(IPAddress.Parse(s.Address), s.Port));
     }
 
     private async Task SyncRoutesAsync(CancellationToken cancellationToken)
     {
-        var plan = RoutePlan.Between(RoutePlan.Wanted(_nodes.Lister.List(), _nodeName), await _routes.ListAsync(cancellationToken));
-        await _routes.ApplyAsync(plan, cancellationToken);
-        foreach (var route in plan.Replace) _log.RouteSet(route.Destination, route.Gateway);
-        foreach (var route in plan.Delete) _log.RouteRemoved(route.Destination);
+        foreach (var family in _options.Families)
+        {
+            var table = new RouteTable(_commands, family);
+            var wanted = RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family);
+            var plan = RoutePlan.Between(wanted, await table.ListAsync(cancellationToken));
+            await table.ApplyAsync(plan, cancellationToken);
+            foreach (var route in plan.Replace) _log.RouteSet(route.Destination, route.Gateway);
+            foreach (var route in plan.Delete) _log.RouteRemoved(route.Destination);
+        }
     }
 
     /// <summary>Somebody may flush tables or routes behind our back (a firewall's reload): look for it now and then.</summary>
@@ -152,7 +164,7 @@ public sealed class ProxyLoop
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         _queue.Add(Routes);
-        if (!await _iptables.LostRulesAsync(cancellationToken)) return;
+        if (!(await Task.WhenAll(_families.Select(f => f.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);
     }

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Node.Proxy;
@@ -13,8 +14,12 @@ public sealed record ProxyOptions
     public string HostnameOverride { get; init; } = "";
 
     [Flag("cluster-cidr",
-        "The network of all pods. Traffic from elsewhere to a Service is masqueraded, and so is traffic of pods to elsewhere.")]
+        "The network of all pods. Traffic from elsewhere to a Service is masqueraded, and so is traffic of pods to elsewhere. "
+        + "For dual stack, an IPv6 network follows after a comma.")]
     public string ClusterCidr { get; init; } = "10.244.0.0/16";
+
+    [Flag("proxy-mode", "Which packet filter carries the traffic of Services: iptables or nftables.")]
+    public string ProxyMode { get; init; } = "iptables";
 
     [Flag("load-balancer-cidrs",
         "Networks of load balancer addresses for which this node answers on its own network, because no other device does.")]
@@ -46,14 +51,19 @@ public sealed record ProxyOptions
 
     public string NodeName => HostnameOverride.Length > 0 ? HostnameOverride : Environment.MachineName.ToLowerInvariant();
 
+    public bool UsesNftables => ProxyMode == "nftables";
+
+    public IReadOnlyList<IpFamily> Families => [.. IpFamily.ParseNetworks(ClusterCidr).Select(IpFamily.Of)];
+
     /// <summary>What is wrong with the options, or null.</summary>
     public string? Validate()
     {
         if (Cleanup) return null;
         if (Kubeconfig.Length == 0) return "--kubeconfig is required";
-        if (!IPNetwork.TryParse(ClusterCidr, out _)) return $"--cluster-cidr: \"{ClusterCidr}\" is not a valid CIDR";
-        if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out _)) is { } wrong)
-            return $"--load-balancer-cidrs: \"{wrong}\" is not a valid CIDR";
+        if (IpFamily.WhyNoNetworks(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
+        if (ProxyMode is not ("iptables" or "nftables")) return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
+        if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out var n) || IpFamily.Of(n) != IpFamily.V4) is { } wrong)
+            return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";
         if (MetricsClients.FirstOrDefault(c => !IPAddress.TryParse(c, out _)) is { } client)
             return $"--metrics-clients: \"{client}\" is not a valid IP address";
         foreach (var address in (string[])[HealthzBindAddress, MetricsBindAddress])

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
@@ -8,6 +9,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.LoadBalancers;
+using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
 
@@ -25,13 +27,13 @@ internal static class ProxyProcess
             await CleanUpAsync(commands, log, cancellationToken);
             return;
         }
-        log.Starting(options.NodeName, options.ClusterCidr);
+        log.Starting(options.NodeName, options.ClusterCidr, options.ProxyMode);
         var registry = new MetricRegistry();
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
             new KubeClientOptions { UserAgent = "kube-proxy", LoggerFactory = logs });
         var informers = new InformerFactory(client, logs, TimeProvider.System);
         await using var healthChecks = new HealthCheckPorts();
-        await healthChecks.StartAsync(logs, cancellationToken);
+        await healthChecks.StartAsync(options.Families.Count > 1, logs, cancellationToken);
         var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),
             TimeProvider.System, log);
         using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log);
@@ -40,7 +42,7 @@ internal static class ProxyProcess
             () => loop.LastSynced is null ? "rules were not written yet" : null);
         checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz,
             () => policies.LastSynced is null ? "network policies were not written yet" : null);
-        var connections = new EndpointConnections(commands, registry, TimeProvider.System, log);
+        var connections = new EndpointConnections(options, commands, registry, TimeProvider.System, log);
         await using var health = options.HealthzBindAddress.Length == 0 ? null
             : await HealthServer.StartAsync(At(options.HealthzBindAddress), checks, null, logs, cancellationToken);
         await using var metrics = options.MetricsBindAddress.Length == 0 ? null
@@ -55,11 +57,14 @@ internal static class ProxyProcess
 
     private static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)
     {
-        await new IptablesSync(new ProcessIptables(commands)).RemoveAllAsync(cancellationToken);
-        if (PolicyLoop.ForIPv6(commands) is { } ip6tables) await ip6tables.RemoveAllAsync(cancellationToken);
+        foreach (var family in KernelSettings.Families)
+        {
+            await new IptablesSync(new ProcessIptables(commands, family)).RemoveAllAsync(cancellationToken);
+            await new NftablesSync(commands, NftRules.TableOf(family)).RemoveAsync(cancellationToken);
+            var routes = new RouteTable(commands, family);
+            await routes.ApplyAsync(RoutePlan.Between([], await routes.ListAsync(cancellationToken)), cancellationToken);
+        }
         await new LoopbackAddresses(commands).ApplyAsync([], cancellationToken);
-        var routes = new RouteTable(commands);
-        await routes.ApplyAsync(RoutePlan.Between([], await routes.ListAsync(cancellationToken)), cancellationToken);
         log.CleanedUp();
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.Services;
@@ -29,7 +30,7 @@ public sealed class AnsweredAddressesTests
     [Fact]
     public void WhatIsNotForAPortOfTheServiceDoesNotReachTheNode()
     {
-        var rules = new RuleSet();
+        var rules = new RuleSet(IpFamily.V4);
         AnsweredAddresses.AddRules(rules, ["192.0.2.7"]);
         Assert.All(rules.Filter["KUBE-EXTERNAL-SERVICES"]!, r => Assert.Matches("^-d 192.0.2.7/32 -p (tcp|udp) .* -j REJECT", r));
     }

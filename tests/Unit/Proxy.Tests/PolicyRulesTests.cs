@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Policies;
@@ -33,7 +34,7 @@ public sealed class PolicyRulesTests
     };
 
     internal static RuleSet Rules(IReadOnlyCollection<NetworkPolicy> policies, params PolicyPod[] pods) => PolicyRules.Build(policies,
-        new PolicyObjects(pods, new Dictionary<string, IReadOnlyDictionary<string, string>>
+        new PolicyObjects(IpFamily.V4, pods, new Dictionary<string, IReadOnlyDictionary<string, string>>
         {
             ["default"] = new Dictionary<string, string>(),
             ["other"] = new Dictionary<string, string> { ["team"] = "other" },
@@ -92,14 +93,14 @@ public sealed class PolicyRulesTests
             File.WriteAllText(Path.Combine(folder.FullName, "podnet-half-eth0"), "{\"kind\": ");
             File.WriteAllText(Path.Combine(folder.FullName, "cni-loopback-new-lo"), Result("127.0.0.1"));
             File.SetLastWriteTimeUtc(Path.Combine(folder.FullName, "cni-loopback-new-lo"), DateTime.UtcNow.AddMinutes(1));
-            Assert.Equal("10.244.1.7", Assert.Single(addresses.Read(), a => a.Key == "uid-1").Value);
+            Assert.Equal(["10.244.1.7"], Assert.Single(addresses.Read(), a => a.Key == "uid-1").Value);
         }
         finally
         {
             folder.Delete(recursive: true);
         }
 
-        var rules = Rules([Policy(new() { Ingress = [] })], Web.At("10.244.1.7"));
+        var rules = Rules([Policy(new() { Ingress = [] })], Web.At(["10.244.1.7"]));
         Assert.Contains($"-d 10.244.1.7/32 -g {PolicyDirection.Ingress.PodChain(Web)}", rules.Mangle["MK-NETPOL-INGRESS"]!);
     }
 
@@ -135,7 +136,7 @@ public sealed class PolicyRulesTests
             i => new NetworkPolicyPeer { IpBlock = new() { Cidr = $"1.{i >> 16}.{(i >> 8) & 255}.{i & 255}/32" } })];
         var tooLarge = new List<string>();
         var policy = Policy(new() { Ingress = [new() { From = blocks }] });
-        var rules = PolicyRules.Build([policy], new PolicyObjects([Web], new Dictionary<string, IReadOnlyDictionary<string, string>>()),
+        var rules = PolicyRules.Build([policy], new PolicyObjects(IpFamily.V4, [Web], new Dictionary<string, IReadOnlyDictionary<string, string>>()),
             "node-1", ["10.244.1.0/24"], tooLarge);
         Assert.Equal("default/policy", Assert.Single(tooLarge));
         Assert.Empty(rules.Mangle[PolicyDirection.Ingress.PolicyChain(policy)]!);
@@ -151,7 +152,7 @@ public sealed class PolicyRulesTests
         var rule = new NetworkPolicyIngressRule { Ports = [.. Enumerable.Repeat(new NetworkPolicyPort { Port = name }, 1000)] };
         var tooLarge = new List<string>();
         PolicyRules.Build([Policy(new() { Ingress = [.. Enumerable.Repeat(rule, rules)] })],
-            new PolicyObjects([pod], new Dictionary<string, IReadOnlyDictionary<string, string>>()), "node-1", [], tooLarge);
+            new PolicyObjects(IpFamily.V4, [pod], new Dictionary<string, IReadOnlyDictionary<string, string>>()), "node-1", ["10.244.1.0/24"], tooLarge);
         Assert.Single(tooLarge);
     }
 

@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Commands;
@@ -16,47 +17,41 @@ namespace MiniKube.Proxy.Tests;
 /// </summary>
 public sealed class RealKernelTests : IAsyncLifetime
 {
-    private readonly string _namespace = "mk-test-" + Guid.NewGuid().ToString("N")[..8];
-    private readonly ProcessCommandRunner _machine = new();
+    private readonly TestNode _node = new();
 
-    public async Task InitializeAsync()
-    {
-        await _machine.RequireAsync("ip", ["netns", "add", _namespace], null, CancellationToken.None);
-        await _machine.RequireAsync("ip", ["-n", _namespace, "link", "set", "lo", "up"], null, CancellationToken.None);
-    }
+    public Task InitializeAsync() => _node.CreateAsync();
 
-    public Task DisposeAsync() => _machine.RunAsync("ip", ["netns", "del", _namespace], null, CancellationToken.None);
+    public Task DisposeAsync() => _node.RemoveAsync();
 
     [Fact]
     public async Task ConvergesFromAnyStateAndWritesNothingTwice()
     {
-        var node = new InNamespace(_namespace, _machine);
-        await node.RequireAsync("iptables", ["-t", "nat", "-N", "SOMEBODY-ELSE"], null, CancellationToken.None);
+        await _node.RequireAsync("iptables", ["-t", "nat", "-N", "SOMEBODY-ELSE"], null, CancellationToken.None);
         var first = Everything("10.244.1.2", "10.244.2.3", "10.244.3.4");
-        var sync = new IptablesSync(new ProcessIptables(node));
+        var sync = new IptablesSync(new ProcessIptables(_node));
         Assert.NotEqual(0, await sync.ApplyAsync(first, CancellationToken.None));
         Assert.Equal(0, await sync.ApplyAsync(first, CancellationToken.None));
 
         // A restarted proxy reads back exactly what it would write.
-        var restarted = new IptablesSync(new ProcessIptables(node));
+        var restarted = new IptablesSync(new ProcessIptables(_node));
         Assert.Equal(0, await restarted.ApplyAsync(first, CancellationToken.None));
 
         // One endpoint went: its five chains go, the five that spread over it are rewritten, nothing else is.
         Assert.Equal(10, await restarted.ApplyAsync(Everything("10.244.1.2", "10.244.3.4"), CancellationToken.None));
-        var saved = await node.RequireAsync("iptables-save", ["-t", "nat"], null, CancellationToken.None);
+        var saved = await _node.RequireAsync("iptables-save", ["-t", "nat"], null, CancellationToken.None);
         Assert.DoesNotContain("10.244.2.3", saved, StringComparison.Ordinal);
 
         // Somebody flushes everything; the next look finds out and the next sync heals it.
         Assert.False(await restarted.LostRulesAsync(CancellationToken.None));
-        await node.RequireAsync("iptables", ["-t", "nat", "-F"], null, CancellationToken.None);
-        await node.RequireAsync("iptables", ["-t", "nat", "-X"], null, CancellationToken.None);
+        await _node.RequireAsync("iptables", ["-t", "nat", "-F"], null, CancellationToken.None);
+        await _node.RequireAsync("iptables", ["-t", "nat", "-X"], null, CancellationToken.None);
         Assert.True(await restarted.LostRulesAsync(CancellationToken.None));
-        await node.RequireAsync("iptables", ["-t", "nat", "-N", "SOMEBODY-ELSE"], null, CancellationToken.None);
+        await _node.RequireAsync("iptables", ["-t", "nat", "-N", "SOMEBODY-ELSE"], null, CancellationToken.None);
         await restarted.ApplyAsync(first, CancellationToken.None);
-        Assert.Equal(0, await new IptablesSync(new ProcessIptables(node)).ApplyAsync(first, CancellationToken.None));
+        Assert.Equal(0, await new IptablesSync(new ProcessIptables(_node)).ApplyAsync(first, CancellationToken.None));
 
         await restarted.RemoveAllAsync(CancellationToken.None);
-        var left = await node.RequireAsync("iptables-save", [], null, CancellationToken.None);
+        var left = await _node.RequireAsync("iptables-save", [], null, CancellationToken.None);
         Assert.DoesNotContain("KUBE-", left, StringComparison.Ordinal);
         Assert.DoesNotContain("MK-", left, StringComparison.Ordinal);
         Assert.Contains("SOMEBODY-ELSE", left, StringComparison.Ordinal);
@@ -65,49 +60,48 @@ public sealed class RealKernelTests : IAsyncLifetime
     [Fact]
     public async Task PoliciesPassThroughTheKernelAndBack()
     {
-        var node = new InNamespace(_namespace, _machine);
         NetworkPolicyPort[] ports =
             [new() { Port = 80 }, new() { Port = 1, EndPort = 65535, Protocol = "UDP" }, new() { Port = 9, Protocol = "SCTP" }];
         NetworkPolicyPeer[] peers = [new() { PodSelector = new() },
             new() { IpBlock = new() { Cidr = "0.0.0.0/0", Except = ["10.0.0.0/8"] } },
             new() { IpBlock = new() { Cidr = "0.0.0.0/0" } }];
         var policy = PolicyRulesTests.Policy(new() { Ingress = [new() { Ports = ports, From = peers }], Egress = [new() { To = peers }] });
-        var rules = PolicyRulesTests.Rules([policy], PolicyRulesTests.Pod("web", "10.244.1.2"), PolicyRulesTests.Pod("open", "10.244.1.3"));
-        foreach (var (program, wanted) in new[] { ("iptables", rules), ("ip6tables", PolicyRules.BuildIPv6([policy])) })
+        foreach (var (family, network) in new[] { (IpFamily.V4, "10.244.1.0/24"), (IpFamily.V6, "fd00:1::/64") })
         {
-            Assert.NotEqual(0, await new IptablesSync(new ProcessIptables(node, program)).ApplyAsync(wanted, CancellationToken.None));
-            Assert.Equal(0, await new IptablesSync(new ProcessIptables(node, program)).ApplyAsync(wanted, CancellationToken.None));
+            var pods = Enumerable.Range(2, 120).Select(i => PolicyRulesTests.Pod(i == 2 ? "web" : $"p{i}", null).At([$"10.244.1.{i}", $"fd00:1::{i}"]));
+            var namespaces = new Dictionary<string, IReadOnlyDictionary<string, string>> { ["default"] = new Dictionary<string, string>() };
+            var wanted = PolicyRules.Build([policy], new PolicyObjects(family, pods, namespaces), "node-1", [network]);
+            Assert.InRange(await new IptablesSync(new ProcessIptables(_node, family), ["mangle"]).ApplyAsync(wanted, default), 10, 30);
+            Assert.Equal(0, await new IptablesSync(new ProcessIptables(_node, family), ["mangle"]).ApplyAsync(wanted, default));
         }
     }
 
     [Fact]
     public async Task ManyServicesLoadInBlocks()
     {
-        var node = new InNamespace(_namespace, _machine);
         Service[] services = [.. Enumerable.Range(0,
             600).Select(i => Service($"s{i}", new ServiceSpec { ClusterIP = $"10.96.{i / 250}.{(i % 250) + 1}" }))];
         var slices = services.Select((s, i) => Slice(s.Metadata!.Name!, Ready($"10.244.{i / 250}.{(i % 250) + 1}"))).ToArray();
         var rules = Rules(services, slices);
         var script = RestoreScript.For("nat", rules.Nat, rules.Jumps, new SavedTable());
         Assert.InRange(script.Text.Split("COMMIT").Length - 1, 2, 10);
-        Assert.Equal(rules.Nat.Chains.Count() + rules.Filter.Chains.Count(),
-            await new IptablesSync(new ProcessIptables(node)).ApplyAsync(rules, CancellationToken.None));
-        Assert.Equal(0, await new IptablesSync(new ProcessIptables(node)).ApplyAsync(rules, CancellationToken.None));
+        Assert.Equal(rules.Nat.Chains.Count() + rules.Filter.Chains.Count() + rules.Mangle.Chains.Count(),
+            await new IptablesSync(new ProcessIptables(_node)).ApplyAsync(rules, CancellationToken.None));
+        Assert.Equal(0, await new IptablesSync(new ProcessIptables(_node)).ApplyAsync(rules, CancellationToken.None));
     }
 
     [Fact]
     public async Task RoutesFollowThePlanAndOthersStay()
     {
-        var node = new InNamespace(_namespace, _machine);
-        await node.RequireAsync("ip", ["addr", "add", "10.89.0.11/24", "dev", "lo"], null, CancellationToken.None);
-        await node.RequireAsync("ip", ["route", "add", "192.0.2.0/24", "via", "10.89.0.1", "dev", "lo"], null, CancellationToken.None);
-        var table = new RouteTable(node);
+        await _node.RequireAsync("ip", ["addr", "add", "10.89.0.11/24", "dev", "lo"], null, CancellationToken.None);
+        await _node.RequireAsync("ip", ["route", "add", "192.0.2.0/24", "via", "10.89.0.1", "dev", "lo"], null, CancellationToken.None);
+        var table = new RouteTable(_node, IpFamily.V4);
         Route[] wanted = [new("10.244.2.0/24", "10.89.0.12"), new("10.244.3.0/24", "10.89.0.13")];
         await table.ApplyAsync(RoutePlan.Between(wanted, await table.ListAsync(CancellationToken.None)), CancellationToken.None);
         Assert.Equal(wanted, await table.ListAsync(CancellationToken.None));
         await table.ApplyAsync(RoutePlan.Between([wanted[0]], await table.ListAsync(CancellationToken.None)), CancellationToken.None);
         Assert.Equal([wanted[0]], await table.ListAsync(CancellationToken.None));
-        Assert.Contains("192.0.2.0/24", await node.RequireAsync("ip", ["route"], null, CancellationToken.None), StringComparison.Ordinal);
+        Assert.Contains("192.0.2.0/24", await _node.RequireAsync("ip", ["route"], null, CancellationToken.None), StringComparison.Ordinal);
         var refused =
             await Assert.ThrowsAsync<CommandException>(
                 () => table.ApplyAsync(new RoutePlan([new Route("10.244.7.0/24", "203.0.113.9")], []), CancellationToken.None));
@@ -154,12 +148,5 @@ public sealed class RealKernelTests : IAsyncLifetime
         PodNetworkRules.AddTo(rules, ["10.244.1.0/24"], ClusterCidr);
         PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
         return rules;
-    }
-
-    private sealed class InNamespace(string name, ICommandRunner machine) : ICommandRunner
-    {
-        public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
-            CancellationToken cancellationToken) =>
-                machine.RunAsync("nsenter", [$"--net=/run/netns/{name}", program, .. arguments], input, cancellationToken);
     }
 }

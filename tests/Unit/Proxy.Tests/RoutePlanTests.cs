@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Services;
@@ -11,7 +12,7 @@ public sealed class RoutePlanTests
     [Fact]
     public void OtherServersAtTheAddressOfAnApiServerHaveNoLimit()
     {
-        var rules = new RuleSet();
+        var rules = new RuleSet(IpFamily.V4);
         PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
         Assert.Matches("^-s 10.244.1.0/24 -d 192.0.2.10/32 -p tcp .* -m tcp --dport 6443 -m connlimit ",
             Assert.Single(rules.Filter["MK-POD-LIMIT"]!));
@@ -34,7 +35,7 @@ public sealed class RoutePlanTests
     {
         var wanted = RoutePlan.Wanted(
             [Node("node-1", "10.244.1.0/24", "10.89.0.11"), Node("node-2", "10.244.2.0/24", "10.89.0.12"),
-                Node("node-3", null, "10.89.0.13"), Node("node-4", "10.244.4.0/24", null)], "node-1");
+                Node("node-3", null, "10.89.0.13"), Node("node-4", "10.244.4.0/24", null)], "node-1", IpFamily.V4);
         Assert.Equal([new Route("10.244.2.0/24", "10.89.0.12")], wanted);
     }
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Node.Proxy.LoadBalancers;
@@ -62,7 +63,7 @@ public sealed class ServiceRulesTests
     public void NearEndpointsArePreferred(string node, string zone, string expected)
     {
         var slice = Slice("web", For("10.244.1.2", "node-1", "z1"), For("10.244.2.3", "node-2", "z2"));
-        var port = Assert.Single(ServiceTable.Build([Service("web", new ServiceSpec())], [slice], node, zone));
+        var port = Assert.Single(new ServiceTable(IpFamily.V4, node, zone).Build([Service("web", new ServiceSpec())], [slice]));
         Assert.Equal(expected, string.Join(' ', EndpointSelection.For(port).Cluster.Select(e => e.Ip)));
 
         static Endpoint For(string ip, string node, string zone) => Ready(ip, node) with

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Node.Proxy.Services;
@@ -46,10 +47,10 @@ internal static class ServiceScenario
         };
 
     public static IReadOnlyList<ServicePortState> Ports(Service[] services, params EndpointSlice[] slices) =>
-        ServiceTable.Build(services, slices, "node-1");
+        new ServiceTable(IpFamily.V4, "node-1").Build(services, slices);
 
     public static RuleSet Rules(Service[] services, params EndpointSlice[] slices) =>
-        ServiceRules.Build(Ports(services, slices), ClusterCidr, healthCheckPort: 40000);
+        ServiceRules.Build(Ports(services, slices), ClusterCidr, healthCheckPort: 40000, known: []);
 
     /// <summary>
     /// The rules of the Services alone: every chain of one table that is not the same for all clusters, with hashes replaced by words.

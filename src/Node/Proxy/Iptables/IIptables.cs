@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Commands;
 
 namespace MiniKube.Node.Proxy.Iptables;
@@ -17,18 +18,22 @@ public interface IIptables
 }
 
 /// <summary>Runs the installed iptables programs (either variant, nft or legacy), waiting for other users' lock.</summary>
-/// <param name="program"><c>iptables</c> for IPv4 or <c>ip6tables</c> for IPv6.</param>
-public sealed class ProcessIptables(ICommandRunner commands, string program = "iptables") : IIptables
+/// <param name="family">IPv4 unless it is given.</param>
+public sealed class ProcessIptables(ICommandRunner commands, IpFamily? family = null) : IIptables
 {
+    private readonly string _program = ProgramOf(family ?? IpFamily.V4);
+
+    public static string ProgramOf(IpFamily family) => family == IpFamily.V4 ? "iptables" : "ip6tables";
+
     public Task<string> SaveAsync(string table, CancellationToken cancellationToken) =>
-        commands.RequireAsync(program + "-save", ["-t", table], null, cancellationToken);
+        commands.RequireAsync(_program + "-save", ["-t", table], null, cancellationToken);
 
     public Task RestoreAsync(string script, CancellationToken cancellationToken) =>
-        commands.RequireAsync(program + "-restore", ["-w", "5", "--noflush"], script, cancellationToken);
+        commands.RequireAsync(_program + "-restore", ["-w", "5", "--noflush"], script, cancellationToken);
 
     public async Task<bool> ChainExistsAsync(string table, string chain, CancellationToken cancellationToken)
     {
-        var result = await commands.RunAsync(program, ["-w", "5", "-t", table, "-S", chain, "1"], null, cancellationToken);
+        var result = await commands.RunAsync(_program, ["-w", "5", "-t", table, "-S", chain, "1"], null, cancellationToken);
         return result.ExitCode == 0;
     }
 }

@@ -50,12 +50,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     public async Task RemoveAllAsync(CancellationToken cancellationToken)
     {
         _held.Clear();
-        foreach (var table in _tables)
-        {
-            var script = RestoreScript.ForRemoval(table, await HeldAsync(table, cancellationToken));
-            if (script.Length > 0) await iptables.RestoreAsync(script, cancellationToken);
-        }
-        _held.Clear();
+        await ApplyAsync(RuleSet.Empty, cancellationToken);
     }
 
     private async Task<SavedTable> HeldAsync(string table, CancellationToken cancellationToken)
@@ -69,7 +64,8 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     {
         var now = new SavedTable();
         foreach (var (chain, rules) in wanted.Table(table).Chains) now.Owned[chain] = rules;
-        foreach (var (chain, rules) in before.KernelChains) now.KernelChains[chain] = rules;
+        foreach (var (chain, rules) in before.KernelChains)
+            now.KernelChains[chain] = [.. rules.Where(r => now.Owned.ContainsKey(RestoreScript.TargetOf(r)))];
         foreach (var jump in wanted.Jumps.Where(j => j.Table == table))
         {
             if (!now.KernelChains.TryGetValue(jump.Chain, out var rules))

@@ -36,31 +36,23 @@ public sealed class RestoreScript
         var missing =
             jumps.Where(j => j.Table == table && !(held.KernelChains.GetValueOrDefault(j.Chain)?.Contains(j.Rule) ?? false)).ToList();
         script.ChangedChains = changed.Count + stale.Count;
-        script.Write(table, [.. changed.OrderBy(c => Depth(c.Key)).ThenBy(c => c.Key, StringComparer.Ordinal)], stale, missing);
+        string[] end =
+        [
+            .. missing.Select(j => j.Append ? $"-A {j.Chain} {j.Rule}" : $"-I {j.Chain} 1 {j.Rule}"),
+            .. held.KernelChains.SelectMany(c => c.Value.Where(r => stale.Contains(TargetOf(r))).Select(r => $"-D {c.Key} {r}")),
+            .. stale.Select(chain => "-X " + chain),
+        ];
+        script.Write(table, [.. changed.OrderBy(c => Depth(c.Key)).ThenBy(c => c.Key, StringComparer.Ordinal)], stale, end);
         return script;
     }
 
-    /// <summary>The text that removes every chain and jump of ours from a table.</summary>
-    public static string ForRemoval(string table, SavedTable held)
-    {
-        if (held.Owned.Count == 0) return "";
-        var text = new StringBuilder().Append('*').Append(table).Append('\n');
-        foreach (var chain in held.Owned.Keys) text.Append(':').Append(chain).Append(" - [0:0]\n");
-        foreach (var (chain, rules) in held.KernelChains)
-        {
-            foreach (var rule in rules.Where(r => held.Owned.ContainsKey(TargetOf(r))))
-                text.Append("-D ").Append(chain).Append(' ').Append(rule).Append('\n');
-        }
-        foreach (var chain in held.Owned.Keys) text.Append("-X ").Append(chain).Append('\n');
-        return text.Append("COMMIT\n").ToString();
-    }
+    internal static string TargetOf(string rule) => rule[(rule.LastIndexOf(' ') + 1)..];
 
-    private static string TargetOf(string rule) => rule[(rule.LastIndexOf("-j ", StringComparison.Ordinal) + 3)..];
-
-    private void Write(string table, List<KeyValuePair<string, List<string>>> changed, List<string> stale, List<Jump> missing)
+    /// <param name="end">The commands of the last block that add and remove jumps, and remove chains.</param>
+    private void Write(string table, List<KeyValuePair<string, List<string>>> changed, List<string> stale, string[] end)
     {
         var blocks = Divide(changed);
-        if (blocks.Count == 0 && (stale.Count > 0 || missing.Count > 0)) blocks.Add([]);
+        if (blocks.Count == 0 && end.Length > 0) blocks.Add([]);
         for (var i = 0; i < blocks.Count; i++)
         {
             var last = i == blocks.Count - 1;
@@ -72,7 +64,7 @@ public sealed class RestoreScript
             {
                 foreach (var rule in rules) _text.Append("-A ").Append(chain).Append(' ').Append(rule).Append('\n');
             }
-            if (last) WriteEnd(stale, missing);
+            if (last) foreach (var command in end) _text.Append(command).Append('\n');
             _text.Append("COMMIT\n");
         }
     }
@@ -103,13 +95,6 @@ public sealed class RestoreScript
         rules.Count > RulesPerBlock && chain.StartsWith("MK-NP", StringComparison.Ordinal) && Depth(chain) <= DepthOfPolicy
             ? rules.Chunk(RulesPerBlock).Select((part, i) => new Part(chain, part, i == 0))
             : [new Part(chain, rules, IsFirst: true)];
-
-    private void WriteEnd(List<string> stale, List<Jump> missing)
-    {
-        foreach (var jump in missing)
-            _text.Append(jump.Append ? "-A " : "-I ").Append(jump.Chain).Append(jump.Append ? " " : " 1 ").Append(jump.Rule).Append('\n');
-        foreach (var chain in stale) _text.Append("-X ").Append(chain).Append('\n');
-    }
 
     private static int Depth(string chain) => chain switch
     {

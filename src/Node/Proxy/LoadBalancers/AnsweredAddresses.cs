@@ -28,7 +28,7 @@ public static class AnsweredAddresses
                     Destination = address,
                     Protocol = protocol,
                     Comment = "not a port of the load balancer",
-                    Target = "REJECT --reject-with icmp-port-unreachable",
+                    Target = rules.Reject,
                 });
         }
     }

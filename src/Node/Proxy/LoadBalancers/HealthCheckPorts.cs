@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -18,8 +19,9 @@ public sealed class HealthCheckPorts : IAsyncDisposable
     /// <summary>The port that requests are redirected to.</summary>
     public int Port => _server?.Address.Port ?? 0;
 
-    public async Task StartAsync(ILoggerFactory logs, CancellationToken cancellationToken) => _server = await HealthServer.StartAsync(
-        new HealthServerOptions { Address = "0.0.0.0", Port = 0, Tls = false }, AnswerAsync, logs, cancellationToken);
+    public async Task StartAsync(bool isDualStack, ILoggerFactory logs, CancellationToken cancellationToken) =>
+        _server = await HealthServer.StartAsync(new HealthServerOptions { Address = isDualStack ? "::" : "0.0.0.0", Port = 0, Tls = false },
+            AnswerAsync, logs, cancellationToken);
 
     /// <param name="answers">By health check node port.</param>
     public void Apply(IReadOnlyDictionary<int, LocalEndpoints> answers) => _answers = answers;
@@ -46,15 +48,17 @@ public sealed class HealthCheckPorts : IAsyncDisposable
     /// <summary>The port that the client has connected to. The kernel remembers it as part of an address, after its family.</summary>
     private static int OriginalPort(HttpContext http)
     {
-        const int ipLevel = 0;
         const int originalDestination = 80;
-        Span<byte> address = stackalloc byte[16];
+        var level = http.Connection.RemoteIpAddress is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false }
+            ? (int)ProtocolType.IPv6
+            : (int)ProtocolType.IP;
+        Span<byte> address = stackalloc byte[28];
         try
         {
-            http.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.GetRawSocketOption(ipLevel, originalDestination, address);
+            http.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket.GetRawSocketOption(level, originalDestination, address);
             return BinaryPrimitives.ReadUInt16BigEndian(address[2..]);
         }
-        catch (System.Net.Sockets.SocketException)
+        catch (SocketException)
         {
             return 0; // it was not redirected
         }

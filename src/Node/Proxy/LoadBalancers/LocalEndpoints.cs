@@ -12,6 +12,7 @@ public sealed record LocalEndpoints(string Namespace, string Service, int Count)
     /// <summary>The answers by health check node port.</summary>
     public static IReadOnlyDictionary<int, LocalEndpoints> Of(IEnumerable<ServicePortState> ports) => ports
         .Where(p => p.HealthCheckNodePort > 0)
+        .DistinctBy(p => p.Name) // a pod with an address in each family counts once
         .GroupBy(p => p.HealthCheckNodePort)
         .ToDictionary(g => g.Key, g => new LocalEndpoints(g.First().Name.Namespace, g.First().Name.Name,
             g.SelectMany(p => p.Endpoints).Where(e => e.IsLocal && e.Ready).Select(e => e.Ip).Distinct(StringComparer.Ordinal).Count()));

@@ -1,21 +1,27 @@
+using MiniKube.Machinery.Api.Rules;
+
 namespace MiniKube.Node.Proxy.PodNetwork;
 
 /// <summary>The switches of the kernel's network code that pods and Services need, in this process's network namespace.</summary>
 public static class KernelSettings
 {
-    private static readonly (string Path, string Value, string Why)[] Wanted =
-    [
-        ("net/ipv4/ip_forward", "1", "the node routes for its pods"),
-        ("net/ipv4/conf/all/route_localnet", "1", "node ports answer on 127.0.0.1"),
-        ("net/ipv4/conf/default/rp_filter", "1", "pods cannot send with the addresses of others"),
-        ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node"),
-    ];
+    /// <summary>The address families that the kernel has, whether the cluster uses them or not.</summary>
+    public static IReadOnlyList<IpFamily> Families => File.Exists("/proc/net/if_inet6") ? IpFamily.All : [IpFamily.V4];
+
+    private static IEnumerable<(string Path, string Value, string Why)> Wanted(ProxyOptions options)
+    {
+        yield return ("net/ipv4/ip_forward", "1", "the node routes for its pods");
+        yield return ("net/ipv4/conf/all/route_localnet", options.UsesNftables ? "0" : "1", "node ports answer on 127.0.0.1 with iptables");
+        yield return ("net/ipv4/conf/default/rp_filter", "1", "pods cannot send with the addresses of others");
+        yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
+        if (options.Families.Contains(IpFamily.V6)) yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
+    }
 
     /// <summary>Sets what is not set; returns the switches that could not be set, each with the reason.</summary>
-    public static IReadOnlyList<string> Apply()
+    public static IReadOnlyList<string> Apply(ProxyOptions options)
     {
         var problems = new List<string>();
-        foreach (var (path, value, why) in Wanted)
+        foreach (var (path, value, why) in Wanted(options))
         {
             try
             {

@@ -1,16 +1,16 @@
 using System.Net;
-using System.Net.Sockets;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Networking;
 using IPAddress = System.Net.IPAddress;
 
 namespace MiniKube.Node.Proxy.Policies;
 
-/// <summary>An IPv4 network, except for parts of it.</summary>
+/// <summary>A network, except for parts of it.</summary>
 public sealed record AddressBlock(IPNetwork Network, IReadOnlyList<IPNetwork> Except)
 {
-    /// <returns>Null for an IPv6 network: pods have no such addresses.</returns>
-    public static AddressBlock? Of(IPBlock block) => Parse(block.Cidr) is { } network
-        ? new AddressBlock(network, [.. (block.Except ?? []).Select(Parse).OfType<IPNetwork>()])
+    /// <returns>Null for a network of the other family.</returns>
+    public static AddressBlock? Of(IPBlock block, IpFamily family) => Parse(block.Cidr, family) is { } network
+        ? new AddressBlock(network, [.. (block.Except ?? []).Select(e => Parse(e, family)).OfType<IPNetwork>()])
         : null;
 
     public bool Contains(IPAddress address) => Network.Contains(address) && !Except.Any(e => e.Contains(address));
@@ -18,6 +18,6 @@ public sealed record AddressBlock(IPNetwork Network, IReadOnlyList<IPNetwork> Ex
     /// <summary>The network in the format of iptables-save, or null if it contains all addresses.</summary>
     public static string? ToRule(IPNetwork network) => network.PrefixLength == 0 ? null : network.ToString();
 
-    private static IPNetwork? Parse(string cidr) =>
-        IPNetwork.TryParse(cidr, out var network) && network.BaseAddress.AddressFamily == AddressFamily.InterNetwork ? network : null;
+    private static IPNetwork? Parse(string cidr, IpFamily family) =>
+        IPNetwork.TryParse(cidr, out var network) && IpFamily.Of(network) == family ? network : null;
 }

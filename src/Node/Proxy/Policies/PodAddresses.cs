@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Node.Proxy.Policies;
 
@@ -25,10 +26,10 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
         _watcher.EnableRaisingEvents = true;
     }
 
-    /// <returns>The IPv4 addresses by the uid of the pod.</returns>
-    public IReadOnlyDictionary<string, string> Read()
+    /// <returns>The addresses by the uid of the pod.</returns>
+    public IReadOnlyDictionary<string, string[]> Read()
     {
-        var addresses = new Dictionary<string, string>(StringComparer.Ordinal);
+        var addresses = new Dictionary<string, string[]>(StringComparer.Ordinal);
         if (!Directory.Exists(folder)) return addresses;
         // A pod has several results while an old sandbox of it exists. The newest counts.
         foreach (var file in new DirectoryInfo(folder).EnumerateFiles().OrderBy(f => f.LastWriteTimeUtc))
@@ -36,7 +37,7 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
             try
             {
                 using var result = JsonDocument.Parse(File.ReadAllBytes(file.FullName));
-                if (Find(result.RootElement) is var (uid, address)) addresses[uid] = address;
+                if (Find(result.RootElement) is var (uid, ips)) addresses[uid] = ips;
             }
             catch (Exception e) when (e is JsonException or IOException or InvalidOperationException or KeyNotFoundException)
             {
@@ -49,13 +50,13 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
 
     public void Dispose() => _watcher?.Dispose();
 
-    private static (string Uid, string Address)? Find(JsonElement result)
+    private static (string Uid, string[] Addresses)? Find(JsonElement result)
     {
         var uid = result.GetProperty("cniArgs").EnumerateArray().FirstOrDefault(a => a[0].GetString() == "K8S_POD_UID");
         // The pod's loopback device has a result, too.
-        var address = result.GetProperty("result").GetProperty("ips").EnumerateArray()
+        string[] ips = [.. result.GetProperty("result").GetProperty("ips").EnumerateArray()
             .Select(ip => ip.GetProperty("address").GetString()!.Split('/')[0])
-            .FirstOrDefault(ip => Services.ServiceTable.IsIPv4(ip) && !IPAddress.IsLoopback(IPAddress.Parse(ip)));
-        return uid.ValueKind == JsonValueKind.Array && address is not null ? (uid[1].GetString()!, address) : null;
+            .Where(ip => IpFamily.Of(ip) is not null && !IPAddress.IsLoopback(IPAddress.Parse(ip)))];
+        return uid.ValueKind == JsonValueKind.Array && ips.Length > 0 ? (uid[1].GetString()!, ips) : null;
     }
 }

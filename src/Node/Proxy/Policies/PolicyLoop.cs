@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
@@ -23,8 +24,7 @@ public sealed class PolicyLoop : IDisposable
     private const int PauseFactor = 4;
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
-    private readonly IptablesSync _iptables;
-    private readonly IptablesSync? _ip6tables;
+    private readonly Dictionary<IpFamily, IptablesSync> _iptables;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly SharedInformer<NetworkPolicy> _policies;
@@ -33,26 +33,20 @@ public sealed class PolicyLoop : IDisposable
     private readonly PodAddresses _addresses = new();
     private SharedInformer<PolicyPod>? _pods;
     private SharedInformer<Namespace>? _namespaces;
-    private IReadOnlyList<string> _podCidrs = [];
+    private KubeNode? _self;
     private TimeSpan _pause;
     private SortedSet<string> _tooLarge = [];
 
     public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log)
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
-        _iptables = new IptablesSync(new ProcessIptables(commands), ["mangle"]);
-        _ip6tables = ForIPv6(commands);
+        _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), ["mangle"]));
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _policies = informers.For<NetworkPolicy>();
         _nodes = informers.For<KubeNode>();
         _policies.AddHandler(Changed, (_, _) => _queue.Add(Rules), Changed);
-        _nodes.AddHandler(NodeChanged,
-            (old, now) => { if (!RoutePlan.PodCidrs(old).SequenceEqual(RoutePlan.PodCidrs(now))) NodeChanged(now); });
+        _nodes.AddHandler(NodeChanged, (old, now) => { if (!old.PodCidrs.SequenceEqual(now.PodCidrs)) NodeChanged(now); });
     }
-
-    /// <summary>Null if the node has no IPv6.</summary>
-    public static IptablesSync? ForIPv6(ICommandRunner commands) =>
-        File.Exists("/proc/net/if_inet6") ? new IptablesSync(new ProcessIptables(commands, "ip6tables"), ["mangle"]) : null;
 
     /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>
     public DateTimeOffset? LastSynced { get; private set; }
@@ -100,25 +94,29 @@ public sealed class PolicyLoop : IDisposable
     private async Task SyncAsync(CancellationToken cancellationToken)
     {
         var policies = _policies.Lister.List();
-        var objects = policies.Count == 0 ? new PolicyObjects([], Labels([])) : await ObjectsAsync(cancellationToken);
+        var pods = policies.Count == 0 ? [] : await PodsAsync(cancellationToken);
+        var namespaces = (_namespaces?.Lister.List() ?? []).ToDictionary(n => n.Name, n => n.Labels, StringComparer.Ordinal);
 
         // The pods of a node keep their addresses, and so their policies, even if somebody deletes the Node object.
-        if (_nodes.Lister.Get(null, _options.NodeName) is { } self) _podCidrs = RoutePlan.PodCidrs(self);
-        var started = _time.GetTimestamp();
+        if (_nodes.Lister.Get(null, _options.NodeName) is { PodCidrs.Count: > 0 } self) _self = self;
+        var (started, changed) = (_time.GetTimestamp(), 0);
         var tooLarge = new SortedSet<string>(StringComparer.Ordinal);
-        var rules = PolicyRules.Build(policies, objects, _options.NodeName, _podCidrs, tooLarge);
+        foreach (var (family, iptables) in _iptables)
+        {
+            var objects = new PolicyObjects(family, pods, namespaces);
+            var rules = PolicyRules.Build(policies, objects, _options.NodeName, RoutePlan.PodCidrs(_self, family), tooLarge);
+            changed += await iptables.ApplyAsync(rules, cancellationToken);
+        }
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace);
         _tooLarge = tooLarge;
-        var changed = await _iptables.ApplyAsync(rules, cancellationToken);
-        if (_ip6tables is not null) changed += await _ip6tables.ApplyAsync(PolicyRules.BuildIPv6(policies), cancellationToken);
         LastSynced = _time.GetUtcNow();
         var took = _time.GetElapsedTime(started);
         _pause = took * PauseFactor;
         if (changed > 0) _log.PoliciesSynced(changed, policies.Count, took.TotalMilliseconds);
     }
 
-    private async Task<PolicyObjects> ObjectsAsync(CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<PolicyPod>> PodsAsync(CancellationToken cancellationToken)
     {
         if (_pods is null || _namespaces is null)
         {
@@ -129,20 +127,15 @@ public sealed class PolicyLoop : IDisposable
         }
         await Task.WhenAll(_pods.WaitForSyncAsync(cancellationToken), _namespaces.WaitForSyncAsync(cancellationToken));
         var addresses = _addresses.Read();
-        return new PolicyObjects(_pods.Lister.List().Select(p => p.NodeName == _options.NodeName
-            && addresses.TryGetValue(p.Metadata.Uid ?? "", out var ip) ? p.At(ip) : p), Labels(_namespaces.Lister.List()));
+        return [.. _pods.Lister.List()
+            .Select(p => p.NodeName == _options.NodeName && addresses.TryGetValue(p.Metadata.Uid ?? "", out var ips) ? p.At(ips) : p)];
     }
 
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        var lost = await _iptables.LostRulesAsync(cancellationToken);
-        if (_ip6tables is not null) lost |= await _ip6tables.LostRulesAsync(cancellationToken);
-        if (!lost) return;
+        if (!(await Task.WhenAll(_iptables.Values.Select(t => t.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);
     }
-
-    private static Dictionary<string, IReadOnlyDictionary<string, string>> Labels(IEnumerable<Namespace> namespaces) =>
-        namespaces.ToDictionary(n => n.Name, n => n.Labels, StringComparer.Ordinal);
 }

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Networking;
 
@@ -6,10 +7,14 @@ namespace MiniKube.Node.Proxy.Policies;
 
 /// <summary>The pods of the cluster, and which of them a policy is about.</summary>
 /// <param name="namespaces">The labels of each namespace.</param>
-public sealed class PolicyObjects(IEnumerable<PolicyPod> pods, IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> namespaces)
+public sealed class PolicyObjects(IpFamily family, IEnumerable<PolicyPod> pods,
+    IReadOnlyDictionary<string, IReadOnlyDictionary<string, string>> namespaces)
 {
-    /// <summary>All pods that have an address of their own, in a fixed order.</summary>
-    public IReadOnlyList<PolicyPod> Pods { get; } = [.. pods.Where(p => p.Ip is not null).OrderBy(p => p.Key, StringComparer.Ordinal)];
+    public IpFamily Family { get; } = family;
+
+    /// <summary>All pods that have an address of their own in the family, in a fixed order.</summary>
+    public IReadOnlyList<PolicyPod> Pods { get; } =
+        [.. pods.Select(p => p.In(family)).OfType<PolicyPod>().OrderBy(p => p.Key, StringComparer.Ordinal)];
 
     /// <summary>Those of the pods that a policy is about.</summary>
     public static IEnumerable<PolicyPod> SelectedBy(NetworkPolicy policy, IEnumerable<PolicyPod> pods)
@@ -26,7 +31,7 @@ public sealed class PolicyObjects(IEnumerable<PolicyPod> pods, IReadOnlyDictiona
         foreach (var peer in peers)
         {
             if (peer.IpBlock is null) selected.UnionWith(PodsOf(policy, peer));
-            else if (AddressBlock.Of(peer.IpBlock) is { } block) blocks.Add(block);
+            else if (AddressBlock.Of(peer.IpBlock, Family) is { } block) blocks.Add(block);
         }
         return new PeerSet([.. Pods.Where(selected.Contains)], blocks);
     }

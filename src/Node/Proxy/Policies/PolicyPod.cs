@@ -1,26 +1,27 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.Policies;
 
 /// <summary>What the proxy keeps of a pod. There is one for every pod of the cluster, since each may be the peer of a policy.</summary>
 public sealed class PolicyPod : IKubeObject
 {
+    private readonly (string? V4, string? V6) _addresses;
     private ILookup<(string Name, string Protocol), int>? _numbers;
 
     private PolicyPod(Pod pod)
     {
         Metadata = pod.Identity with { Labels = pod.Metadata?.Labels };
         NodeName = pod.Spec?.NodeName;
-        if (pod.Spec?.HostNetwork != true && !pod.IsTerminal && ServiceTable.IsIPv4(pod.Status?.PodIP)) Ip = pod.Status!.PodIP;
+        if (pod.Spec?.HostNetwork != true && !pod.IsTerminal) _addresses = (IpFamily.V4.AddressOf(pod), IpFamily.V6.AddressOf(pod));
         Ports = [.. (pod.Spec?.LongRunningContainers() ?? []).SelectMany(c => c.Ports ?? [])
             .Where(p => !string.IsNullOrEmpty(p.Name))
             .Select(p => new NamedPort(p.Name!, Protocol(p.Protocol), p.ContainerPortValue))];
     }
 
-    private PolicyPod(PolicyPod pod, string ip) => (Metadata, NodeName, Ports, Ip) = (pod.Metadata, pod.NodeName, pod.Ports, ip);
+    private PolicyPod(PolicyPod pod, (string? V4, string? V6) addresses) =>
+        (Metadata, NodeName, Ports, _addresses) = (pod.Metadata, pod.NodeName, pod.Ports, addresses);
 
     public string ApiVersion => "v1";
 
@@ -30,9 +31,9 @@ public sealed class PolicyPod : IKubeObject
 
     public string? NodeName { get; }
 
-    /// <summary>The IPv4 address. Null if the pod has none yet, has ended, or uses the addresses of its node: then no policy is about
+    /// <summary>The first address. Null if the pod has none yet, has ended, or uses the addresses of its node: then no policy is about
     /// it.</summary>
-    public string? Ip { get; }
+    public string? Ip => _addresses.V4 ?? _addresses.V6;
 
     public IReadOnlyList<NamedPort> Ports { get; }
 
@@ -41,15 +42,20 @@ public sealed class PolicyPod : IKubeObject
 
     public static PolicyPod Of(Pod pod) => new(pod);
 
-    /// <summary>The same pod with another address than the API server knows.</summary>
-    public PolicyPod At(string ip) => ip == Ip ? this : new(this, ip);
+    /// <summary>The same pod with other addresses than the API server knows.</summary>
+    public PolicyPod At(IReadOnlyList<string> ips) => new(this, (IpFamily.V4.First(ips), IpFamily.V6.First(ips)));
+
+    /// <summary>The pod as the rules of a family see it; null if it has no address there.</summary>
+    public PolicyPod? In(IpFamily family) => family == IpFamily.V4
+        ? _addresses.V4 is null ? null : this
+        : _addresses.V6 is null ? null : new(this, (null, _addresses.V6));
 
     /// <summary>The name of a protocol in rules. TCP is the default.</summary>
     public static string Protocol(string? protocol) => (protocol ?? "TCP").ToLowerInvariant();
 
     /// <summary>Whether a change from <paramref name="other"/> can change rules.</summary>
     public bool Differs(PolicyPod other) =>
-        Ip != other.Ip
+        _addresses != other._addresses
         || (Ip is not null && (NodeName != other.NodeName || !Ports.SequenceEqual(other.Ports) || !SameLabels(this, other)));
 
     public static bool SameLabels(IKubeObject a, IKubeObject b) =>

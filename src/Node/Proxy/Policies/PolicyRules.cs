@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Services;
@@ -14,6 +15,7 @@ public sealed class PolicyRules
 {
     /// <summary>Each packet enters here.</summary>
     private const string Entry = "MK-NETPOL";
+    private const string Senders = "MK-NETPOL-SENDERS";
     private const string Allowed = "0x20000/0x20000";
     private const string Allow = "MARK --set-xmark " + Allowed;
 
@@ -28,7 +30,7 @@ public sealed class PolicyRules
 
     private const int MaxStepsPerNamespace = 3 * MaxRulesPerNamespace;
 
-    private readonly RuleSet _rules = new();
+    private readonly RuleSet _rules;
     private readonly PolicyObjects _objects;
     private readonly IReadOnlyList<PolicyPod> _local;
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
@@ -39,8 +41,11 @@ public sealed class PolicyRules
     private TableRules _table = new();
     private int _most;
 
-    private PolicyRules(PolicyObjects objects, string nodeName, ICollection<string> tooLarge) =>
+    private PolicyRules(PolicyObjects objects, string nodeName, ICollection<string> tooLarge)
+    {
         (_objects, _local, _tooLarge) = (objects, [.. objects.Pods.Where(p => p.NodeName == nodeName)], tooLarge);
+        _rules = new RuleSet(objects.Family);
+    }
 
     /// <param name="podCidrs">The networks of the node's pods. While there are policies, addresses in them that belong to no known pod get
     /// no connections: a pod that has just started may be selected by a policy.</param>
@@ -50,32 +55,36 @@ public sealed class PolicyRules
     {
         var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
         var rules = builder._rules;
-        Enter(rules);
+        Enter(rules, "FORWARD", Entry);
         if (policies.Count == 0) return rules;
+        if (objects.Family == IpFamily.V6) CloseDetours(rules);
+        if (podCidrs.Count == 0) return rules;
         rules.Mangle.Add(Entry, new Rule { Match = "-m conntrack --ctstate RELATED,ESTABLISHED", Target = "RETURN" });
         foreach (var direction in (PolicyDirection[])[PolicyDirection.Egress, PolicyDirection.Ingress])
             builder.Add(direction, [.. policies.Where(direction.IsIn).OrderBy(p => p.Key, StringComparer.Ordinal)], podCidrs);
         return rules;
     }
 
-    /// <summary>Pods have no IPv6 addresses but those that the kernel gives each interface. While there are policies, these lead to no
-    /// other pod, or pods of one node could avoid the policies through them.</summary>
-    public static RuleSet BuildIPv6(IReadOnlyCollection<NetworkPolicy> policies)
+    /// <summary>Pods must not avoid policies through the IPv6 addresses that the kernel gives each interface, or by sending with the
+    /// address of another pod. For IPv4, a setting of the kernel prevents that.</summary>
+    private static void CloseDetours(RuleSet rules)
     {
-        var rules = new RuleSet();
-        Enter(rules);
-        if (policies.Count == 0) return rules;
         rules.Mangle.Add(Entry, new Rule { Source = LinkLocal, Target = "DROP" });
         rules.Mangle.Add(Entry, new Rule { Destination = LinkLocal, Target = "DROP" });
-        return rules;
+        Enter(rules, "PREROUTING", Senders);
+        rules.Mangle.Add(Senders, new Rule { Match = "-i veth+ -m rpfilter --invert", Target = "DROP" });
     }
 
-    private static void Enter(RuleSet rules)
+    private static void Enter(RuleSet rules, string from, string chain)
     {
-        rules.Mangle.Declare(RuleSet.Canary);
-        rules.Mangle.Declare(Entry);
-        rules.Jumps.Add(new Jump("mangle", "FORWARD", new Rule { Comment = "network policies", Target = Entry }.ToString()));
+        rules.Mangle.Declare(chain);
+        rules.Jumps.Add(new Jump("mangle", from, new Rule { Comment = "network policies", Target = chain }.ToString()));
     }
+
+    /// <summary>The network of the usual size for a node that an address is in.</summary>
+    private string NodeNetwork(string ip) => _objects.Family == IpFamily.V4
+        ? ip[..ip.LastIndexOf('.')] + ".0/24"
+        : $"{IpFamily.V6.Address(IpFamily.Number(System.Net.IPAddress.Parse(ip)) >> 64 << 64)}/64";
 
     private void Add(PolicyDirection direction, IReadOnlyList<NetworkPolicy> policies, IReadOnlyList<string> podCidrs)
     {
@@ -179,7 +188,7 @@ public sealed class PolicyRules
         if (pods.Length <= MaxPodsInChain) AllowPeers(direction, chain, pods);
         else
         {
-            foreach (var network in pods.GroupBy(ip => ip[..ip.LastIndexOf('.')] + ".0/24").OrderBy(n => n.Key, StringComparer.Ordinal))
+            foreach (var network in pods.GroupBy(NodeNetwork).OrderBy(n => n.Key, StringComparer.Ordinal))
             {
                 var part = direction.NetworkChain(policy, number, network.Key);
                 AllowPeers(direction, part, network);

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Rules;
+
 namespace MiniKube.Node.Proxy.Services;
 
 /// <summary>The fixed part: chains every node has, and the jumps into them from the kernel's chains.</summary>
@@ -8,18 +10,20 @@ public static class BaseRules
     public static void AddTo(RuleSet rules)
     {
         foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-EXTERNAL-SERVICES", "KUBE-NODEPORTS", "KUBE-FORWARD", "KUBE-FIREWALL",
-            "KUBE-PROXY-FIREWALL", RuleSet.Canary])
+            "KUBE-PROXY-FIREWALL"])
             rules.Filter.Declare(chain);
-        foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-NODEPORTS", "KUBE-POSTROUTING", "KUBE-MARK-MASQ", RuleSet.Canary])
+        foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-NODEPORTS", "KUBE-POSTROUTING", "KUBE-MARK-MASQ"])
             rules.Nat.Declare(chain);
         AddMasquerade(rules.Nat);
         AddForwarding(rules.Filter);
+        if (rules.Family == IpFamily.V4) AddLoopbackFirewall(rules.Filter);
         AddJumps(rules.Jumps);
     }
 
     /// <summary>Node ports are looked at last, after every address that is more specific.</summary>
     public static void AddNodePortsJump(RuleSet rules) => rules.Nat.Add("KUBE-SERVICES", new Rule
     {
+        Destination = rules.Family == IpFamily.V6 ? "!::1" : null, // IPv6 cannot forward what was sent to it
         Comment = "kubernetes service nodeports; NOTE: this must be the last rule in this chain",
         Match = "-m addrtype --dst-type LOCAL",
         Target = "KUBE-NODEPORTS",
@@ -48,16 +52,17 @@ public static class BaseRules
                 Match = "-m conntrack --ctstate RELATED,ESTABLISHED",
                 Target = "ACCEPT",
             });
-        // route_localnet lets node ports answer on 127.0.0.1; nobody else may reach loopback addresses through it.
-        filter.Add("KUBE-FIREWALL", new Rule
-        {
-            Source = "!127.0.0.0/8",
-            Destination = "127.0.0.0/8",
-            Comment = "block incoming localnet connections",
-            Match = "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT",
-            Target = "DROP",
-        });
     }
+
+    /// <summary><c>route_localnet</c> lets node ports answer on 127.0.0.1. Nobody else may reach loopback addresses through it.</summary>
+    private static void AddLoopbackFirewall(TableRules filter) => filter.Add("KUBE-FIREWALL", new Rule
+    {
+        Source = "!127.0.0.0/8",
+        Destination = "127.0.0.0/8",
+        Comment = "block incoming localnet connections",
+        Match = "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT",
+        Target = "DROP",
+    });
 
     private static void AddJumps(List<Jump> jumps)
     {

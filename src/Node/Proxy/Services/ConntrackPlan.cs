@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Rules;
+
 namespace MiniKube.Node.Proxy.Services;
 
 /// <summary>UDP has no connection to close: flows the kernel remembers keep going to endpoints that are gone, or to nowhere
@@ -9,7 +11,7 @@ namespace MiniKube.Node.Proxy.Services;
 public static class ConntrackPlan
 {
     public static IReadOnlyList<IReadOnlyList<string>> Between(IReadOnlyList<ServicePortState> before,
-        IReadOnlyList<ServicePortState> after)
+        IReadOnlyList<ServicePortState> after, IpFamily? family = null)
     {
         var next = after.Where(p => p.Protocol == "udp").ToDictionary(p => p.Name);
         var previous = before.Where(p => p.Protocol == "udp").ToDictionary(p => p.Name);
@@ -28,7 +30,8 @@ public static class ConntrackPlan
             if (now.NodePort > 0) deletions.Add(("--orig-port-dst", $"{now.NodePort}"));
         }
 
-        return [.. deletions.Distinct().Select(d => (string[])["-D", "-p", "udp", d.Option, d.Value])];
+        string[] command = family == IpFamily.V6 ? ["-D", "-f", "ipv6", "-p", "udp"] : ["-D", "-p", "udp"];
+        return [.. deletions.Distinct().Select(d => (string[])[.. command, d.Option, d.Value])];
     }
 
     private static HashSet<string> Addresses(ServicePortState port) =>

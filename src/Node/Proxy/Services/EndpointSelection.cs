@@ -9,12 +9,10 @@ public sealed record EndpointSelection(IReadOnlyList<EndpointInfo> Cluster, IRea
 
     public static EndpointSelection For(ServicePortState port)
     {
-        var needsCluster = !port.InternalLocal || port.IsExternallyAccessible;
-        var needsLocal = port.InternalLocal || (port.ExternalLocal && port.IsExternallyAccessible);
         var any = Usable(port.Endpoints);
         return new EndpointSelection(
-            needsCluster ? Near(any, e => e.ForNode) ?? Near(any, e => e.ForZone) ?? any : [],
-            needsLocal ? Usable([.. port.Endpoints.Where(e => e.IsLocal)]) : [],
+            port.UsesClusterEndpoints ? Near(any, e => e.ForNode) ?? Near(any, e => e.ForZone) ?? any : [],
+            port.UsesLocalEndpoints ? Usable([.. port.Endpoints.Where(e => e.IsLocal)]) : [],
             any.Count > 0);
     }
 

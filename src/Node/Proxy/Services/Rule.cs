@@ -59,7 +59,7 @@ public sealed record Rule
         if (address[0] == '!') text.Append(option); else Append(text, option);
         var bare = address.AsSpan().TrimStart('!');
         text.Append(' ').Append(bare);
-        if (!bare.Contains('/')) text.Append("/32");
+        if (!bare.Contains('/')) text.Append(bare.Contains(':') ? "/128" : "/32");
     }
 
     private static StringBuilder Append(StringBuilder text, string part)

@@ -1,9 +1,11 @@
+using MiniKube.Machinery.Api.Rules;
+
 namespace MiniKube.Node.Proxy.Services;
 
 /// <summary>The chains one table should hold, each with its rules in order.</summary>
 public sealed class TableRules
 {
-    private readonly SortedDictionary<string, List<string>> _chains = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, List<string>> _chains = new(StringComparer.Ordinal);
 
     public IEnumerable<KeyValuePair<string, List<string>>> Chains => _chains;
 
@@ -26,10 +28,14 @@ public sealed class TableRules
         Count++;
     }
 
-    /// <summary>Adds the chains of another table, none of which may be here yet.</summary>
+    /// <summary>Adds the chains of another table. Where this one has the chain too, the rules are appended.</summary>
     public void Add(TableRules others)
     {
-        foreach (var (chain, rules) in others._chains) _chains.Add(chain, rules);
+        foreach (var (chain, rules) in others._chains)
+        {
+            Declare(chain);
+            _chains[chain].AddRange(rules);
+        }
         Count += others.Count;
     }
 }
@@ -44,6 +50,23 @@ public sealed class RuleSet
 {
     /// <summary>A chain in every table. When it is gone, somebody has emptied the table.</summary>
     public const string Canary = "KUBE-PROXY-CANARY";
+
+    /// <summary>A set with nothing but the canaries.</summary>
+    public RuleSet(IpFamily family)
+    {
+        Family = family;
+        foreach (var table in (TableRules[])[Nat, Filter, Mangle]) table.Declare(Canary);
+    }
+
+    private RuleSet() => Family = IpFamily.V4;
+
+    /// <summary>No chains at all, in either family.</summary>
+    public static RuleSet Empty => new();
+
+    public IpFamily Family { get; }
+
+    /// <summary>The target that tells a client that nobody listens.</summary>
+    public string Reject => $"REJECT --reject-with {(Family == IpFamily.V4 ? "icmp" : "icmp6")}-port-unreachable";
 
     public TableRules Nat { get; } = new();
 

@@ -19,11 +19,10 @@ public readonly record struct ServicePortName(string Namespace, string Name, str
     /// <summary>Translates to one endpoint, given as <c>ip:port</c>.</summary>
     public string EndpointChain(string endpoint) => "KUBE-SEP-" + Hash(endpoint);
 
-    public int CompareTo(ServicePortName other)
-    {
-        var byName = string.CompareOrdinal(ToString(), other.ToString());
-        return byName != 0 ? byName : string.CompareOrdinal(Protocol, other.Protocol);
-    }
+    public int CompareTo(ServicePortName other) =>
+        string.CompareOrdinal(Namespace, other.Namespace) is not 0 and var byNamespace ? byNamespace
+        : string.CompareOrdinal(Name, other.Name) is not 0 and var byName ? byName
+        : string.CompareOrdinal(Port, other.Port);
 
     /// <summary><c>namespace/name:port</c>, without the port where it has no name. This is the text rules carry as comment.</summary>
     public override string ToString() => Port.Length == 0 ? $"{Namespace}/{Name}" : $"{Namespace}/{Name}:{Port}";

@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Proxy.Services;
 
-/// <summary>Everything the rules of one Service port depend on. Addresses are IPv4; lists are sorted.</summary>
+/// <summary>Everything the rules of one Service port depend on. Addresses are of one family; lists are sorted.</summary>
 public sealed record ServicePortState
 {
     public required ServicePortName Name { get; init; }
@@ -32,6 +32,12 @@ public sealed record ServicePortState
     public IReadOnlyList<EndpointInfo> Endpoints { get; init; } = [];
 
     public bool IsExternallyAccessible => NodePort > 0 || ExternalIPs.Count > 0 || LoadBalancerIPs.Count > 0;
+
+    /// <summary>Whether some of its traffic may go to the endpoints of all nodes.</summary>
+    public bool UsesClusterEndpoints => !InternalLocal || IsExternallyAccessible;
+
+    /// <summary>Whether some of its traffic must stay on this node.</summary>
+    public bool UsesLocalEndpoints => InternalLocal || (ExternalLocal && IsExternallyAccessible);
 
     public string Protocol => Name.Protocol;
 }

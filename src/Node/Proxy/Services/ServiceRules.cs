@@ -1,19 +1,36 @@
+using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Api.Rules;
+
 namespace MiniKube.Node.Proxy.Services;
 
-/// <summary>The rules of the Service ports: where each address leads, and how traffic is spread over endpoints. Pure.</summary>
+/// <summary>The rules of one Service port: where each address leads, and how traffic is spread over endpoints. Pure.</summary>
 public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCheckPort)
 {
     /// <summary>The whole desired state for these ports.</summary>
     /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
-    public static RuleSet Build(IEnumerable<ServicePortState> ports, string clusterCidr, int healthCheckPort)
+    /// <param name="known">The rules of ports from earlier calls with the same other arguments, which saves making them again.</param>
+    public static RuleSet Build(IEnumerable<ServicePortState> ports, string clusterCidr, int healthCheckPort,
+        ConditionalWeakTable<ServicePortState, RuleSet> known)
     {
-        var rules = new RuleSet();
-        BaseRules.AddTo(rules);
-        var writer = new ServiceRules(clusterCidr, rules, healthCheckPort);
-        foreach (var port in ports) writer.Add(port);
-        BaseRules.AddNodePortsJump(rules);
-        return rules;
+        var all = new RuleSet(IpFamily.Of(clusterCidr)!);
+        BaseRules.AddTo(all);
+        foreach (var own in ports.Select(port => known.GetValue(port, Of)))
+        {
+            all.Nat.Add(own.Nat);
+            all.Filter.Add(own.Filter);
+        }
+        BaseRules.AddNodePortsJump(all);
+        return all;
+
+        RuleSet Of(ServicePortState port)
+        {
+            var own = new RuleSet(all.Family);
+            new ServiceRules(clusterCidr, own, healthCheckPort).Add(port);
+            return own;
+        }
     }
+
+    private string WholeAddress => rules.Family.Address(UInt128.MaxValue).ToString();
 
     private void Add(ServicePortState port)
     {
@@ -134,10 +151,8 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
 
     private void AddBalancing(ServicePortState port, EndpointSelection selection)
     {
-        var needsCluster = !port.InternalLocal || port.IsExternallyAccessible;
-        var needsLocal = port.InternalLocal || (port.ExternalLocal && port.IsExternallyAccessible);
-        if (needsCluster) Balance(port, port.Name.ClusterChain, selection.Cluster);
-        if (needsLocal) Balance(port, port.Name.LocalChain, selection.Local);
+        if (port.UsesClusterEndpoints) Balance(port, port.Name.ClusterChain, selection.Cluster);
+        if (port.UsesLocalEndpoints) Balance(port, port.Name.LocalChain, selection.Local);
         foreach (var endpoint in selection.Reachable) AddEndpoint(port, endpoint);
     }
 
@@ -149,7 +164,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
             foreach (var endpoint in endpoints)
             {
                 var target = port.Name.EndpointChain(endpoint.Address);
-                var match = $"-m recent --rcheck --seconds {seconds} --reap --name {target} --mask 255.255.255.255 --rsource";
+                var match = $"-m recent --rcheck --seconds {seconds} --reap --name {target} --mask {WholeAddress} --rsource";
                 rules.Nat.Add(chain, new Rule { Comment = $"{port.Name} -> {endpoint.Address}", Match = match, Target = target });
             }
         }
@@ -174,7 +189,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
         {
             Protocol = port.Protocol,
             Comment = port.Name.ToString(),
-            Match = port.AffinitySeconds is null ? null : $"-m recent --set --name {chain} --mask 255.255.255.255 --rsource",
+            Match = port.AffinitySeconds is null ? null : $"-m recent --set --name {chain} --mask {WholeAddress} --rsource",
             Target = $"DNAT --to-destination {endpoint.Address}",
         });
     }
@@ -208,5 +223,5 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
     /// <summary>
     /// With no endpoint anywhere the client is told at once; with endpoints elsewhere it must not learn of this node at all.
     /// </summary>
-    private static string RefusalTarget(bool hasEndpoints) => hasEndpoints ? "DROP" : "REJECT --reject-with icmp-port-unreachable";
+    private string RefusalTarget(bool hasEndpoints) => hasEndpoints ? "DROP" : rules.Reject;
 }

@@ -1,14 +1,18 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Iptables;
+using MiniKube.Node.Proxy.Nftables;
 
-namespace MiniKube.Node.Proxy.Iptables;
+namespace MiniKube.Node.Proxy;
 
 /// <summary>The metric of the connections that this node has sent to each endpoint. The kernel counts them, because only the first packet
 /// of a connection passes the table <c>nat</c>. The counters are read when somebody asks for metrics.</summary>
-public sealed partial class EndpointConnections(ICommandRunner commands, MetricRegistry registry, TimeProvider time, ILogger log)
+public sealed partial class EndpointConnections(ProxyOptions options, ICommandRunner commands, MetricRegistry registry, TimeProvider time,
+    ILogger log)
 {
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(500);
 
@@ -33,7 +37,7 @@ public sealed partial class EndpointConnections(ICommandRunner commands, MetricR
 
         try
         {
-            Show(await commands.RequireAsync("iptables-save", ["--counters", "-t", "nat"], null, cancellationToken));
+            Show(string.Concat(await Task.WhenAll(options.Families.Select(f => ListAsync(f, cancellationToken)))));
         }
         catch (CommandException e)
         {
@@ -46,6 +50,10 @@ public sealed partial class EndpointConnections(ICommandRunner commands, MetricR
         }
     }
 
+    private Task<string> ListAsync(IpFamily family, CancellationToken cancellationToken) => options.UsesNftables
+        ? commands.RequireAsync("nft", ["--terse", "list table " + NftRules.TableOf(family)], null, cancellationToken)
+        : commands.RequireAsync(ProcessIptables.ProgramOf(family) + "-save", ["--counters", "-t", "nat"], null, cancellationToken);
+
     private void Show(string table)
     {
         var counts = EndpointRule().Matches(table).GroupBy(m => m.Groups["endpoint"].Value)
@@ -55,6 +63,7 @@ public sealed partial class EndpointConnections(ICommandRunner commands, MetricR
         _endpoints = counts.Keys;
     }
 
-    [GeneratedRegex(@"^\[(?<packets>\d+):\d+\] -A KUBE-SEP-.* -j DNAT --to-destination (?<endpoint>\S+)$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\[(?<packets>\d+):\d+\] -A KUBE-SEP-.* -j DNAT --to-destination (?<endpoint>\S+)$"
+        + @"|counter packets (?<packets>\d+) bytes \d+ dnat to (?<endpoint>\S+)$", RegexOptions.Multiline)]
     private static partial Regex EndpointRule();
 }

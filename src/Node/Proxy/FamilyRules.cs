@@ -1,0 +1,49 @@
+using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Iptables;
+using MiniKube.Node.Proxy.LoadBalancers;
+using MiniKube.Node.Proxy.Nftables;
+using MiniKube.Node.Proxy.Services;
+
+namespace MiniKube.Node.Proxy;
+
+/// <summary>Writes the rules of one address family. Those of Services go to iptables or to nftables. Those of the pod network are in
+/// iptables in either mode. Whatever the other mode has left is removed. Not for concurrent use.</summary>
+/// <param name="clusterCidr">The network of all pods in this family.</param>
+public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands)
+{
+    private readonly IptablesSync _iptables = new(new ProcessIptables(commands, IpFamily.Of(clusterCidr)), ["filter", "nat"]);
+    private readonly NftablesSync _nftables = new(commands, NftRules.TableOf(IpFamily.Of(clusterCidr)!));
+    private readonly NftRules _nftRules = new(clusterCidr);
+    private readonly ConditionalWeakTable<ServicePortState, RuleSet> _rulesOfPort = [];
+    private bool _isFirstWrite = true;
+
+    public IpFamily Family { get; } = IpFamily.Of(clusterCidr)!;
+
+    public string ClusterCidr => clusterCidr;
+
+    public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
+
+    /// <param name="answered">The load balancer addresses for which this node answers.</param>
+    /// <param name="addPodNetwork">Adds the rules that do not depend on Services.</param>
+    /// <returns>The number of chains that had to be written or removed.</returns>
+    /// <exception cref="CommandException">The kernel refused.</exception>
+    public async Task<int> ApplyAsync(IReadOnlyList<ServicePortState> ports, IReadOnlyList<string> answered, int healthCheckPort,
+        Action<RuleSet> addPodNetwork, CancellationToken cancellationToken)
+    {
+        var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
+        addPodNetwork(rules);
+        var changed = 0;
+        if (usesNftables) changed = await _nftables.ApplyAsync(_nftRules.Build(ports, healthCheckPort, answered), cancellationToken);
+        else AnsweredAddresses.AddRules(rules, answered);
+        changed += await _iptables.ApplyAsync(rules, cancellationToken);
+        if (_isFirstWrite && !usesNftables) await _nftables.RemoveAsync(cancellationToken);
+        _isFirstWrite = false;
+        return changed;
+    }
+
+    /// <summary>Whether somebody else has emptied a table. The next write then starts from what the kernel holds.</summary>
+    public async Task<bool> LostRulesAsync(CancellationToken cancellationToken) =>
+        await _iptables.LostRulesAsync(cancellationToken) | await _nftables.LostRulesAsync(cancellationToken);
+}

@@ -1,0 +1,123 @@
+using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Node.Proxy.Services;
+
+namespace MiniKube.Node.Proxy.Nftables;
+
+/// <summary>The rules of the Service ports for nftables. They do what <see cref="ServiceRules"/> do, but the port of a new connection is
+/// found with one lookup in a map, however many Services there are. Pure.</summary>
+/// <param name="clusterCidr">The network of all pods in one family.</param>
+public sealed class NftRules(string clusterCidr)
+{
+    private const string MasqueradeBit = "0x4000";
+    private const string Masquerade = $"meta mark set meta mark | {MasqueradeBit}";
+
+    private readonly IpFamily _family = IpFamily.Of(clusterCidr)!;
+
+    /// <summary>The rules of a port are made once, so that a change of one Service costs little however many there are.</summary>
+    private readonly ConditionalWeakTable<ServicePortState, PortRules> _ofPort = [];
+
+    private sealed record PortRules(NftTable Internal, NftTable External);
+
+    private string Ip => _family == IpFamily.V4 ? "ip" : "ip6";
+
+    private string AddressType => _family == IpFamily.V4 ? "ipv4_addr" : "ipv6_addr";
+
+    public static string TableOf(IpFamily family) => family == IpFamily.V4 ? "ip kube-proxy" : "ip6 kube-proxy";
+
+    /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
+    /// <param name="answered">The load balancer addresses for which this node answers.</param>
+    public NftTable Build(IEnumerable<ServicePortState> ports, int healthCheckPort, IEnumerable<string> answered)
+    {
+        var table = Base(healthCheckPort);
+        foreach (var address in answered) table.AddElement("load-balancer-ips", address);
+        var all = ports.Select(port => _ofPort.GetValue(port, p => new PortRules(Internal(p), External(p)))).ToList();
+        // Cluster IPs come first, so that nobody can take them over by naming them as external addresses.
+        foreach (var part in all.Select(p => p.Internal).Concat(all.Select(p => p.External))) table.Add(part);
+        return table;
+    }
+
+    private NftTable Base(int healthCheckPort)
+    {
+        var (table, loopback) = (new NftTable(TableOf(_family)), _family == IpFamily.V4 ? "127.0.0.0/8" : "::1");
+        table.Declare("map", "service-ips", $"type {AddressType} . inet_proto . inet_service : verdict");
+        table.Declare("map", "service-nodeports", "type inet_proto . inet_service : verdict");
+        table.Declare("set", "load-balancer-ips", $"type {AddressType}");
+        table.Declare("set", "hairpins", $"type {AddressType} . {AddressType}");
+        table.AddChain("services",
+            $"{Ip} daddr . meta l4proto . th dport vmap @service-ips",
+            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
+            $"{Ip} daddr @load-balancer-ips meta l4proto {{ tcp, udp }} reject");
+        table.AddChain("health-check", $"meta l4proto tcp redirect to :{healthCheckPort}");
+        table.AddHook("nat-prerouting", "type nat hook prerouting priority -100", "jump services");
+        table.AddHook("nat-output", "type nat hook output priority -100", "jump services");
+        // A pod that reaches itself through its Service must see another sender than itself.
+        table.AddHook("nat-postrouting", "type nat hook postrouting priority 100",
+            $"ct status dnat {Ip} saddr . {Ip} daddr @hairpins {Masquerade}",
+            $"meta mark & {MasqueradeBit} != 0 meta mark set meta mark ^ {MasqueradeBit} masquerade fully-random");
+        // Packets that conntrack cannot place would leave untranslated and reset the connection they belong to.
+        table.AddHook("filter-forward", "type filter hook forward priority -110", "ct state invalid drop");
+        return table;
+    }
+
+    private NftTable Internal(ServicePortState port)
+    {
+        var (table, selection) = (new NftTable(TableOf(_family)), EndpointSelection.For(port));
+        if (port.UsesClusterEndpoints) Balance(table, port, "service", selection.Cluster, selection.HasAny);
+        if (port.UsesLocalEndpoints) Balance(table, port, "local", selection.Local, selection.HasAny);
+        table.AddElement("service-ips", Key(port, port.ClusterIP), "goto " + Chain(port.InternalLocal ? "local" : "service", port));
+        // An endpoint that was written by hand can be a pod of this node without saying so.
+        foreach (var endpoint in selection.Reachable) table.AddElement("hairpins", $"{endpoint.Ip} . {endpoint.Ip}");
+        return table;
+    }
+
+    /// <summary>Policy Cluster hides the client so that the answer returns through this node. Policy Local keeps it, except for pods and
+    /// the node itself, which may use any endpoint.</summary>
+    private NftTable External(ServicePortState port)
+    {
+        var table = new NftTable(TableOf(_family));
+        if (port.HealthCheckNodePort > 0) table.AddElement("service-nodeports", $"tcp . {port.HealthCheckNodePort}", "goto health-check");
+        if (!port.IsExternallyAccessible) return table;
+        var cluster = "goto " + Chain("service", port);
+        var external = table.AddChain(Chain("external", port), !port.ExternalLocal
+            ? [$"{Masquerade} {cluster}"]
+            : [$"{Ip} saddr {clusterCidr} {cluster}", $"fib saddr type local {Masquerade} {cluster}", "goto " + Chain("local", port)]);
+        var balancer = port.SourceRanges.Count == 0 ? external
+            : table.AddChain(Chain("firewall", port), [.. port.SourceRanges.Select(r => $"{Ip} saddr {r} {external}"), "drop"]);
+        foreach (var ip in port.ExternalIPs) table.AddElement("service-ips", Key(port, ip), external);
+        foreach (var ip in port.LoadBalancerIPs) table.AddElement("service-ips", Key(port, ip), balancer);
+        if (port.NodePort > 0) table.AddElement("service-nodeports", $"{port.Protocol} . {port.NodePort}", external);
+        return table;
+    }
+
+    /// <summary>With no endpoint anywhere, the client is told at once. With endpoints elsewhere, it must not learn of this node.</summary>
+    private void Balance(NftTable table, ServicePortState port, string kind, IReadOnlyList<EndpointInfo> endpoints, bool hasAny)
+    {
+        // Traffic from outside the pod network is masqueraded, so that replies return through this node.
+        List<string> rules = [$"{Ip} daddr {port.ClusterIP} {Ip} saddr != {clusterCidr} {Masquerade}"];
+        if (port.AffinitySeconds is not null)
+            rules.AddRange(endpoints.Select(e => $"{Ip} saddr @{AffinitySet(port, e)} {Target(table, port, e)}"));
+        rules.AddRange(endpoints.Select((e, i) =>
+            i < endpoints.Count - 1 ? $"numgen random mod {endpoints.Count - i} == 0 {Target(table, port, e)}" : Target(table, port, e)));
+        table.AddChain(Chain(kind, port), endpoints.Count > 0 ? rules : [hasAny ? "drop" : "reject"]);
+    }
+
+    /// <summary>An endpoint that remembers its clients has a chain. If its set is full, only that rule fails, and the next one is reached.
+    /// </summary>
+    private string Target(NftTable table, ServicePortState port, EndpointInfo endpoint)
+    {
+        var translation = $"meta l4proto {port.Protocol} counter dnat to {endpoint.Address}";
+        if (port.AffinitySeconds is not { } seconds) return translation;
+        var set = AffinitySet(port, endpoint);
+        table.Declare("set", set, $"type {AddressType}; flags dynamic,timeout; timeout {seconds}s; size 65535");
+        return table.AddChain("endpoint-" + set, $"update @{set} {{ {Ip} saddr }}", translation);
+    }
+
+    private static string AffinitySet(ServicePortState port, EndpointInfo endpoint) =>
+        "affinity-" + ChainName.Hash($"{port.Name}/{port.Protocol}/{endpoint.Address}/{port.AffinitySeconds}");
+
+    private static string Chain(string kind, ServicePortState port) =>
+        $"{kind}-{port.Name.Namespace}/{port.Name.Name}/{port.Protocol}/{port.Name.Port}".TrimEnd('/');
+
+    private static string Key(ServicePortState port, string ip) => $"{ip} . {port.Protocol} . {port.Port}";
+}
