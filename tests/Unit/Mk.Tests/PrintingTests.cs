@@ -43,7 +43,7 @@ public sealed class PrintingTests
     [Fact]
     public void Yaml_sorts_keys_and_quotes_what_would_read_as_something_else()
     {
-        var yaml = YamlText.Format(
+        var yaml = PrettyJson.Yaml(
             JsonNode.Parse(
                 """{"b": "true", "a": [{"num": 1, "s": "x"}], "c": "1.5", "d": {}, "e": "two\nlines\n", "f": "plain", "g": null, "h": "2026-01-01"}""")!);
         Assert.Equal("a:\n- num: 1\n  s: x\nb: \"true\"\nc: \"1.5\"\nd: {}\ne: |\n  two\n  lines\nf: plain\ng: null\nh: \"2026-01-01\"\n",

@@ -50,7 +50,7 @@ public static class OutputOption
             return name switch
             {
                 "json" => PrettyJson.Format(document) + "\n",
-                "yaml" => YamlText.Format(document),
+                "yaml" => PrettyJson.Yaml(document),
                 "name" => string.Concat(Items(document).Select(o => typeOf(o).Named((string)o["metadata"]!["name"]!) + "\n")),
                 "jsonpath" => JsonPathTemplate.Parse(argument).Render(document),
                 "jsonpath-file" => JsonPathTemplate.Parse(File.ReadAllText(argument)).Render(document),

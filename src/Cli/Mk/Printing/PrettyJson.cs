@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.Cli.Mk.Printing;
 
@@ -12,6 +13,9 @@ public static class PrettyJson
     private static readonly JsonSerializerOptions Indented = new(Compact) { WriteIndented = true, IndentSize = 4 };
 
     public static string Format(JsonNode node) => Sorted(node)!.ToJsonString(Indented);
+
+    /// <summary>The same as YAML.</summary>
+    public static string Yaml(JsonNode node) => YamlText.From(System.Text.Encoding.UTF8.GetBytes(Sorted(node)!.ToJsonString(Compact)));
 
     /// <summary>A copy with the members of every object in ordinal order.</summary>
     public static JsonNode? Sorted(JsonNode? node) => node switch

@@ -10,6 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.ApiServer.Tests.Http;
 

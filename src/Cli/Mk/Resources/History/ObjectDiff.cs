@@ -28,7 +28,7 @@ public sealed record ObjectDiff(string Namespace, string Name, JsonObject? Befor
     public string Unified(string before, string after) =>
         UnidiffRenderer.GenerateUnidiff(Yaml(Before), Yaml(After), before, after, ignoreWhitespace: false);
 
-    private static string Yaml(JsonObject? item) => item is null ? "" : YamlText.Format(item).TrimEnd('\n');
+    private static string Yaml(JsonObject? item) => item is null ? "" : PrettyJson.Yaml(item).TrimEnd('\n');
 
     private static (string Namespace, string Name) KeyOf(JsonObject item) =>
         ((string?)item["metadata"]?["namespace"] ?? "", (string?)item["metadata"]?["name"] ?? "");

@@ -6,6 +6,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 
@@ -20,7 +21,7 @@ public static class BodyWriter
         if (!format.Protobuf)
             AuditedRequest.Of(http)?.SetResponse(json);
         if (format.Yaml)
-            json = YamlText.From(json);
+            json = System.Text.Encoding.UTF8.GetBytes(YamlText.From(json));
         else if (format.Pretty)
             json = Indent(json);
         HttpResponse response = http.Response;

@@ -1,16 +1,14 @@
-using System.Text;
 using System.Text.Json;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
-namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
+namespace MiniKube.Machinery.Api.Schema.Yaml;
 
-/// <summary>JSON as YAML.</summary>
-internal static class YamlText
+/// <summary>JSON as YAML in the form of Kubernetes: lists are not indented, and text has quotes only where it needs them.</summary>
+public static partial class YamlText
 {
-    public static byte[] From(ReadOnlyMemory<byte> json)
+    public static string From(ReadOnlyMemory<byte> json)
     {
         using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
         var text = new StringWriter();
@@ -21,7 +19,7 @@ internal static class YamlText
         Write(emitter, document.RootElement);
         emitter.Emit(new DocumentEnd(isImplicit: true));
         emitter.Emit(new StreamEnd());
-        return Encoding.UTF8.GetBytes(text.ToString());
+        return text.ToString();
     }
 
     private static void Write(Emitter emitter, JsonElement value)
@@ -55,7 +53,12 @@ internal static class YamlText
     private static void WriteString(Emitter emitter, string text)
     {
         ScalarStyle style = text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
-            : text.Length == 0 || YamlScalars.LooksTyped(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
+            : YamlScalars.LooksTyped(text) || !ReadsAsText().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, text, style, isPlainImplicit: true, isQuotedImplicit: true));
     }
+
+    /// <summary>Text that no YAML reader takes for a number, a truth value, a date or null.</summary>
+    [GeneratedRegex(
+        @"^(?!(?i:true|false|yes|no|on|off|y|n|null|~|\.inf|\.nan)$)(?!(?!\.$)[-+.0-9][0-9_.,:xobeE+\-]*$)(?!\d{4}-\d\d-\d\d).+$")]
+    private static partial Regex ReadsAsText();
 }
