@@ -1,50 +1,35 @@
+using System.Globalization;
 using MiniKube.Machinery.Hosting.Options;
 using YamlDotNet.RepresentationModel;
 
 namespace MiniKube.Node.Kubelet;
 
-/// <summary>The fields of a KubeletConfiguration file that this kubelet supports. It ignores other fields, because the file may
-/// have been written for another release.</summary>
-public sealed record KubeletConfiguration
+/// <summary>A KubeletConfiguration file. Each field is honoured, or refused by name.</summary>
+public sealed class KubeletConfiguration
 {
-    public IReadOnlyList<string>? ClusterDns { get; init; }
+    /// <summary>Fields of which this kubelet has one value only.</summary>
+    private static readonly Dictionary<string, string> Fixed = new(StringComparer.Ordinal)
+    {
+        ["apiVersion"] = "kubelet.config.k8s.io/v1beta1",
+        ["kind"] = "KubeletConfiguration",
+        ["authentication.anonymous.enabled"] = "false",
+        ["authentication.webhook.enabled"] = "true",
+        ["authorization.mode"] = "Webhook",
+        ["cgroupDriver"] = "cgroupfs",
+        ["cgroupsPerQOS"] = "true",
+        ["cpuManagerPolicy"] = "none",
+        ["failSwapOn"] = "false",
+        ["serializeImagePulls"] = "false",
+    };
 
-    public string? ClusterDomain { get; init; }
+    /// <summary>kubeadm writes these for fields that are not set.</summary>
+    private static readonly string[] Unset = ["", "0", "0s", "null"];
 
-    public int? Port { get; init; }
+    private readonly YamlMappingNode _root = [];
+    private readonly HashSet<string> _read = new(StringComparer.Ordinal);
 
-    public int? MaxPods { get; init; }
-
-    public int? PodPidsLimit { get; init; }
-
-    public TimeSpan? NodeStatusUpdateFrequency { get; init; }
-
-    public string? StaticPodPath { get; init; }
-
-    public string? CgroupRoot { get; init; }
-
-    public string? RuntimeEndpoint { get; init; }
-
-    public string? TlsCertFile { get; init; }
-
-    public string? TlsKeyFile { get; init; }
-
-    public bool? RotateCertificates { get; init; }
-
-    public bool? ServerTlsBootstrap { get; init; }
-
-    public string? ClientCaFile { get; init; }
-
-    public string? PodLogsDir { get; init; }
-
-    public string? ContainerLogMaxSize { get; init; }
-
-    public int? ContainerLogMaxFiles { get; init; }
-
-    public IReadOnlyDictionary<string, string>? EvictionHard { get; init; }
-
-    /// <exception cref="FormatException">The text is not a KubeletConfiguration, or a field has the wrong type.</exception>
-    public static KubeletConfiguration Parse(string yaml)
+    /// <exception cref="FormatException">The text is not YAML.</exception>
+    public KubeletConfiguration(string yaml)
     {
         var stream = new YamlStream();
         try
@@ -55,51 +40,86 @@ public sealed record KubeletConfiguration
         {
             throw new FormatException($"invalid YAML: {e.Message}", e);
         }
-        if (stream.Documents.Count == 0 || stream.Documents[0].RootNode is not YamlMappingNode root)
-            throw new FormatException("no KubeletConfiguration in the file");
-        if (Text(root, "kind") is { } kind && kind != "KubeletConfiguration")
-            throw new FormatException($"no kind \"{kind}\" is registered for a kubelet's configuration");
-        var x509 = Map(Map(root, "authentication"), "x509");
-        return new KubeletConfiguration
-        {
-            ClusterDns = root.Children.TryGetValue("clusterDNS", out var dns) && dns is YamlSequenceNode list
-                ? [.. list.Select(n => n.ToString())]
-                : null,
-            ClusterDomain = Text(root, "clusterDomain"),
-            Port = Number(root, "port"),
-            MaxPods = Number(root, "maxPods"),
-            PodPidsLimit = Number(root, "podPidsLimit"),
-            NodeStatusUpdateFrequency = Span(root, "nodeStatusUpdateFrequency"),
-            StaticPodPath = Text(root, "staticPodPath"),
-            CgroupRoot = Text(root, "cgroupRoot"),
-            RuntimeEndpoint = Text(root, "containerRuntimeEndpoint"),
-            TlsCertFile = Text(root, "tlsCertFile"),
-            TlsKeyFile = Text(root, "tlsPrivateKeyFile"),
-            RotateCertificates = Flag(root, "rotateCertificates"),
-            ServerTlsBootstrap = Flag(root, "serverTLSBootstrap"),
-            ClientCaFile = Text(x509, "clientCAFile"),
-            PodLogsDir = Text(root, "podLogsDir"),
-            ContainerLogMaxSize = Text(root, "containerLogMaxSize"),
-            ContainerLogMaxFiles = Number(root, "containerLogMaxFiles"),
-            EvictionHard = Map(root, "evictionHard")?.Children.ToDictionary(p => p.Key.ToString(), p => p.Value.ToString()),
-        };
+        if (stream.Documents.Count > 0)
+            _root = stream.Documents[0].RootNode as YamlMappingNode ?? throw new FormatException("no KubeletConfiguration in the file");
     }
 
-    private static YamlMappingNode? Map(YamlMappingNode? node, string name) =>
-        node is not null && node.Children.TryGetValue(name, out var value) ? value as YamlMappingNode : null;
+    /// <summary>The options with the values of the file where no flag is given.</summary>
+    /// <exception cref="FormatException">A field has the wrong type, or asks for something that this kubelet does not do.</exception>
+    public KubeletOptions Complete(KubeletOptions flags)
+    {
+        var options = flags with
+        {
+            RuntimeEndpoint = Or(flags.RuntimeEndpoint, Text("containerRuntimeEndpoint")),
+            PodLogsDir = Or(flags.PodLogsDir, Text("podLogsDir")),
+            CgroupRoot = Or(flags.CgroupRoot, Text("cgroupRoot")),
+            RegisterNode = Or(flags.RegisterNode, Flag("registerNode")),
+            TlsCertFile = Or(flags.TlsCertFile, Text("tlsCertFile")),
+            TlsKeyFile = Or(flags.TlsKeyFile, Text("tlsPrivateKeyFile")),
+            ClientCaFile = Or(flags.ClientCaFile, Text("authentication.x509.clientCAFile")),
+            RotateCertificates = Or(flags.RotateCertificates, Flag("rotateCertificates")),
+            RotateServerCertificates = Or(flags.RotateServerCertificates, Flag("serverTLSBootstrap")),
+            Address = Or(flags.Address, Text("address")),
+            Port = Or(flags.Port, Number("port")),
+            HealthzAddress = Or(flags.HealthzAddress, Text("healthzBindAddress")),
+            HealthzPort = Or(flags.HealthzPort, Number("healthzPort")),
+            ClusterDns = Or(flags.ClusterDns, List("clusterDNS")),
+            ClusterDomain = Or(flags.ClusterDomain, Text("clusterDomain")),
+            ResolvConf = Or(flags.ResolvConf, Text("resolvConf")),
+            MaxPods = Or(flags.MaxPods, Number("maxPods")),
+            PodMaxPids = Or(flags.PodMaxPids, Number("podPidsLimit")),
+            NodeStatusUpdateFrequency = Or(flags.NodeStatusUpdateFrequency, Span("nodeStatusUpdateFrequency")),
+            PodManifestPath = Or(flags.PodManifestPath, Text("staticPodPath")),
+            ContainerLogMaxSize = Or(flags.ContainerLogMaxSize, Text("containerLogMaxSize")),
+            ContainerLogMaxFiles = Or(flags.ContainerLogMaxFiles, Number("containerLogMaxFiles")),
+            ShutdownGracePeriod = Or(flags.ShutdownGracePeriod, Span("shutdownGracePeriod")),
+            ShutdownGracePeriodCriticalPods = Or(flags.ShutdownGracePeriodCriticalPods, Span("shutdownGracePeriodCriticalPods")),
+            EvictionHard = Or(flags.EvictionHard, Pairs("evictionHard", '<')),
+        };
+        return Unread(_root, "").ToList() is { Count: > 0 } problems ? throw new FormatException(string.Join("; ", problems)) : options;
+    }
 
-    private static string? Text(YamlMappingNode? node, string name) =>
-        node is not null && node.Children.TryGetValue(name, out var value) && value is YamlScalarNode { Value: { Length: > 0 } text }
-            ? text
-            : null;
+    /// <summary>Unlike <c>??</c>, this reads the field in any case, so that it does not count as unknown.</summary>
+    private static T Or<T>(T flag, T field) => flag ?? field;
 
-    private static int? Number(YamlMappingNode node, string name) => Text(node, name) is not { } text ? null
-        : int.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var number) ? number
-        : throw new FormatException($"{name}: \"{text}\" is not a number");
+    /// <param name="path">Nested fields are separated by dots.</param>
+    private string? Text(string path) => Find<YamlScalarNode>(path, "a value")?.Value is { Length: > 0 } text ? text : null;
 
-    private static bool? Flag(YamlMappingNode node, string name) => Text(node, name) is not { } text ? null
-        : bool.TryParse(text, out var flag) ? flag : throw new FormatException($"{name}: \"{text}\" is not true or false");
+    private string[]? List(string path) => Find<YamlSequenceNode>(path, "a list")?.Select(item => item.ToString()).ToArray();
 
-    private static TimeSpan? Span(YamlMappingNode node, string name) => Text(node, name) is not { } text ? null
-        : GoDuration.TryParse(text, out var span) ? span : throw new FormatException($"{name}: \"{text}\" is not a duration");
+    /// <summary>The entries of a map, each as its key, the separator and its value.</summary>
+    private string[]? Pairs(string path, char separator) =>
+        Find<YamlMappingNode>(path, "a map")?.Select(entry => $"{entry.Key}{separator}{entry.Value}").ToArray();
+
+    private int? Number(string path) => Text(path) is not { } text ? null
+        : int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : throw Wrong(path, text, "a number");
+
+    private bool? Flag(string path) => Text(path) is not { } text ? null
+        : bool.TryParse(text, out var flag) ? flag : throw Wrong(path, text, "true or false");
+
+    /// <summary>Null for zero, too.</summary>
+    private TimeSpan? Span(string path) => Text(path) is not { } text || Unset.Contains(text) ? null
+        : GoDuration.TryParse(text, out var span) ? span : throw Wrong(path, text, "a duration");
+
+    private IEnumerable<string> Unread(YamlNode node, string path) => node switch
+    {
+        _ when _read.Contains(path) => [],
+        YamlMappingNode fields => fields.SelectMany(field => Unread(field.Value, $"{path}.{field.Key}".TrimStart('.'))),
+        YamlSequenceNode { Children.Count: 0 } => [],
+        YamlScalarNode { Value: var value } when Unset.Contains(value) || value == Fixed.GetValueOrDefault(path) => [],
+        _ => [Fixed.TryGetValue(path, out var only) ? $"{path} must be {only}" : $"{path} is not supported"],
+    };
+
+    private T? Find<T>(string path, string what)
+        where T : YamlNode
+    {
+        _read.Add(path);
+        YamlNode? node = _root;
+        foreach (var name in path.Split('.'))
+            node = node is YamlMappingNode map && map.Children.TryGetValue(name, out var child) ? child : null;
+        return node is null or YamlScalarNode { Value: "" or "null" } ? null
+            : node as T ?? throw new FormatException($"{path} must be {what}");
+    }
+
+    private static FormatException Wrong(string path, string text, string what) => new($"{path}: \"{text}\" is not {what}");
 }

@@ -75,6 +75,12 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "static pod {File}: {Problem}")]
     public static partial void StaticPodInvalid(this ILogger log, string file, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write mirror pods: {Problem}")]
+    public static partial void MirrorPodsFailed(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Information, Message = "the node is shutting down; its pods have {Seconds} seconds to end")]
+    public static partial void ShuttingDown(this ILogger log, double seconds);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "{Object}: {Type} {Reason}: {Message}")]
     public static partial void EventRecorded(this ILogger log, string @object, string type, string reason, string message);
 

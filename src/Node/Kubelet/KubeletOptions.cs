@@ -29,8 +29,8 @@ public sealed record KubeletOptions
     [Flag("pod-logs-dir", "Directory for the logs of pods. The default is /var/log/pods, or a directory in --root-dir if that is set.")]
     public string? PodLogsDir { get; init; }
 
-    [Flag("register-node", "Register the node with the API server.")]
-    public bool RegisterNode { get; init; } = true;
+    [Flag("register-node", "Register the node with the API server. The default is true.")]
+    public bool? RegisterNode { get; init; }
 
     [Flag("node-labels", "Labels to add when registering the node: key=value,…")]
     public string[] NodeLabels { get; init; } = [];
@@ -61,17 +61,17 @@ public sealed record KubeletOptions
     [Flag("client-ca-file", "File with the authorities whose clients may use the kubelet's port.")]
     public string? ClientCaFile { get; init; }
 
-    [Flag("address", "The IP address on which to serve.")]
-    public string Address { get; init; } = "0.0.0.0";
+    [Flag("address", "The IP address on which to serve. The default is 0.0.0.0.")]
+    public string? Address { get; init; }
 
     [Flag("port", "The port on which to serve.")]
     public int? Port { get; init; }
 
-    [Flag("healthz-bind-address", "The IP address on which to serve health without TLS.")]
-    public string HealthzAddress { get; init; } = "127.0.0.1";
+    [Flag("healthz-bind-address", "The IP address on which to serve health without TLS. The default is 127.0.0.1.")]
+    public string? HealthzAddress { get; init; }
 
-    [Flag("healthz-port", "The port on which to serve health without TLS. 0 disables it.")]
-    public int HealthzPort { get; init; } = 10248;
+    [Flag("healthz-port", "The port on which to serve health without TLS. The default is 10248, and 0 disables it.")]
+    public int? HealthzPort { get; init; }
 
     [Flag("cluster-dns", "DNS servers of pods with dnsPolicy ClusterFirst.")]
     public string[]? ClusterDns { get; init; }
@@ -79,8 +79,8 @@ public sealed record KubeletOptions
     [Flag("cluster-domain", "Domain of the cluster, which containers search.")]
     public string? ClusterDomain { get; init; }
 
-    [Flag("resolv-conf", "Resolver configuration file of pods with dnsPolicy Default.")]
-    public string ResolvConf { get; init; } = "/etc/resolv.conf";
+    [Flag("resolv-conf", "Resolver configuration file of pods with dnsPolicy Default. The default is /etc/resolv.conf.")]
+    public string? ResolvConf { get; init; }
 
     [Flag("max-pods", "Number of pods that can run on this node.")]
     public int? MaxPods { get; init; }
@@ -108,4 +108,10 @@ public sealed record KubeletOptions
 
     [Flag("container-log-max-files", "The number of log files that are kept for a container.")]
     public int? ContainerLogMaxFiles { get; init; }
+
+    [Flag("shutdown-grace-period", "How long pods have to end when the kubelet receives SIGPWR, which says that the node shuts down.")]
+    public TimeSpan? ShutdownGracePeriod { get; init; }
+
+    [Flag("shutdown-grace-period-critical-pods", "The part of --shutdown-grace-period that is reserved for critical pods.")]
+    public TimeSpan? ShutdownGracePeriodCriticalPods { get; init; }
 }

@@ -64,7 +64,8 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         _parts.LimitPods();
         _volumes.Prepare();
-        _pods.Start(cancellationToken);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        _pods.Start(stop.Token);
         var cidr = new PodCidrLoop(_parts.Runtime, _agent.Wake, _parts.Time, _parts.Log);
         WatchNode(cidr);
         _source.Register();
@@ -86,8 +87,9 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
-            .Add("server", Server(certificates).RunAsync).AddTask("static pods", StaticPods().RunAsync)
-            .RunAsync(cancellationToken);
+            .Add("server", Server(certificates).RunAsync).AddTask("static pods", RunStaticPodsAsync)
+            .RunAsync("shutdown", ShutDownAsync, cancellationToken);
+        await stop.CancelAsync();
         await _pods.DrainAsync();
     }
 
@@ -188,8 +190,23 @@ public sealed class KubeletProcess : IAsyncDisposable
     private RuntimeEventLoop RuntimeEvents() =>
         new(new ContainerdEvents(_parts.Channel, _parts.Time), _parts.Runtime, _pods, _parts.Time, _parts.Log);
 
-    private StaticPodSource StaticPods() =>
-        new(_parts.Settings.StaticPodPath, _parts.Settings.NodeName, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+    private Task RunStaticPodsAsync(CancellationToken cancellationToken)
+    {
+        if (string.IsNullOrEmpty(_parts.Settings.StaticPodPath)) return Task.CompletedTask;
+        var source = new StaticPodSource(_parts.Settings.StaticPodPath, _parts.Settings.NodeName, _pods, _parts.Time, _parts.Log);
+        var mirrors = new MirrorPods(source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+        return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync).RunAsync(cancellationToken);
+    }
+
+    /// <summary>Returns when the node has been told to shut down, and its pods have ended.</summary>
+    private async Task ShutDownAsync(CancellationToken cancellationToken)
+    {
+        await NodeShutdown.WaitForSignalAsync(cancellationToken);
+        _parts.Log.ShuttingDown(_parts.Settings.ShutdownGrace.TotalSeconds);
+        _agent.BeginShutdown();
+        await new NodeShutdown(_pods, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time)
+            .EndPodsAsync(cancellationToken);
+    }
 
     private CleanupLoop Cleanup(Task podsKnown) => new(
         new OrphanCollector(_pods, _parts.Runtime, _volumes, _parts.Cgroups, _parts.Paths, _parts.Settings.CgroupRoot, _parts.Log),

@@ -81,61 +81,75 @@ public sealed record KubeletSettings
 
     public int LogMaxFiles { get; init; }
 
+    /// <summary>How long pods have to end when the node shuts down.</summary>
+    public TimeSpan ShutdownGrace { get; init; }
+
+    /// <summary>The last part of that time, which belongs to critical pods.</summary>
+    public TimeSpan ShutdownCriticalGrace { get; init; }
+
     /// <exception cref="FlagException">A value that no kubelet takes; the message is what the user sees.</exception>
     public static KubeletSettings From(KubeletOptions flags, string machineName)
     {
-        var file = ReadFile(flags.Config);
-        var name = (flags.HostnameOverride is { Length: > 0 } n ? n : machineName).ToLowerInvariant();
         if (flags.Kubeconfig.Length == 0) throw new FlagException("--kubeconfig is required");
-        SecureServingFlags.CheckPair(flags.TlsCertFile ?? file.TlsCertFile, flags.TlsKeyFile ?? file.TlsKeyFile);
+        var settings = Of(WithFile(flags), machineName);
+        SecureServingFlags.CheckPair(settings.TlsCertFile, settings.TlsKeyFile);
+        return settings.ShutdownCriticalGrace <= settings.ShutdownGrace && settings.ShutdownCriticalGrace >= TimeSpan.Zero
+            ? settings
+            : throw new FlagException("shutdownGracePeriodCriticalPods must be between 0 and shutdownGracePeriod");
+    }
+
+    private static KubeletSettings Of(KubeletOptions flags, string machineName)
+    {
         var root = flags.RootDir.TrimEnd('/');
         return new KubeletSettings
         {
-            NodeName = name,
+            NodeName = (flags.HostnameOverride is { Length: > 0 } name ? name : machineName).ToLowerInvariant(),
             Kubeconfig = flags.Kubeconfig,
             RootDir = root,
-            RuntimeEndpoint = flags.RuntimeEndpoint ?? file.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
-            LogRoot = flags.PodLogsDir ?? file.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
-            CgroupRoot = flags.CgroupRoot ?? file.CgroupRoot ?? "/",
+            RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
+            LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
+            CgroupRoot = flags.CgroupRoot ?? "/",
             NodeAddresses = flags.NodeIp,
-            RegisterNode = flags.RegisterNode,
+            RegisterNode = flags.RegisterNode ?? true,
             Labels = NodeFlags.Labels(flags.NodeLabels),
             Taints = NodeFlags.Taints(flags.RegisterWithTaints),
-            TlsCertFile = flags.TlsCertFile ?? file.TlsCertFile,
-            TlsKeyFile = flags.TlsKeyFile ?? file.TlsKeyFile,
-            ClientCaFile = flags.ClientCaFile ?? file.ClientCaFile,
+            TlsCertFile = flags.TlsCertFile,
+            TlsKeyFile = flags.TlsKeyFile,
+            ClientCaFile = flags.ClientCaFile,
             CertDirectory = flags.CertDir ?? Path.Combine(root, "pki"),
             BootstrapKubeconfig = flags.BootstrapKubeconfig,
-            RotateCertificates = flags.RotateCertificates ?? file.RotateCertificates ?? false,
-            ServerTlsBootstrap = flags.RotateServerCertificates ?? file.ServerTlsBootstrap ?? false,
-            Address = flags.Address,
-            Port = flags.Port ?? file.Port ?? 10250,
-            HealthzAddress = flags.HealthzAddress,
-            HealthzPort = flags.HealthzPort,
-            ClusterDns = flags.ClusterDns ?? file.ClusterDns ?? [],
-            ClusterDomain = flags.ClusterDomain ?? file.ClusterDomain ?? "cluster.local",
-            ResolvConf = flags.ResolvConf,
-            MaxPods = flags.MaxPods ?? file.MaxPods ?? 110,
-            PodMaxPids = (flags.PodMaxPids ?? file.PodPidsLimit) is > 0 and var pids ? pids : null,
-            StatusFrequency = flags.NodeStatusUpdateFrequency ?? file.NodeStatusUpdateFrequency ?? TimeSpan.FromSeconds(10),
-            StaticPodPath = flags.PodManifestPath ?? file.StaticPodPath,
+            RotateCertificates = flags.RotateCertificates ?? false,
+            ServerTlsBootstrap = flags.RotateServerCertificates ?? false,
+            Address = flags.Address ?? "0.0.0.0",
+            Port = flags.Port ?? 10250,
+            HealthzAddress = flags.HealthzAddress ?? "127.0.0.1",
+            HealthzPort = flags.HealthzPort ?? 10248,
+            ClusterDns = flags.ClusterDns ?? [],
+            ClusterDomain = flags.ClusterDomain ?? "cluster.local",
+            ResolvConf = flags.ResolvConf ?? "/etc/resolv.conf",
+            MaxPods = flags.MaxPods ?? 110,
+            PodMaxPids = flags.PodMaxPids is > 0 and var pids ? pids : null,
+            StatusFrequency = flags.NodeStatusUpdateFrequency ?? TimeSpan.FromSeconds(10),
+            StaticPodPath = flags.PodManifestPath,
             Capacity = NodeFlags.Capacity(flags.Capacity),
-            Thresholds = EvictionThresholds.Parse(flags.EvictionHard ?? file.EvictionHard?.Select(p => $"{p.Key}<{p.Value}").ToArray()),
-            LogMaxBytes = NodeFlags.Bytes("container-log-max-size", flags.ContainerLogMaxSize ?? file.ContainerLogMaxSize ?? "10Mi"),
-            LogMaxFiles = flags.ContainerLogMaxFiles ?? file.ContainerLogMaxFiles ?? 5,
+            Thresholds = EvictionThresholds.Parse(flags.EvictionHard),
+            LogMaxBytes = NodeFlags.Bytes("container-log-max-size", flags.ContainerLogMaxSize ?? "10Mi"),
+            LogMaxFiles = flags.ContainerLogMaxFiles ?? 5,
+            ShutdownGrace = flags.ShutdownGracePeriod ?? TimeSpan.Zero,
+            ShutdownCriticalGrace = flags.ShutdownGracePeriodCriticalPods ?? TimeSpan.Zero,
         };
     }
 
-    private static KubeletConfiguration ReadFile(string? path)
+    private static KubeletOptions WithFile(KubeletOptions flags)
     {
-        if (string.IsNullOrEmpty(path)) return new KubeletConfiguration();
+        if (string.IsNullOrEmpty(flags.Config)) return flags;
         try
         {
-            return KubeletConfiguration.Parse(File.ReadAllText(path));
+            return new KubeletConfiguration(File.ReadAllText(flags.Config)).Complete(flags);
         }
         catch (Exception e) when (e is FormatException or IOException)
         {
-            throw new FlagException($"failed to load kubelet config file {path}: {e.Message}");
+            throw new FlagException($"failed to load kubelet config file {flags.Config}: {e.Message}");
         }
     }
 }

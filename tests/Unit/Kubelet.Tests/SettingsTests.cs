@@ -12,7 +12,7 @@ public sealed class SettingsTests
     {
         var file = Path.GetTempFileName();
         File.WriteAllText(file,
-            "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nclusterDNS: [10.96.0.10]\nmaxPods: 50\nport: 10260\nnodeStatusUpdateFrequency: 4s\nunknown: x\n");
+            "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\nclusterDNS: [10.96.0.10]\nmaxPods: 50\nport: 10260\nnodeStatusUpdateFrequency: 4s\nsyncFrequency: 0s\nauthorization: {mode: Webhook}\n");
         try
         {
             var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", Config = file, MaxPods = 20 }, "Machine");
@@ -25,6 +25,15 @@ public sealed class SettingsTests
             File.Delete(file);
         }
     }
+
+    [Theory]
+    [InlineData("cpuManagerPolicy: static", "cpuManagerPolicy must be none")]
+    [InlineData("authentication: {anonymous: {enabled: true}}", "authentication.anonymous.enabled must be false")]
+    [InlineData("maxPod: 5\nfeatureGates: {A: true}", "maxPod is not supported; featureGates.A is not supported")]
+    [InlineData("clusterDNS: 10.96.0.10", "clusterDNS must be a list")]
+    [InlineData("kind: Pod", "kind must be KubeletConfiguration")]
+    public void A_field_that_is_not_honoured_is_refused_by_name(string yaml, string message) =>
+        Assert.Equal(message, Assert.Throws<FormatException>(() => new KubeletConfiguration(yaml).Complete(new KubeletOptions())).Message);
 
     [Fact]
     public void Logs_lie_below_a_root_of_ones_own()

@@ -28,15 +28,13 @@ public sealed class StaticPodSourceTests : IAsyncDisposable
     [Fact]
     public async Task A_manifest_that_returns_while_its_pod_is_still_ending_is_run_again()
     {
-        await using var api = await EmptyApi.StartAsync();
-        await using var client = api.Client();
         using var stop = new CancellationTokenSource();
         var services = _world.Services();
         var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
         pods.Start(stop.Token);
         var file = Path.Combine(_folder, "pod.yaml");
         await File.WriteAllTextAsync(file, Manifest);
-        var source = new StaticPodSource(_folder, "node-1", pods, client, () => null, _world.Time, NullLogger.Instance);
+        var source = new StaticPodSource(_folder, "node-1", pods, _world.Time, NullLogger.Instance);
         var run = source.RunAsync(stop.Token);
         var first = (await _world.SeeAsync(s => s.Phase == "Running")).ContainerStatuses![0].ContainerID;
 

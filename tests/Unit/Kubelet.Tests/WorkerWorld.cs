@@ -12,6 +12,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _gate = new();
+    private readonly Dictionary<string, PodStatus> _latest = [];
     private readonly List<(Func<PodStatus, bool, bool> Wanted, TaskCompletionSource<PodStatus> Seen)> _waiting = [];
     private (PodStatus Status, bool Deletable)? _last;
     private Task _run = Task.CompletedTask;
@@ -69,6 +70,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         lock (_gate)
         {
             _last = (status, deletable);
+            _latest[pod.Uid] = status;
             foreach (var waiter in _waiting.Where(w => w.Wanted(status, deletable)).ToArray())
             {
                 _waiting.Remove(waiter);
@@ -79,12 +81,16 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public PodStatus? Latest(string podUid)
     {
-        lock (_gate) return _last?.Status;
+        lock (_gate) return _latest.GetValueOrDefault(podUid);
     }
 
     public void Forget(string podUid)
     {
-        lock (_gate) _last = null;
+        lock (_gate)
+        {
+            _last = null;
+            _latest.Remove(podUid);
+        }
     }
 
     public void Event(IKubeObject about, string type, string reason, string message)

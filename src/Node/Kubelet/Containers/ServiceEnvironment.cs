@@ -37,7 +37,7 @@ public static class ServiceEnvironment
         for (var i = 0; i < ports.Count; i++)
         {
             var protocol = (ports[i].Protocol is { Length: > 0 } p ? p : "TCP").ToUpperInvariant();
-            var url = $"{protocol.ToLowerInvariant()}://{Bracket(ip)}:{Number(ports[i].Port)}";
+            var url = $"{protocol.ToLowerInvariant()}://{IpFamily.WithPort(ip, ports[i].Port)}";
             if (i == 0) env[prefix + "_PORT"] = url;
             var portPrefix = $"{prefix}_PORT_{Number(ports[i].Port)}_{protocol}";
             env[portPrefix] = url;
@@ -48,8 +48,6 @@ public static class ServiceEnvironment
     }
 
     private static string Prefix(string name) => name.ToUpperInvariant().Replace('-', '_');
-
-    private static string Bracket(string ip) => ip.Contains(':') ? $"[{ip}]" : ip;
 
     private static string Number(int port) => port.ToString(CultureInfo.InvariantCulture);
 }

@@ -24,6 +24,7 @@ public sealed class NodeAgent(
     private IReadOnlyList<string> _volumes = [];
     private DateTimeOffset _reported;
     private bool? _ready;
+    private volatile bool _isShuttingDown;
 
     /// <summary>The Node object as last seen; null before registration.</summary>
     public KubeNode? Node => _node;
@@ -36,6 +37,13 @@ public sealed class NodeAgent(
 
     /// <summary>Something happened that the status may have to tell: look now.</summary>
     public void Wake() => _wake.Writer.TryWrite(true);
+
+    /// <summary>From now on the node is not ready.</summary>
+    public void BeginShutdown()
+    {
+        _isShuttingDown = true;
+        Wake();
+    }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -98,6 +106,7 @@ public sealed class NodeAgent(
     private async Task<bool> LookAsync(CancellationToken cancellationToken)
     {
         var readiness = await ReadinessAsync(cancellationToken);
+        if (_isShuttingDown) readiness = readiness with { Problem = "node is shutting down" };
         var pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
         var now = time.GetUtcNow();
         var before = _conditions.Count > 0 ? _conditions : _node?.Status?.Conditions ?? [];
@@ -140,6 +149,8 @@ public sealed class NodeAgent(
             var volumes = volumesInUse();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
+            // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
+            status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
             var patch = new JsonObject { ["status"] = status };
             _node = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);

@@ -13,8 +13,8 @@ public sealed class PodCidrLoop(IContainerRuntime runtime, Action told, TimeProv
 
     public void Observe(KubeNode node)
     {
-        var cidrs = node.Spec?.PodCIDRs is { Count: > 0 } many ? string.Join(',', many) : node.Spec?.PodCIDR;
-        if (string.IsNullOrEmpty(cidrs) || cidrs == _last) return;
+        var cidrs = string.Join(',', node.PodCidrs);
+        if (cidrs.Length == 0 || cidrs == _last) return;
         _last = cidrs;
         _cidrs.Writer.TryWrite(cidrs);
     }

@@ -12,6 +12,8 @@ namespace MiniKube.Node.Kubelet.StaticPods;
 /// <summary>Turns a manifest file into the pod this node is to run: named after the node, its uid the hash of its content. Pure.</summary>
 public static class StaticManifest
 {
+    public const int MaxBytes = 3 << 20;
+
     /// <summary>Whether the pod comes from a file of this node.</summary>
     public static bool IsStatic(Pod pod) => pod.Annotations.GetValueOrDefault(RuntimeLabels.ConfigSource) == "file";
 

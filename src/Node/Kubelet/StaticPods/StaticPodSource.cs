@@ -1,98 +1,83 @@
-using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet.Pods;
 
 namespace MiniKube.Node.Kubelet.StaticPods;
 
-/// <summary>Runs the pods whose manifests lie in a folder, and shows each to the API server as a mirror pod.</summary>
-public sealed class StaticPodSource(string? folder, string nodeName, PodManager pods, KubeClient client, Func<KubeNode?> node,
-    TimeProvider time, ILogger log)
+/// <summary>Runs the pods whose manifests are in a folder. It needs no API server, because these pods may be the control plane.</summary>
+public sealed class StaticPodSource(string folder, string nodeName, PodManager pods, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(20);
-    private readonly Dictionary<string, Pod> _known = new(StringComparer.Ordinal);
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private List<(string File, DateTime Written, long Length)> _files = [];
+    private volatile IReadOnlyList<Pod> _wanted = [];
+    private volatile TaskCompletionSource? _renamed;
 
-    /// <summary>Returns at once where there is no folder.</summary>
+    /// <summary>The pods of the manifests, as last read.</summary>
+    public IReadOnlyList<Pod> Wanted => _wanted;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        if (string.IsNullOrEmpty(folder)) return;
+        using var watcher = WatchNames();
         while (true)
         {
-            var (wanted, gone) = Apply();
-            foreach (var pod in gone) await DropMirrorAsync(pod, cancellationToken);
-            foreach (var pod in wanted) await ReflectAsync(pod, cancellationToken);
-            await Task.Delay(Period, time, cancellationToken);
+            var renamed = _renamed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (List(new DirectoryInfo(folder)) is var files && !files.SequenceEqual(_files)) Read(files);
+            // The pod of a changed or returned manifest waits until the old one has ended and released its ports.
+            foreach (var pod in _wanted.Where(p => !pods.Knows(p.Uid)))
+                if (!pods.List().Any(other => other.Key == pod.Key && StaticManifest.IsStatic(other))) pods.Apply(pod);
+            await renamed.Task.WaitAsync(Period, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    private (IReadOnlyCollection<Pod> Wanted, IReadOnlyCollection<Pod> Gone) Apply()
+    /// <summary>A manifest that is moved away is noticed at once. Changes within a file wait for the period: it may be half written.
+    /// </summary>
+    private FileSystemWatcher? WatchNames()
+    {
+        try
+        {
+            var watcher = new FileSystemWatcher(folder) { NotifyFilter = NotifyFilters.FileName };
+            watcher.Deleted += (_, _) => _renamed?.TrySetResult();
+            watcher.Renamed += (_, _) => _renamed?.TrySetResult();
+            watcher.EnableRaisingEvents = true;
+            return watcher;
+        }
+        catch (Exception e) when (e is ArgumentException or IOException)
+        {
+            return null; // the folder does not exist yet, or the machine has no watches left
+        }
+    }
+
+    private List<(string File, DateTime Written, long Length)> List(DirectoryInfo manifests)
+    {
+        try
+        {
+            return !manifests.Exists ? [] : [.. manifests.EnumerateFiles().Where(f => !f.Name.StartsWith('.'))
+                .Select(f => f.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? f).Where(f => f.Exists)
+                .Select(f => (f.FullName, f.LastWriteTimeUtc, f.Length)).OrderBy(f => f.FullName, StringComparer.Ordinal)];
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.StaticPodInvalid(manifests.FullName, e.Message);
+            return _files;
+        }
+    }
+
+    private void Read(List<(string File, DateTime Written, long Length)> files)
     {
         var found = new Dictionary<string, Pod>(StringComparer.Ordinal);
-        foreach (var file in Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
+        foreach (var (file, _, length) in files)
         {
-            if (Path.GetFileName(file).StartsWith('.')) continue;
             try
             {
-                var pod = StaticManifest.Parse(File.ReadAllText(file), nodeName);
-                found[pod.Uid] = pod;
+                if (length > StaticManifest.MaxBytes) throw new FormatException($"it is larger than {StaticManifest.MaxBytes} bytes");
+                var pod = StaticManifest.Parse(length == 0 ? "" : File.ReadAllText(file), nodeName);
+                if (!found.TryAdd(pod.Key, pod)) throw new FormatException($"another file has the pod {pod.Key} already");
             }
             catch (Exception e) when (e is FormatException or IOException)
             {
                 log.StaticPodInvalid(file, e.Message);
             }
         }
-        var gone = _known.Values.Where(p => !found.ContainsKey(p.Uid)).ToArray();
-        foreach (var pod in gone)
-        {
-            pods.Remove(pod.Uid);
-            _known.Remove(pod.Uid);
-        }
-        foreach (var (uid, pod) in found)
-        {
-            // A pod that is being removed cannot be taken back. If its manifest returns, it is started again once it has ended.
-            if (_known.TryAdd(uid, pod) || !pods.Knows(uid)) pods.Apply(pod);
-        }
-        return (found.Values, gone);
-    }
-
-    private async Task DropMirrorAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await client.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name, new DeleteOptions { GracePeriodSeconds = 0 },
-                cancellationToken);
-        }
-        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            log.StaticPodInvalid(pod.Key, e.Message);
-        }
-    }
-
-    private async Task ReflectAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        try
-        {
-            var resource = client.Resource<Pod>();
-            Pod? mirror = null;
-            try
-            {
-                mirror = await resource.GetAsync(pod.Namespace, pod.Name, cancellationToken);
-            }
-            catch (StatusException e) when (e.IsNotFound || e.IsForbidden)
-            {
-                // A node may read only pods that are bound to it: one that is not there is refused.
-            }
-            if (mirror is not null && mirror.Annotations.GetValueOrDefault(Runtime.RuntimeLabels.ConfigMirror) != pod.Uid)
-            {
-                await resource.DeleteAsync(pod.Namespace, pod.Name, new DeleteOptions { GracePeriodSeconds = 0 }, cancellationToken);
-                mirror = null;
-            }
-            mirror ??= await resource.CreateAsync(StaticManifest.Mirror(pod, node()), cancellationToken);
-            if (pods.Find(pod.Namespace, pod.Name)?.Status is { } status && Status.StatusPatch.Between(mirror, status) is { } patch)
-                await resource.PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
-        }
-        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-        {
-            log.StaticPodInvalid(pod.Key, e.Message);
-        }
+        foreach (var gone in _wanted.Where(p => found.GetValueOrDefault(p.Key)?.Uid != p.Uid)) pods.Remove(gone.Uid);
+        (_files, _wanted) = (files, [.. found.Values]);
     }
 }

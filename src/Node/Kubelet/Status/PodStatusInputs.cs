@@ -39,6 +39,12 @@ public sealed record PodFailure(string Reason, string Message)
 {
     /// <summary>The reason when the node needs what the pod uses, or the pod uses more than it may.</summary>
     public const string Evicted = "Evicted";
+
+    /// <summary>The reason when the node shuts down.</summary>
+    public const string Terminated = "Terminated";
+
+    /// <summary>The longest grace period that the pod gets.</summary>
+    public long MostSeconds { get; init; } = long.MaxValue;
 }
 
 /// <summary>Probe verdicts, for the plan and for the status.</summary>
