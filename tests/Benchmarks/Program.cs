@@ -24,7 +24,7 @@ static int Usage()
     Console.Error.WriteLine("       mk-bench scheduler [--nodes 3,100,1000] [--pods 2000] [--latency-ms 2] [--elsewhere 0]");
     Console.Error.WriteLine("       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30]");
     Console.Error.WriteLine(
-        "       mk-bench cluster [--only start,idle,apply,failover,kubelet] [--rounds 10] [--idle-seconds 30] [--state /var/lib/mk-bench] [--mk PATH-OF-mk]");
+        "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services] [--rounds 10] [--idle-seconds 30] [--state /var/lib/mk-bench] [--mk PATH-OF-mk]");
     Console.Error.WriteLine("       mk-bench cel");
     return 2;
 }

@@ -28,6 +28,9 @@ internal static class ClusterBenchmark
             if (options.Wants("apply") && options.Wants("idle")) await IdleAsync($"{options.Rounds} deployments");
             if (options.Wants("failover")) await FailoverAsync(cluster, Note);
             if (options.Wants("kubelet")) Note(await KubeletFailover.RunAsync(cluster));
+            foreach (var finding in options.Wants("pods") ? await PodMeasurement.OneByOneAsync(cluster) : []) Note(finding);
+            if (options.Wants("scale")) Note(await PodMeasurement.AtOnceAsync(cluster));
+            if (options.Wants("services")) Note(await ServiceMeasurement.RunAsync(cluster));
 
             async Task IdleAsync(string after)
             {

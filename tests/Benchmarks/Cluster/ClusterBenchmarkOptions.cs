@@ -6,7 +6,7 @@ namespace MiniKube.Benchmarks.Cluster;
 /// <param name="Mk">The built <c>mk</c>; the executables of the cluster lie beside it.</param>
 /// <param name="State">The state folder; made, and wiped in the end.</param>
 /// <param name="Rounds">Deployments of the example; the median counts.</param>
-/// <param name="Only">Names of measurements (start, idle, apply, failover, kubelet) to run; empty runs all.</param>
+/// <param name="Only">Names of measurements (start, idle, apply, failover, kubelet, pods, scale, services); empty runs all.</param>
 /// <param name="IdleSeconds">How long the idle cluster is watched, after a minute in which it comes to rest.</param>
 internal sealed record ClusterBenchmarkOptions(string Mk, string State, int Rounds, string[] Only, int IdleSeconds)
 {

@@ -5,7 +5,7 @@ namespace MiniKube.Benchmarks.Cluster;
 
 /// <summary>One figure beside its target.</summary>
 /// <param name="Limit">The figure may not be greater.</param>
-/// <param name="Unit">"s", "MB" or "% of one core".</param>
+/// <param name="Unit">"s", "ms", "MB" or "% of one core".</param>
 /// <param name="Detail">What the figure was made of; may be empty.</param>
 internal sealed record Finding(string What, double Figure, double Limit, string Unit, string Detail = "")
 {
