@@ -7,6 +7,10 @@ public static class ClusterNetwork
 
     public const string ServiceCidr = "10.96.0.0/16";
 
+    public const string PodCidrV6 = "fd00:10:244::/56";
+
+    public const string ServiceCidrV6 = "fd00:10:96::/112";
+
     public const string KubernetesService = "10.96.0.1";
 
     public const string ClusterDns = "10.96.0.10";
@@ -15,25 +19,17 @@ public static class ClusterNetwork
 
     public const int LoadBalancerPort = 6443;
 
-    public static string NodeName(int n) => $"node-{n}";
+    /// <summary>Workers are numbered from 1, and the nodes of the control plane from one more than this.</summary>
+    private const int ControlPlaneNodes = 200;
 
-    public static string NodeNamespace(int n) => $"mk-node-{n}";
+    /// <summary>The number of the n-th node of the control plane.</summary>
+    public static int ControlPlaneNode(int n) => ControlPlaneNodes + n;
 
-    public static int StoreClientPort(int n) => 2379 + (10 * (n - 1));
+    public static bool IsControlPlaneNode(int node) => node > ControlPlaneNodes;
 
-    public static int StorePeerPort(int n) => StoreClientPort(n) + 1;
+    public static string NodeName(int node) => IsControlPlaneNode(node) ? $"control-plane-{node - ControlPlaneNodes}" : $"node-{node}";
 
-    public static int StoreMetricsPort(int n) => StoreClientPort(n) + 2;
+    public static string NodeNamespace(int node) => $"mk-node-{node}";
 
     public static int ApiServerPort(int n) => LoadBalancerPort + n;
-
-    public static int SchedulerPort(int n) => 10259 + (10 * (n - 1));
-
-    public static int ControllerManagerPort(int n) => 10257 + (10 * (n - 1));
-
-    public static int CloudControllerManagerPort(int n) => 10258 + (10 * (n - 1));
-
-    public static string StoreEndpoint(int n) => $"https://127.0.0.1:{StoreClientPort(n)}";
-
-    public static string StoreEndpoints(int stores) => string.Join(',', Enumerable.Range(1, stores).Select(StoreEndpoint));
 }

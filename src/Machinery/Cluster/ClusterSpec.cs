@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Cluster;
 /// <summary>How many processes of each kind a cluster has. Saved in the state folder when the cluster is started.</summary>
 public sealed record ClusterSpec
 {
+    /// <summary>The most processes of one kind in the control plane.</summary>
+    public const int MostOfAKind = 5;
+
     public int Nodes { get; init; } = 3;
 
     /// <summary>Members of the store: 1, 3 or 5. Cannot be changed later.</summary>
@@ -30,6 +33,16 @@ public sealed record ClusterSpec
     /// <summary>The memory that each node reports, as a Kubernetes quantity.</summary>
     public string NodeMemory { get; init; } = "4Gi";
 
+    /// <summary><c>processes</c>: the control plane consists of processes of the machine. <c>kubeadm</c>: it consists of static pods on nodes
+    /// of its own. Cannot be changed later.</summary>
+    public string Layout { get; init => field = value ?? field; } = "processes";
+
+    /// <summary>Whether pods and nodes have IPv6 addresses in addition. Cannot be changed later.</summary>
+    public bool DualStack { get; init; }
+
+    /// <summary><c>iptables</c> or <c>nftables</c>.</summary>
+    public string ProxyMode { get; init => field = value ?? field; } = "iptables";
+
     /// <summary>If the processes run in the containers of <c>docker compose</c>: the first three numbers of their addresses.</summary>
     public string? ContainerNetwork { get; init; }
 
@@ -39,9 +52,38 @@ public sealed record ClusterSpec
     [JsonIgnore]
     public NodeNetwork Network => ContainerNetwork is null ? NodeNetwork.Local : new NodeNetwork(ContainerNetwork);
 
-    /// <exception cref="ClusterException">A number is out of range.</exception>
+    [JsonIgnore]
+    public bool HasStaticPods => Layout == "kubeadm";
+
+    [JsonIgnore]
+    public ControlPlaneAddresses Addresses => new(this);
+
+    /// <summary>All nodes, those of the control plane first.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<int> NodeNumbers =>
+    [
+        .. Enumerable.Range(1, HasStaticPods ? new[] { Stores, ApiServers, Schedulers, ControllerManagers }.Max() : 0)
+            .Select(ClusterNetwork.ControlPlaneNode),
+        .. Enumerable.Range(1, Nodes),
+    ];
+
+    [JsonIgnore]
+    public string PodCidrs => DualStack ? $"{ClusterNetwork.PodCidr},{ClusterNetwork.PodCidrV6}" : ClusterNetwork.PodCidr;
+
+    [JsonIgnore]
+    public string ServiceCidrs => DualStack ? $"{ClusterNetwork.ServiceCidr},{ClusterNetwork.ServiceCidrV6}" : ClusterNetwork.ServiceCidr;
+
+    public IReadOnlyList<string> NodeIps(int node) =>
+        DualStack ? [Network.NodeIp(node), NodeNetwork.V6(Network.NodeIp(node))] : [Network.NodeIp(node)];
+
+    /// <exception cref="ClusterException">A value is out of range.</exception>
     public void Validate()
     {
+        if (Layout is not ("processes" or "kubeadm")) throw new ClusterException($"the layout must be processes or kubeadm, not \"{Layout}\"");
+        if (ProxyMode is not ("iptables" or "nftables"))
+            throw new ClusterException($"the proxy mode must be iptables or nftables, not \"{ProxyMode}\"");
+        if (HasContainers && (HasStaticPods || DualStack || ProxyMode != "iptables"))
+            throw new ClusterException("the layout kubeadm, dual stack and nftables are not available in containers");
         if (Network.Prefix.Count('.') != 2 || !IPAddress.TryParse(Network.ControlPlane, out _))
             throw new ClusterException($"the network must be given as three numbers, such as 172.30.0, not \"{Network.Prefix}\"");
         if (Stores is not (1 or 3 or 5))
@@ -50,10 +92,10 @@ public sealed record ClusterSpec
         if (ConsolePort is < 0 or > ushort.MaxValue)
             throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
         Require("nodes", Nodes, 50);
-        Require("API servers", ApiServers, 5);
-        Require("schedulers", Schedulers, 5);
-        Require("controller managers", ControllerManagers, 5);
-        Require("cloud controller managers", CloudControllerManagers, 5, least: 0);
+        Require("API servers", ApiServers, MostOfAKind);
+        Require("schedulers", Schedulers, MostOfAKind);
+        Require("controller managers", ControllerManagers, MostOfAKind);
+        Require("cloud controller managers", CloudControllerManagers, MostOfAKind, least: 0);
     }
 
     /// <summary>Null if no cluster was started from the state folder.</summary>

@@ -17,6 +17,7 @@ public delegate Task<int> PodRemover(string runtimeSocket, CancellationToken can
 public sealed class LocalCluster
 {
     private static readonly TimeSpan LeaderLimit = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
     private readonly TimeProvider _time;
 
     /// <exception cref="ClusterException">The numbers of the spec are out of range.</exception>
@@ -55,16 +56,34 @@ public sealed class LocalCluster
             $"process \"{name}\" not found; the processes are {string.Join(", ", Processes.Select(p => p.Name))}");
 
     /// <summary>From 1; 0 if the name is not that of a node.</summary>
-    public int NodeNumber(string name) => Enumerable.Range(1, Spec.Nodes).FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
+    public int NodeNumber(string name) => Spec.NodeNumbers.FirstOrDefault(n => ClusterNetwork.NodeName(n) == name);
 
-    /// <summary>The processes of a node, or the one process of that name.</summary>
+    /// <exception cref="ClusterException">There is no node of that name.</exception>
+    public int RequireNode(string name) => NodeNumber(name) is > 0 and var node ? node : throw new ClusterException(
+        $"node \"{name}\" not found; the nodes are {string.Join(", ", Spec.NodeNumbers.Select(ClusterNetwork.NodeName))}");
+
+    /// <summary>The processes of a node, its static pods last, or the one process of that name.</summary>
     /// <exception cref="ClusterException">There is no node or process of that name.</exception>
     public IEnumerable<ClusterProcess> ProcessesOf(string name) =>
-        NodeNumber(name) is > 0 and var node ? Processes.Where(p => p.Spec.Node == node) : [Process(name)];
+        NodeNumber(name) is > 0 and var node
+            ? Processes.Where(p => p.Spec.RunsOn == node).OrderBy(p => p.Spec.StaticPod is not null)
+            : [Process(name)];
 
     /// <summary>Kills all containers of a node with their shims, as a power failure does. Returns the number of pods.</summary>
     public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)),
         ProcessFinder.NamespaceOf(ProcessesOf(node).First().Container is { } own ? $"/proc/{own.RequirePid()}" : "/proc/self"));
+
+    /// <summary>Switches a node off in order: its kubelet ends the pods, and then everything else is stopped.</summary>
+    /// <exception cref="ClusterException">There is no such node, or its kubelet is not running.</exception>
+    public async Task ShutDownAsync(string node, CancellationToken cancellationToken)
+    {
+        RequireNode(node);
+        var kubelet = ProcessesOf(node).First(p => p.Spec.Kind == ProcessKind.Kubelet);
+        if (!await kubelet.StopAsync(KubeletProcess.ShutdownGrace * 2, Signal.Power, cancellationToken).ConfigureAwait(false))
+            throw new ClusterException($"{kubelet.Name} is not running, so it cannot end the pods");
+        foreach (var process in ProcessesOf(node).Reverse()) await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        KillContainers(node);
+    }
 
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);

@@ -17,4 +17,7 @@ public sealed record NodeNetwork(string Prefix)
     public string LoadBalancerCidr => $"{Prefix}.64/26";
 
     public string NodeIp(int n) => $"{Prefix}.{10 + n}";
+
+    /// <summary>The IPv6 address that goes with an address of this network in a dual-stack cluster. It ends in the same digits.</summary>
+    public static string V6(string address) => "fd00:10:89::" + address.Split('.')[^1];
 }

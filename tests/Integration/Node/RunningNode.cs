@@ -5,6 +5,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Cli.Mk.Commands;
+using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;

@@ -5,7 +5,7 @@ namespace MiniKube.Cluster.Tests;
 
 public sealed class AddonTests
 {
-    private static readonly AddonImage Image = new("docker.io/library/mk-addons:1", "/usr/lib/dotnet", []);
+    private static readonly ProgramImage Image = new("docker.io/library/mk-addons:1", "/usr/lib/dotnet", []);
 
     public static TheoryData<Addon> Addons => [.. Addon.All];
 

@@ -60,7 +60,7 @@ export class Details {
     sync(this.charts, charts(process, this.history), c => c.title, c => h('figure', {}, h('figcaption', {}, c.title), chart()), (e, c) => draw(e.lastChild, c.values));
     const others = view.processes.filter(p => p.name !== this.name).map(p => p.name);
     const possible = (commands, name) => view.verbs.filter(verb => commands[verb]?.when(process)).map(verb => ({ verb, name, ...commands[verb] }));
-    sync(this.commands, [...possible(COMMANDS, this.name), ...process.node ? possible(NODE_COMMANDS, `node-${process.node}`) : []],
+    sync(this.commands, [...possible(COMMANDS, this.name), ...process.node ? possible(NODE_COMMANDS, process.node) : []],
       c => `${c.verb} ${c.name}`, c => this.createCommand(c, others, view.shell));
   }
 

@@ -70,18 +70,17 @@ export class Diagram {
   }
 
   showNodes(view, objects, history) {
-    const names = [...new Set(view.processes.filter(p => p.node > 0).map(p => p.node))];
+    const names = [...new Set(view.processes.filter(p => p.node).map(p => p.node))];
     const isSystem = pod => Number(pod.namespace === 'kube-system');
     const podsOf = name => (objects?.pods ?? []).filter(p => p.node === name).sort((a, b) => isSystem(a) - isSystem(b));
     const endpoints = (objects?.services ?? []).flatMap(service => service.endpoints);
     const trafficOf = pod => history.trafficOf(endpoints.filter(e => e.pod === `${pod.namespace}/${pod.name}`));
-    sync(this.nodes, names, n => n, n => this.createNode(n), (card, n) => {
-      const name = `node-${n}`;
+    sync(this.nodes, names, name => name, name => this.createNode(name), (card, name) => {
       const node = objects?.nodes.find(o => o.name === name);
       const state = !node ? '' : node.ready !== 'True' ? 'NotReady' : node.unschedulable ? 'cordoned' : 'Ready';
       set(card, 'data-ready', state);
       setText(card.parts.state, state);
-      sync(card.parts.agents, view.processes.filter(p => p.node === n), p => p.name, p => this.createBox(p), (box, p) => {
+      sync(card.parts.agents, view.processes.filter(p => p.node === name), p => p.name, p => this.createBox(p), (box, p) => {
         this.updateBox(box, p, []);
         setText(box.parts.name, p.kind);
       });
@@ -95,10 +94,10 @@ export class Diagram {
     setText(this.pending, waiting ? `${plural(waiting, 'pod')} not scheduled yet` : '');
   }
 
-  createNode(n) {
+  createNode(name) {
     const parts = { state: h('span', { class: 'badge' }), agents: h('div', { class: 'agents' }), pods: h('ul'), more: h('p', { class: 'more' }) };
-    const card = h('section', { class: 'node', 'aria-label': `node-${n}` }, h('h3', { onclick: () => this.onSelect(`kubelet-node-${n}`) }, `node-${n}`, parts.state), parts.agents, parts.pods, parts.more);
-    card.dataset.node = `node-${n}`;
+    const card = h('section', { class: 'node', 'aria-label': name }, h('h3', { onclick: () => this.onSelect(`kubelet-${name}`) }, name, parts.state), parts.agents, parts.pods, parts.more);
+    card.dataset.node = name;
     card.parts = parts;
     return card;
   }

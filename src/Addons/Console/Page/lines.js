@@ -47,7 +47,7 @@ export class Lines {
 
 /** Where the line between two processes runs; null if the diagram does not show it. */
 function path(from, to, places, cards) {
-  const [a, b] = [from.node ? cards.get(`node-${from.node}`) : places.get(from.name), places.get(to.name)];
+  const [a, b] = [from.node ? cards.get(from.node) : places.get(from.name), places.get(to.name)];
   if (!a || !b) return null;
   if (from.kind === 'store' && to.kind === 'store') return peers(a, b);
   if (to.kind === 'loadBalancer') return from.node ? down(a.x, a.bottom, b.top) : bus(a, b);

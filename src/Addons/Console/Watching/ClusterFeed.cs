@@ -61,8 +61,8 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         var root = view.RootElement;
         Verbs = root.GetProperty("verbs").EnumerateArray().Select(v => v.GetString()!).ToFrozenSet();
         var processes = root.GetProperty("processes").EnumerateArray().ToList();
-        var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetInt32() : 0).Where(n => n > 0);
-        Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes.Select(n => $"node-{n}")).ToFrozenSet();
+        var nodes = processes.Select(p => p.TryGetProperty("node", out var node) ? node.GetString()! : "").Where(name => name.Length > 0);
+        Processes = processes.Select(p => p.GetProperty("name").GetString()!).Concat(nodes).ToFrozenSet();
         pages.Show(OpenPages.ViewName, line);
         pages.Append([.. root.GetProperty("changes").EnumerateArray().Select(c => c.GetRawText())]);
     }

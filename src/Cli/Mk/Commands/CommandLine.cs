@@ -118,7 +118,7 @@ public static class CommandLine
         result.Add(value is null ? flag : $"{flag}={value}");
     }
 
-    private static bool TakesValue(Option option) => option.ValueType != typeof(bool) && option.ValueType != typeof(void);
+    private static bool TakesValue(Option option) => option is not (Option<bool> or Option<bool?>) && option.ValueType != typeof(void);
 
     /// <summary>Like kubectl, accepts <c>--dry-run</c> and <c>--cascade</c> without a value.</summary>
     private static bool DefaultsWhenBare(Option option) => option.Arity.MinimumNumberOfValues == 0 && option.ValueType == typeof(string);

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Cli.Mk.Commands.Store;
 using MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -20,6 +21,11 @@ public static class CommandTree
             CertsCommand.Build(time),
             WatchCommand.Build(time),
             ConsoleCommand.Build(time),
+            SshCommand.Build(time),
+            ShutdownCommand.Build(time),
+            CrictlCommand.Build(time),
+            SystemdCommands.Systemctl(time),
+            SystemdCommands.Journalctl(time),
             StoreCommands.Build(time),
             GetCommand.Build(time),
             DiffCommand.Build(time),

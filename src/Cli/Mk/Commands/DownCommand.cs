@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands;

@@ -5,43 +5,42 @@ using MiniKube.Machinery.Cluster.Layout;
 namespace MiniKube.Cli.Mk.Commands;
 
 /// <summary><c>mk up</c>.</summary>
-public static class UpCommand
+public sealed class UpCommand
 {
+    private readonly Option<int?> _nodes = Count("--nodes", "number of worker nodes", 3);
+    private readonly Option<int?> _stores = Count("--stores", "number of store members: 1, 3 or 5", 3);
+    private readonly Option<int?> _apiServers = Count("--apiservers", "number of API servers behind the load balancer", 2);
+    private readonly Option<int?> _schedulers = Count("--schedulers", "number of schedulers, of which one leads", 2);
+    private readonly Option<int?> _managers = Count("--controller-managers", "number of controller managers, of which one leads", 2);
+    private readonly Option<int?> _cloudManagers =
+        Count("--cloud-controller-managers", "number of cloud controller managers; 0 for no load balancers", 1);
+    private readonly Option<string?> _layout = new("--layout")
+    {
+        Description = "processes (default): the control plane runs on this machine; "
+            + "kubeadm: it runs as static pods, with one process of each kind on as many nodes as there are stores",
+        HelpName = "NAME",
+    };
+    private readonly Option<bool?> _dualStack = new("--dual-stack") { Description = "give nodes, pods and Services IPv6 addresses, too" };
+    private readonly Option<string?> _proxyMode =
+        new("--proxy-mode") { Description = "packet filter for Services: iptables (default) or nftables", HelpName = "NAME" };
+    private readonly Option<int?> _console =
+        new("--console-port") { Description = "port of the console on 127.0.0.1; 0 for no console (default 8080)", HelpName = "PORT" };
+
+    /// <summary>For deploy/compose/console, not for users.</summary>
+    private readonly Option<string?> _containers = new("--container-network") { Hidden = true };
+
     public static Command Build(TimeProvider time)
     {
-        var nodes = Count("--nodes", "number of worker nodes", 3);
-        var stores = Count("--stores", "number of store members: 1, 3 or 5", 3);
-        var apiServers = Count("--apiservers", "number of API servers behind the load balancer", 2);
-        var schedulers = Count("--schedulers", "number of schedulers, of which one leads", 2);
-        var managers = Count("--controller-managers", "number of controller managers, of which one leads", 2);
-        var cloudManagers = Count("--cloud-controller-managers", "number of cloud controller managers; 0 for no load balancers", 1);
-        var console = new Option<int?>("--console-port")
-        {
-            Description = "port of the console on 127.0.0.1; 0 for no console (default 8080)",
-            HelpName = "PORT",
-        };
-        // For deploy/compose/console, not for users.
-        var containers = new Option<string?>("--container-network") { Hidden = true };
-        var state = StateOption.Create();
+        var (up, state) = (new UpCommand(), StateOption.Create());
         var command = new Command("up", "Start a local cluster, or whatever part of it is not running")
         {
-            nodes, stores, apiServers, schedulers, managers, cloudManagers, console, containers, state,
+            up._nodes, up._stores, up._apiServers, up._schedulers, up._managers, up._cloudManagers, up._layout, up._dualStack,
+            up._proxyMode, up._console, up._containers, state,
         };
         command.SetAction(async (result, cancellationToken) =>
         {
             var paths = ClusterPaths.From(result.GetValue(state));
-            var saved = ClusterSpec.Load(paths) ?? new ClusterSpec();
-            var cluster = new LocalCluster(saved with
-            {
-                Nodes = result.GetValue(nodes) ?? saved.Nodes,
-                Stores = result.GetValue(stores) ?? saved.Stores,
-                ApiServers = result.GetValue(apiServers) ?? saved.ApiServers,
-                Schedulers = result.GetValue(schedulers) ?? saved.Schedulers,
-                ControllerManagers = result.GetValue(managers) ?? saved.ControllerManagers,
-                CloudControllerManagers = result.GetValue(cloudManagers) ?? saved.CloudControllerManagers,
-                ConsolePort = result.GetValue(console) ?? saved.ConsolePort,
-                ContainerNetwork = result.GetValue(containers) ?? saved.ContainerNetwork,
-            }, paths, time);
+            var cluster = new LocalCluster(up.Apply(result, ClusterSpec.Load(paths) ?? up.Defaults(result)), paths, time);
             var progress = new Progress(Console.Error, time);
             await cluster.StartAsync(progress, cancellationToken);
             await Console.Out.WriteAsync("\n" + StatusTable.Placement(await cluster.ReadStatusAsync(TimeSpan.Zero, cancellationToken)));
@@ -52,6 +51,27 @@ public static class UpCommand
         });
         return command;
     }
+
+    private ClusterSpec Defaults(ParseResult result)
+    {
+        var spec = Apply(result, new ClusterSpec());
+        return spec.HasStaticPods ? spec with { ApiServers = spec.Stores, Schedulers = spec.Stores, ControllerManagers = spec.Stores } : spec;
+    }
+
+    private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => spec with
+    {
+        Nodes = result.GetValue(_nodes) ?? spec.Nodes,
+        Stores = result.GetValue(_stores) ?? spec.Stores,
+        ApiServers = result.GetValue(_apiServers) ?? spec.ApiServers,
+        Schedulers = result.GetValue(_schedulers) ?? spec.Schedulers,
+        ControllerManagers = result.GetValue(_managers) ?? spec.ControllerManagers,
+        CloudControllerManagers = result.GetValue(_cloudManagers) ?? spec.CloudControllerManagers,
+        Layout = result.GetValue(_layout) ?? spec.Layout,
+        DualStack = result.GetValue(_dualStack) ?? spec.DualStack,
+        ProxyMode = result.GetValue(_proxyMode) ?? spec.ProxyMode,
+        ConsolePort = result.GetValue(_console) ?? spec.ConsolePort,
+        ContainerNetwork = result.GetValue(_containers) ?? spec.ContainerNetwork,
+    };
 
     private static string Usage(LocalCluster cluster) => cluster.Spec.HasContainers
         ? """
@@ -68,6 +88,7 @@ public static class UpCommand
               kubectl apply -f deploy/examples/web.yaml
               . {cluster.Paths.EtcdctlEnvironment}      # then: etcdctl endpoint status --cluster -w table
               ./mk status                                # shows every process and which ones lead; try `./mk kill NAME`
+              {$"./mk ssh {ClusterNetwork.NodeName(cluster.Spec.NodeNumbers[0])}",-42} # then: crictl ps, systemctl status kubelet
             """;
 
     private static Option<int?> Count(string name, string description, int value) =>

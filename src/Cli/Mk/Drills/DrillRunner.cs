@@ -109,7 +109,7 @@ public sealed class DrillRunner(LocalCluster cluster, KubeClient client, TextWri
     {
         if (await LastingProblemsAsync(RepairLimit, cancellationToken) is { Count: > 0 } problems)
             throw new CommandException($"the cluster does not recover:\n  {string.Join("\n  ", problems)}");
-        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.Nodes} nodes");
+        timeline.Add(EventKind.Healthy, $"all {cluster.Processes.Count} processes and {cluster.Spec.NodeNumbers.Count} nodes");
     }
 
     private async Task<IReadOnlyList<string>> LastingProblemsAsync(TimeSpan limit, CancellationToken cancellationToken)

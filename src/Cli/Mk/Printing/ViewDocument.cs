@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Status;
 
@@ -47,7 +48,7 @@ internal static class ViewDocument
     {
         ["name"] = status.Process.Name,
         ["kind"] = Name(status.Process.Kind.ToString()),
-        ["node"] = status.Process.Node,
+        ["node"] = status.Process.Node == 0 ? "" : ClusterNetwork.NodeName(status.Process.Node),
         ["address"] = status.Process.Address,
         ["state"] = status.State,
         ["pid"] = status.Pid,

@@ -23,7 +23,7 @@ public sealed class AddonInstaller(KubeClient client, string volumes, TimeProvid
     /// Then waits until all pods have the image and are available.</summary>
     /// <returns>What is missing after the time limit, in kubectl's words; empty if nothing is.</returns>
     /// <exception cref="ClusterException">The server refused an object.</exception>
-    public async Task<IReadOnlyList<string>> InstallAsync(AddonImage image, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<string>> InstallAsync(ProgramImage image, CancellationToken cancellationToken)
     {
         var manifests = Addon.All.SelectMany(a => AddonManifest.Read(a, image, volumes)).ToList();
         var began = time.GetTimestamp();

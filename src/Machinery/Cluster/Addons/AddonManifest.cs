@@ -8,7 +8,7 @@ internal static class AddonManifest
 {
     /// <summary>The objects of an add-on, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
     /// <c>$(DOTNET_ROOT)</c> for the folder of the .NET runtime on the nodes, and <c>$(VOLUMES_DIR)</c> for that of the volumes.</summary>
-    public static IReadOnlyList<JsonObject> Read(Addon addon, AddonImage image, string volumes)
+    public static IReadOnlyList<JsonObject> Read(Addon addon, ProgramImage image, string volumes)
     {
         using var stream = typeof(AddonManifest).Assembly.GetManifestResourceStream(addon.Name + ".yaml")
             ?? throw new ClusterException($"add-on {addon.Name} has no manifest");

@@ -29,6 +29,9 @@ internal static class DiskThrottle
             return;
         }
 
+        // With one hierarchy for all controllers, the process would leave its container.
+        if (process.Spec.StaticPod is not null && !IsOld)
+            throw new ClusterException("the disk of a static pod can be slowed with cgroup v1 only");
         var group = GroupOf(process.Name);
         if (!IsOld) EnableIo(group);
         Directory.CreateDirectory(group);

@@ -28,7 +28,7 @@ public sealed record Fault(FaultKind Kind, string Target, string? From = null)
     /// <summary>The name under which the fault affects a process: its own, or that of its node. Null if it does not.</summary>
     public string? AffectedName(ProcessSpec process) =>
         Affects(process.Name) ? process.Name
-        : process.Node > 0 && Affects(ClusterNetwork.NodeName(process.Node)) ? ClusterNetwork.NodeName(process.Node)
+        : process.RunsOn > 0 && Affects(ClusterNetwork.NodeName(process.RunsOn)) ? ClusterNetwork.NodeName(process.RunsOn)
         : null;
 
     /// <summary>The fault as the process sees it, and the command that ends it.</summary>

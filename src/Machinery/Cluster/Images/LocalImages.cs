@@ -32,11 +32,7 @@ public static class LocalImages
     {
         var file = Archive(folder);
         if (File.Exists(file)) return file;
-        var applets =
-            (await Tool.RunAsync("busybox", ["--list"], cancellationToken: cancellationToken).ConfigureAwait(false)).Require().Split('\n',
-                StringSplitOptions.RemoveEmptyEntries);
-        var busybox = await File.ReadAllBytesAsync(BusyboxFile(), cancellationToken).ConfigureAwait(false);
-        var system = Busybox(busybox, applets);
+        var system = await BusyboxAsync(cancellationToken).ConfigureAwait(false);
         ImageArchive.Write(file,
         [
             new ImageSpec([PauseImage.Name], ["/pause"],
@@ -46,6 +42,14 @@ public static class LocalImages
             Web("2", system),
         ]);
         return file;
+    }
+
+    /// <summary>The files of a small system with a shell.</summary>
+    internal static async Task<IReadOnlyList<LayerEntry>> BusyboxAsync(CancellationToken cancellationToken)
+    {
+        var applets = await Tool.RunAsync("busybox", ["--list"], cancellationToken: cancellationToken).ConfigureAwait(false);
+        return Busybox(await File.ReadAllBytesAsync(BusyboxFile(), cancellationToken).ConfigureAwait(false),
+            applets.Require().Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
     private static ImageSpec Web(string version, IReadOnlyList<LayerEntry> system) =>

@@ -8,22 +8,22 @@ public static class ApiServerProcess
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var name = $"apiserver-{n}";
-        var port = ClusterNetwork.ApiServerPort(n);
+        var (host, port) = spec.Addresses.ApiServer(n);
         return new ProcessSpec
         {
             Name = name,
             Kind = ProcessKind.ApiServer,
             FileName = paths.Binary("mk-apiserver"),
-            Address = $"https://{spec.Network.ControlPlane}:{port}",
-            HealthUrl = $"https://{spec.Network.ControlPlane}:{port}/readyz",
+            Address = $"https://{host}:{port}",
+            HealthUrl = $"https://{host}:{port}/readyz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Server,
             Arguments =
             [
-                $"--bind-address={spec.Network.ControlPlane}",
-                $"--advertise-address={spec.Network.ControlPlane}",
+                $"--bind-address={host}",
+                $"--advertise-address={host}",
                 $"--secure-port={port}",
-                $"--etcd-servers={ClusterNetwork.StoreEndpoints(spec.Stores)}",
+                $"--etcd-servers={spec.Addresses.Stores}",
                 $"--etcd-cafile={paths.PkiFile("etcd/ca.crt")}",
                 $"--etcd-certfile={paths.PkiFile("apiserver-etcd-client.crt")}",
                 $"--etcd-keyfile={paths.PkiFile("apiserver-etcd-client.key")}",
@@ -40,7 +40,7 @@ public static class ApiServerProcess
                 $"--service-account-key-file={paths.PkiFile("sa.pub")}",
                 $"--service-account-signing-key-file={paths.PkiFile("sa.key")}",
                 $"--service-account-issuer=https://kubernetes.default.svc.{ClusterNetwork.ClusterDomain}",
-                $"--service-cluster-ip-range={ClusterNetwork.ServiceCidr}",
+                $"--service-cluster-ip-range={spec.ServiceCidrs}",
                 $"--control-plane-endpoint={spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}",
                 "--history-retention=30m",
                 "--authorization-mode=Node,RBAC",

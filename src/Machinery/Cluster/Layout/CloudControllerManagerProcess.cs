@@ -9,7 +9,7 @@ public static class CloudControllerManagerProcess
     public static ProcessSpec Of(int n, ClusterPaths paths)
     {
         var name = $"cloud-controller-manager-{n}";
-        var port = ClusterNetwork.CloudControllerManagerPort(n);
+        var port = 10258 + (10 * (n - 1));
         return new ProcessSpec
         {
             Name = name,
@@ -35,7 +35,7 @@ public static class CloudControllerManagerProcess
     public static string Config(ClusterSpec spec) => string.Create(CultureInfo.InvariantCulture, $"""
         # Written by `mk up`. A node that is not ready and not listed any more is deleted.
         loadBalancerAddresses: [{spec.Network.LoadBalancerCidr}]
-        instances: [{string.Join(", ", Enumerable.Range(1, spec.Nodes).Select(n => $"{{name: {ClusterNetwork.NodeName(n)}}}"))}]
+        instances: [{string.Join(", ", spec.NodeNumbers.Select(n => $"{{name: {ClusterNetwork.NodeName(n)}}}"))}]
 
         """);
 }

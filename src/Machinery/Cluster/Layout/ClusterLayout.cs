@@ -13,17 +13,24 @@ public static class ClusterLayout
 
     private static IEnumerable<ProcessSpec> Processes(ClusterSpec spec, ClusterPaths paths) =>
     [
-        .. Range(spec.Stores).Select(n => StoreProcess.Of(n, spec, paths)),
-        .. Range(spec.Nodes).Select(n => ContainerdProcess.Of(n, paths)),
-        .. Range(spec.ApiServers).Select(n => ApiServerProcess.Of(n, spec, paths)),
+        .. Range(spec.Stores).Select(n => OnNode(n, StoreProcess.Of(n, spec, paths), spec)),
+        .. spec.NodeNumbers.Select(n => ContainerdProcess.Of(n, paths)),
+        .. Range(spec.ApiServers).Select(n => OnNode(n, ApiServerProcess.Of(n, spec, paths), spec)),
         LoadBalancerProcess.Of(spec, paths),
-        .. Range(spec.ControllerManagers).Select(n => ControllerManagerProcess.Of(n, paths)),
+        .. Range(spec.ControllerManagers).Select(n => OnNode(n, ControllerManagerProcess.Of(n, spec, paths), spec)),
         .. Range(spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, paths)),
-        .. Range(spec.Schedulers).Select(n => SchedulerProcess.Of(n, paths)),
-        .. Range(spec.Nodes).Select(n => KubeletProcess.Of(n, spec, paths)),
-        .. Range(spec.Nodes).Select(n => ProxyProcess.Of(n, spec, paths)),
+        .. Range(spec.Schedulers).Select(n => OnNode(n, SchedulerProcess.Of(n, spec, paths), spec)),
+        .. spec.NodeNumbers.Select(n => KubeletProcess.Of(n, spec, paths)),
+        .. spec.NodeNumbers.Select(n => ProxyProcess.Of(n, spec, paths)),
         .. spec.ConsolePort == 0 ? [] : new[] { ConsoleProcess.Of(spec, paths) },
     ];
+
+    /// <summary>In the layout of kubeadm, the n-th process of a kind is a static pod of the n-th node of the control plane.</summary>
+    private static ProcessSpec OnNode(int n, ProcessSpec process, ClusterSpec spec) => !spec.HasStaticPods ? process : process with
+    {
+        StaticPod = new StaticPod(ClusterNetwork.ControlPlaneNode(n), StaticPodManifest.NameOf(process.Kind)),
+        NetworkNamespace = ClusterNetwork.NodeNamespace(ClusterNetwork.ControlPlaneNode(n)),
+    };
 
     private static IEnumerable<int> Range(int count) => Enumerable.Range(1, count);
 }

@@ -72,7 +72,9 @@ public static class ContainerdProcess
     public static string CniTemplate(int n, ClusterPaths paths) => $$$"""
         {"cniVersion": "0.4.0", "name": "podnet", "plugins": [
           {"type": "ptp", "ipMasq": false, "mtu": 1500,
-           "ipam": {"type": "host-local", "dataDir": "{{{paths.Node(n)}}}/cni-addresses", "ranges": [[{"subnet": "{{.PodCIDR}}"}]], "routes": [{"dst": "0.0.0.0/0"}]}},
+           "ipam": {"type": "host-local", "dataDir": "{{{paths.Node(n)}}}/cni-addresses",
+            "ranges": [{{range $i, $range := .PodCIDRRanges}}{{if $i}}, {{end}}[{"subnet": "{{$range}}"}]{{end}}],
+            "routes": [{{range $i, $route := .Routes}}{{if $i}}, {{end}}{"dst": "{{$route}}"}{{end}}]}},
           {"type": "portmap", "capabilities": {"portMappings": true}}
         ]}
 

@@ -15,6 +15,10 @@ public static class KubeletProcess
     /// </summary>
     private const string EvictionThresholds = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k";
 
+    private const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
+
+    public static TimeSpan ShutdownGrace { get; } = TimeSpan.FromSeconds(30);
+
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var node = ClusterNetwork.NodeName(n);
@@ -34,7 +38,7 @@ public static class KubeletProcess
             [
                 $"--kubeconfig={paths.Kubeconfig("kubelet-" + node)}",
                 $"--hostname-override={node}",
-                $"--node-ip={spec.Network.NodeIp(n)}",
+                $"--node-ip={string.Join(',', spec.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root=/mk/{node}",
@@ -48,6 +52,10 @@ public static class KubeletProcess
                 $"--cluster-dns={ClusterNetwork.ClusterDns}",
                 $"--cluster-domain={ClusterNetwork.ClusterDomain}",
                 $"--resolv-conf={NameServers(spec)}",
+                $"--shutdown-grace-period={ShutdownGrace.TotalSeconds}s",
+                "--shutdown-grace-period-critical-pods=10s",
+                .. spec.HasStaticPods ? [$"--pod-manifest-path={paths.Manifests(n)}"] : Array.Empty<string>(),
+                .. ClusterNetwork.IsControlPlaneNode(n) ? [ControlPlaneTaint] : Array.Empty<string>(),
             ],
         };
     }

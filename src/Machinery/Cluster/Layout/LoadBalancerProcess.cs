@@ -60,7 +60,7 @@ public static class LoadBalancerProcess
 
             """);
         for (var n = 1; n <= spec.ApiServers; n++)
-            text.Append($"  server apiserver-{n} {spec.Network.ControlPlane}:{ClusterNetwork.ApiServerPort(n)}\n");
+            text.Append($"  server apiserver-{n} {spec.Addresses.ApiServer(n).Host}:{spec.Addresses.ApiServer(n).Port}\n");
         return text.ToString();
     }
 }

@@ -25,7 +25,8 @@ public static class ProxyProcess
             [
                 $"--kubeconfig={paths.Kubeconfig("proxy-" + node)}",
                 $"--hostname-override={node}",
-                $"--cluster-cidr={ClusterNetwork.PodCidr}",
+                $"--cluster-cidr={spec.PodCidrs}",
+                $"--proxy-mode={spec.ProxyMode}",
                 $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
                 $"--healthz-bind-address={address}",
                 $"--metrics-bind-address={spec.Network.NodeIp(n)}:10249",

@@ -5,23 +5,23 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>A scheduler, with the flags of kube-scheduler.</summary>
 public static class SchedulerProcess
 {
-    public static ProcessSpec Of(int n, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var name = $"scheduler-{n}";
-        var port = ClusterNetwork.SchedulerPort(n);
+        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(10259, n));
         return new ProcessSpec
         {
             Name = name,
             Kind = ProcessKind.Scheduler,
             FileName = paths.Binary("mk-scheduler"),
-            Address = $"https://127.0.0.1:{port}",
-            HealthUrl = $"https://127.0.0.1:{port}/healthz",
+            Address = $"https://{host}:{port}",
+            HealthUrl = $"https://{host}:{port}/healthz",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Agent,
             Arguments =
             [
                 $"--kubeconfig={paths.Kubeconfig("scheduler")}",
-                "--bind-address=127.0.0.1",
+                $"--bind-address={host}",
                 $"--secure-port={port}",
                 .. LeaderElection.Flags(name),
             ],

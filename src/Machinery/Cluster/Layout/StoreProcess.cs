@@ -9,16 +9,18 @@ public static class StoreProcess
     {
         var name = $"store-{n}";
         var members = Enumerable.Range(1, spec.Stores)
-            .Select(m => new StoreMember($"store-{m}", paths.Store(m), ClusterNetwork.StoreEndpoint(m),
-                $"https://127.0.0.1:{ClusterNetwork.StorePeerPort(m)}"))
+            .Select(m => new StoreMember($"store-{m}", paths.Store(m), spec.Addresses.Store(m), spec.Addresses.StorePeer(m))
+            {
+                ListensOnLoopback = spec.HasStaticPods,
+            })
             .ToList();
-        var metrics = $"http://127.0.0.1:{ClusterNetwork.StoreMetricsPort(n)}";
+        var metrics = spec.Addresses.StoreMetrics(n);
         return new ProcessSpec
         {
             Name = name,
             Kind = ProcessKind.Store,
             FileName = paths.Binary("mk-store"),
-            Address = ClusterNetwork.StoreEndpoint(n),
+            Address = spec.Addresses.Store(n),
             HealthUrl = metrics + "/health",
             LogFile = paths.Log(name),
             Environment = RuntimeSettings.Server,

@@ -29,7 +29,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
                 _ => "responds through the load balancer").ConfigureAwait(false);
             var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit.Token), limit.Token),
                 n => $"{n.Count} Ready").ConfigureAwait(false);
-            await BridgeNetwork.RouteAsync(cluster.Spec.Network, PodCidrs(nodes), cancellationToken).ConfigureAwait(false);
+            await BridgeNetwork.RouteAsync(cluster.Spec, nodes, cancellationToken).ConfigureAwait(false);
+            await UntilAsync(() => LabelAsync(client, limit.Token), limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -38,10 +39,11 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
         }
     }
 
-    private static Dictionary<string, string> PodCidrs(IEnumerable<Node> nodes) => nodes
-        .Select(n => (n.Spec?.PodCIDR, Address: n.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP")?.Address))
-        .Where(n => n is { PodCIDR: not null, Address: not null })
-        .ToDictionary(n => n.Address!, n => n.PodCIDR!);
+    private async Task<string?> LabelAsync(KubeClient client, CancellationToken cancellationToken)
+    {
+        await new StaticControlPlane(cluster).LabelNodesAsync(client, cancellationToken).ConfigureAwait(false);
+        return "labelled";
+    }
 
     private static async Task<string?> IsApiReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,
@@ -52,7 +54,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
         var nodes = await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false);
         var kubelets = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Kubelet).ToDictionary(p => p.Name);
         var ready = nodes.Items.Where(n => IsReady(n, kubelets.GetValueOrDefault("kubelet-" + n.Name)?.ReadRecord())).ToList();
-        return ready.Count >= cluster.Spec.Nodes ? ready : null;
+        return ready.Count >= kubelets.Count ? ready : null;
     }
 
     /// <summary>
@@ -86,8 +88,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
 
     private void RequireProcesses()
     {
-        // The cluster works without its console, whose port may be taken.
-        if (cluster.Processes.FirstOrDefault(p => !p.IsRunning && p.Spec.Kind != ProcessKind.Console) is { } ended)
+        // The cluster works without its console, whose port may be taken. Static pods are restarted by their kubelets.
+        if (cluster.Processes.FirstOrDefault(p => p.Spec is { Kind: not ProcessKind.Console, StaticPod: null } && !p.IsRunning) is { } ended)
             throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}");
     }
 }

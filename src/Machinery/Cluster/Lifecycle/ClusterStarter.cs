@@ -38,17 +38,33 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
         if (!_spec.HasContainers)
-            await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec.Nodes, cancellationToken),
+            await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, cancellationToken),
                 Created("namespace")).ConfigureAwait(false);
         await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
-        var (archives, addons) = await images.ConfigureAwait(false);
-        await progress.StepAsync("processes", () => StartProcessesAsync(cancellationToken),
-            n => $"{n} started, {cluster.Processes.Count - n} already running").ConfigureAwait(false);
-        var imported = progress.StepAsync("node images", () => ImportImagesAsync(archives, cancellationToken),
+        await StopOutdatedProxiesAsync(saved, cancellationToken).ConfigureAwait(false);
+        await StartAsync(await images.ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <param name="ControlPlane">Null unless it consists of static pods.</param>
+    private sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane);
+
+    private async Task StartAsync(NodeImageSet images, CancellationToken cancellationToken)
+    {
+        var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
+        await progress.StepAsync("processes", () => StartProcessesAsync(processes, cancellationToken),
+            n => $"{n} started, {processes.Count - n} already running").ConfigureAwait(false);
+        var imported = progress.StepAsync("node images", () => ImportImagesAsync(images, cancellationToken),
             n => n == 0 ? "already imported" : $"imported into {Count(n, "node")}");
+        if (images.ControlPlane is { } image)
+        {
+            await imported.ConfigureAwait(false);
+            await progress.StepAsync("static pods", () => new StaticControlPlane(cluster).StartAsync(image, cancellationToken),
+                n => $"{n} started, {cluster.Processes.Count - processes.Count - n} already running").ConfigureAwait(false);
+        }
+
         await Task.WhenAll(imported, new ClusterReadiness(cluster, progress, time).WaitAsync(cancellationToken)).ConfigureAwait(false);
-        await InstallAddonsAsync(addons, cancellationToken).ConfigureAwait(false);
+        await InstallAddonsAsync(images.Addons, cancellationToken).ConfigureAwait(false);
     }
 
     /// <exception cref="ClusterException">The new plan cannot replace the saved one.</exception>
@@ -58,9 +74,11 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if ((saved.HasContainers || _spec.HasContainers) && saved with { ConsolePort = _spec.ConsolePort } != _spec)
             throw new ClusterException("the profile and the network of a cluster in containers cannot be changed; "
                 + "to start over without the data, run `docker compose down -v` with the old profile first");
-        if (saved.Stores != _spec.Stores)
-            throw new ClusterException(
-                $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}; to start over without the data, run `mk down --wipe` first");
+        var changed = saved.Stores != _spec.Stores ? $"the number of stores cannot be changed from {saved.Stores} to {_spec.Stores}"
+            : saved.Layout != _spec.Layout ? $"the layout cannot be changed from {saved.Layout} to {_spec.Layout}"
+            : saved.DualStack != _spec.DualStack ? $"dual stack cannot be switched {(_spec.DualStack ? "on" : "off")}"
+            : null;
+        if (changed is not null) throw new ClusterException($"{changed}; to start over without the data, run `mk down --wipe` first");
 
         // No command would find them any more, neither `mk status` nor `mk down`.
         var surplus = new LocalCluster(saved, _paths, time).Processes
@@ -100,8 +118,9 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             cancellationToken).ConfigureAwait(false);
         await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
             cancellationToken).ConfigureAwait(false);
-        for (var n = 1; n <= _spec.Nodes; n++)
+        foreach (var n in _spec.NodeNumbers)
         {
+            if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
             Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
             await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths),
                 cancellationToken).ConfigureAwait(false);
@@ -139,9 +158,14 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!console.IsRunning) File.Delete(_paths.ConsoleToken);
     }
 
+    /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.</summary>
+    private Task StopOutdatedProxiesAsync(ClusterSpec? saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
+        .Where(p => p.Spec.Kind == ProcessKind.Proxy && saved is not null && saved.ProxyMode != _spec.ProxyMode)
+        .Select(p => p.StopAsync(StopGrace, cancellationToken)));
+
     /// <summary>Containers start their processes at the same time.</summary>
-    private async Task<int> StartProcessesAsync(CancellationToken cancellationToken) =>
-        (await Task.WhenAll(cluster.Processes.GroupBy(p => p.Spec.Container).Select(g => StartInOrderAsync(g, cancellationToken)))
+    private static async Task<int> StartProcessesAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken) =>
+        (await Task.WhenAll(processes.GroupBy(p => p.Spec.Container).Select(g => StartInOrderAsync(g, cancellationToken)))
             .ConfigureAwait(false)).Sum();
 
     private static async Task<int> StartInOrderAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken)
@@ -152,23 +176,29 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         return started;
     }
 
-    private async Task<(IReadOnlyList<string> Archives, AddonImage Addons)> BuildImagesAsync(CancellationToken cancellationToken)
+    private async Task<NodeImageSet> BuildImagesAsync(CancellationToken cancellationToken)
     {
         var local = LocalImages.EnsureAsync(_paths.Images, cancellationToken);
-        var addons = await AddonImage.ReadAsync(_paths.Binaries, cancellationToken).ConfigureAwait(false);
-        return ([await local.ConfigureAwait(false), addons.EnsureArchive(_paths.Images)], addons);
+        var addons = await ProgramImage.OfAddonsAsync(_paths.Binaries, cancellationToken).ConfigureAwait(false);
+        var programs = cluster.Processes.Where(p => p.Spec.StaticPod is not null).Select(p => p.Spec.FileName).Distinct();
+        var controlPlane = !_spec.HasStaticPods ? null
+            : await ProgramImage.OfControlPlaneAsync(programs, cancellationToken).ConfigureAwait(false);
+        addons.EnsureArchive(_paths.Images);
+        controlPlane?.EnsureArchive(_paths.Images);
+        return new NodeImageSet(await local.ConfigureAwait(false), addons, controlPlane);
     }
 
-    private async Task<int> ImportImagesAsync(IReadOnlyList<string> archives, CancellationToken cancellationToken)
+    private async Task<int> ImportImagesAsync(NodeImageSet images, CancellationToken cancellationToken)
     {
-        var imported = await Task.WhenAll(Enumerable.Range(1, _spec.Nodes)
-            .Select(n => NodeImages.ImportAsync(_paths.ContainerdSocket(n), _paths.Node(n), archives, time, cancellationToken)))
-            .ConfigureAwait(false);
+        string[] archives = [images.Local, images.Addons.EnsureArchive(_paths.Images)];
+        var imported = await Task.WhenAll(_spec.NodeNumbers.Select(n => NodeImages.ImportAsync(_paths.ContainerdSocket(n), _paths.Node(n),
+            ClusterNetwork.IsControlPlaneNode(n) ? [.. archives, images.ControlPlane!.EnsureArchive(_paths.Images)] : archives, time,
+            cancellationToken))).ConfigureAwait(false);
         return imported.Count(done => done);
     }
 
     /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
-    private async Task InstallAddonsAsync(AddonImage image, CancellationToken cancellationToken)
+    private async Task InstallAddonsAsync(ProgramImage image, CancellationToken cancellationToken)
     {
         await using var client = cluster.Connect();
         var installer = new AddonInstaller(client, _paths.Volumes, time);

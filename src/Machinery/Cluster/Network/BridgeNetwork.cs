@@ -1,4 +1,6 @@
 using System.Net.NetworkInformation;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -10,6 +12,12 @@ internal static class BridgeNetwork
     private const string BridgeNamespace = "mk-switch";
     private const string Bridge = "mk-br0";
 
+    /// <summary>Of a node. The search for duplicate IPv6 addresses would keep each new pod without connections for a second or two.</summary>
+    private const string Settings = """
+        cd /proc/sys/net; echo 1 >ipv4/ip_forward || exit
+        echo 1 >bridge/bridge-nf-call-iptables; echo 0 >ipv6/conf/default/accept_dad; true
+        """;
+
     /// <summary>The machine's end of the cable to the bridge.</summary>
     public const string MachineDevice = "mk-host";
 
@@ -17,7 +25,7 @@ internal static class BridgeNetwork
     public const string NodeDevice = "eth0";
 
     /// <summary>Creates what is missing. Returns how many namespaces were created.</summary>
-    public static async Task<int> EnsureAsync(int nodes, CancellationToken cancellationToken)
+    public static async Task<int> EnsureAsync(ClusterSpec spec, CancellationToken cancellationToken)
     {
         var created = 0;
         if (!Exists(BridgeNamespace))
@@ -37,14 +45,14 @@ internal static class BridgeNetwork
             [
                 $"link add {MachineDevice} type veth peer name up0 netns {BridgeNamespace}",
                 .. In(BridgeNamespace, $"link set up0 master {Bridge} up"),
-                $"addr add {NodeNetwork.Local.ControlPlane}/24 dev {MachineDevice}",
+                .. Addresses(spec, spec.Network.ControlPlane, MachineDevice),
                 $"link set {MachineDevice} up",
             ];
             await CreateAsync(device, $"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
         }
 
-        for (var n = 1; n <= nodes; n++)
-            if (await EnsureNodeAsync(n, cancellationToken).ConfigureAwait(false)) created++;
+        foreach (var n in spec.NodeNumbers)
+            if (await EnsureNodeAsync(spec, n, cancellationToken).ConfigureAwait(false)) created++;
         return created;
     }
 
@@ -72,33 +80,39 @@ internal static class BridgeNetwork
             .Where(n => n == BridgeNamespace || n.StartsWith("mk-node-", StringComparison.Ordinal))];
 
     /// <summary>Routes traffic of the control plane to the pods of each node, and to Services through the first node.</summary>
-    /// <param name="podCidrs">The pod CIDR of each node by the node's address.</param>
-    public static async Task RouteAsync(NodeNetwork network, IReadOnlyDictionary<string, string> podCidrs,
-        CancellationToken cancellationToken)
+    public static async Task RouteAsync(ClusterSpec spec, IEnumerable<Node> nodes, CancellationToken cancellationToken)
     {
-        foreach (var (node, cidr) in podCidrs) await IpAsync($"route replace {cidr} via {node}", cancellationToken).ConfigureAwait(false);
-        if (podCidrs.Count > 0)
-            await IpAsync($"route replace {ClusterNetwork.ServiceCidr} via {network.NodeIp(1)}",
-                cancellationToken).ConfigureAwait(false);
+        var pods = nodes.SelectMany(n => n.PodCidrs.Select(cidr => (Cidr: cidr, Via: IpFamily.Of(cidr)?.First(n.InternalIPs))));
+        foreach (var (cidr, via) in pods.Concat(spec.ServiceCidrs.Split(',').Zip<string, string?>(spec.NodeIps(1))))
+            if (via is not null) await IpAsync($"route replace {cidr} via {via}", cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>The commands that give a device its addresses. Nobody else has them, so the search for duplicates is skipped.</summary>
+    private static string[] Addresses(ClusterSpec spec, string address, string device) => spec.DualStack
+        ? [$"addr add {address}/24 dev {device}", $"addr add {NodeNetwork.V6(address)}/64 dev {device} nodad"]
+        : [$"addr add {address}/24 dev {device}"];
 
     /// <summary>/sys may show the devices of another network namespace, if it was mounted there.</summary>
     private static bool HasMachineDevice() => NetworkInterface.GetAllNetworkInterfaces().Any(i => i.Name == MachineDevice);
 
     private static bool Exists(string ns) => File.Exists("/run/netns/" + ns);
 
-    private static async Task<bool> EnsureNodeAsync(int n, CancellationToken cancellationToken)
+    private static async Task<bool> EnsureNodeAsync(ClusterSpec spec, int n, CancellationToken cancellationToken)
     {
-        var ns = ClusterNetwork.NodeNamespace(n);
+        var (ns, machine) = (ClusterNetwork.NodeNamespace(n), spec.Network.ControlPlane);
         if (Exists(ns)) return false;
-        const string Settings =
-            "echo 1 >/proc/sys/net/ipv4/ip_forward; echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables 2>/dev/null || true";
         string[] node =
         [
             $"netns add {ns}",
-            .. In(BridgeNamespace, $"link add mkv-{n} type veth peer name eth0 netns {ns}", $"link set mkv-{n} master {Bridge} up"),
-            .. In(ns, "link set lo up", $"addr add {NodeNetwork.Local.NodeIp(n)}/24 dev eth0", "link set eth0 up"),
-            .. In(ns, $"route add default via {NodeNetwork.Local.ControlPlane}"),
+            .. In(ns, "link set lo up"),
+            .. In(BridgeNamespace, $"link add mkv-{n} type veth peer name {NodeDevice} netns {ns}", $"link set mkv-{n} master {Bridge} up"),
+            .. In(ns, Addresses(spec, spec.Network.NodeIp(n), NodeDevice)),
+            .. In(ns, $"link set {NodeDevice} up", $"route add default via {machine}"),
+            .. spec.DualStack ? In(ns, $"route add ::/0 via {NodeNetwork.V6(machine)}") : [],
+            // The metrics of the control plane need no credentials, so only the node itself and this machine may ask for them.
+            .. ClusterNetwork.IsControlPlaneNode(n)
+                ? [$"netns exec {ns} iptables -A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports 2381,10257,10259 -j REJECT"]
+                : Array.Empty<string>(),
         ];
         await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);
         (await Tool.RunAsync("nsenter", [$"--net=/run/netns/{ns}", "/bin/sh", "-c", Settings],

@@ -11,15 +11,18 @@ internal sealed class ConnectionReader
     /// <summary>The processes by the port they listen on. Those of nodes have the same ports, so the address belongs to the key.</summary>
     private readonly Dictionary<(string Address, int Port), string> _listeners = [];
 
-    private readonly HashSet<string> _nodes = [];
+    private readonly HashSet<string> _nodes;
 
     public ConnectionReader(LocalCluster cluster)
     {
-        for (var n = 1; n <= cluster.Spec.Nodes; n++) _nodes.Add(cluster.Spec.Network.NodeIp(n));
-        for (var n = 1; n <= cluster.Spec.Stores; n++) _listeners[("", ClusterNetwork.StorePeerPort(n))] = $"store-{n}";
-        foreach (var process in cluster.Processes)
-            if (Uri.TryCreate(process.Spec.Address, UriKind.Absolute, out var address) && address.Port > 0)
-                _listeners[Key(address.Host, address.Port)] = process.Name;
+        _nodes = [.. cluster.Spec.NodeNumbers.Select(cluster.Spec.Network.NodeIp)];
+        for (var n = 1; n <= cluster.Spec.Stores; n++) Listen(cluster.Spec.Addresses.StorePeer(n), $"store-{n}");
+        foreach (var process in cluster.Processes) Listen(process.Spec.Address, process.Name);
+
+        void Listen(string url, string name)
+        {
+            if (Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Port > 0) _listeners[Key(address.Host, address.Port)] = name;
+        }
     }
 
     public IReadOnlyList<Connection> Read(IEnumerable<ProcessStatus> processes) =>

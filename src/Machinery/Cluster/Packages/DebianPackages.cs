@@ -12,6 +12,7 @@ internal static class DebianPackages
         ("/usr/sbin/runc", "runc"),
         ("/usr/lib/cni/bridge", "containernetworking-plugins"),
         ("/usr/sbin/iptables", "iptables"),
+        ("/usr/sbin/nft", "nftables"),
         ("/usr/sbin/conntrack", "conntrack"),
         ("/usr/sbin/haproxy", "haproxy"),
         ("/usr/bin/nsenter", "util-linux"),

@@ -20,13 +20,18 @@ public sealed record PkiPlan
     public required IReadOnlyList<PkiNode> Nodes { get; init; }
 
     /// <summary>The plan of a <see cref="LocalCluster"/>.</summary>
-    public static PkiPlan Local(ClusterSpec spec) => new()
+    public static PkiPlan Local(ClusterSpec spec)
     {
-        ServerUrl = spec.Network.ServerUrl,
-        ApiServerNames = [spec.Network.ControlPlane],
-        StoreNames = [spec.Network.ControlPlane],
-        Nodes = [.. Enumerable.Range(1, spec.Nodes).Select(n => new PkiNode(ClusterNetwork.NodeName(n), [spec.Network.NodeIp(n)]))],
-    };
+        // Nodes of the control plane can be added later.
+        string[] hosts = [spec.Network.ControlPlane, .. Enumerable.Range(1, ClusterSpec.MostOfAKind).Select(spec.Addresses.Host)];
+        return new PkiPlan
+        {
+            ServerUrl = spec.Network.ServerUrl,
+            ApiServerNames = hosts,
+            StoreNames = hosts,
+            Nodes = [.. spec.NodeNumbers.Select(n => new PkiNode(ClusterNetwork.NodeName(n), spec.NodeIps(n)))],
+        };
+    }
 
     /// <summary>Separates DNS names from IP addresses.</summary>
     public static (IReadOnlyList<string> Dns, IReadOnlyList<IPAddress> Ips) Split(IEnumerable<string> names)

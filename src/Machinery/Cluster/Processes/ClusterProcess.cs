@@ -4,8 +4,9 @@ using MiniKube.Machinery.Cluster.Faults;
 namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>One process of a cluster: starts it, finds it, sends it signals. It is detached, in a session of its own, with a log file and a
-/// record of its pid in the state folder. Only the shell that started it stays resident, to wait for its end.</summary>
-public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
+/// record of its pid in the state folder. Only the shell that started it stays resident, to wait for its end. If it is a
+/// <see cref="StaticPod"/>, the kubelet does this instead.</summary>
+public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
 {
     /// <summary>
     /// Starts the command, prints its pid, and waits. Unless the process was stopped on purpose, <see cref="CrashRestart"/> decides what
@@ -53,7 +54,8 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     public ProcessStat? Find() => _finder.Find(ReadRecord());
 
     /// <summary>What is recorded of its last start; null if it was never started.</summary>
-    public ProcessRecord? ReadRecord() => Container is null ? ProcessRecord.Load(RecordFile) : Container.Load(RecordFile);
+    public ProcessRecord? ReadRecord() => _staticPod?.Find() is { } running ? running
+        : Container is null ? ProcessRecord.Load(RecordFile) : Container.Load(RecordFile);
 
     /// <summary>Starts the process unless it is running. Returns whether it was started.</summary>
     /// <exception cref="ClusterException">The program could not be started.</exception>
@@ -62,10 +64,11 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
         using (await LockAsync(cancellationToken).ConfigureAwait(false))
         {
             File.Delete(StoppedFile);
-            if (IsRunning) return false;
+            if (IsRunning && (Spec.StaticPod is null || File.Exists(Spec.StaticPod.Manifest(paths)))) return false;
             if (Container is not { IsHere: false })
             {
-                await LaunchAsync(null, cancellationToken).ConfigureAwait(false);
+                await (Spec.StaticPod is { } pod ? PlaceAsync(pod, cancellationToken) : LaunchAsync(null, cancellationToken))
+                    .ConfigureAwait(false);
                 return true;
             }
         }
@@ -77,16 +80,20 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// <summary>
     /// Sends SIGTERM, and SIGKILL after <paramref name="grace"/>. Also cancels a pending restart. Returns whether the process was running.
     /// </summary>
-    public async Task<bool> StopAsync(TimeSpan grace, CancellationToken cancellationToken)
+    public Task<bool> StopAsync(TimeSpan grace, CancellationToken cancellationToken) =>
+        StopAsync(grace, Signal.Terminate, cancellationToken);
+
+    /// <summary>The same with another signal than SIGTERM.</summary>
+    public async Task<bool> StopAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
     {
         if (ReadRecord() is not null)
         {
-            File.WriteAllText(StoppedFile, "");
+            PreventRestart();
             // A restart may be in progress: wait for it, so that its process is found below.
             if (!IsRunning) (await LockAsync(cancellationToken).ConfigureAwait(false)).Dispose();
         }
 
-        if (!Send(Signal.Terminate)) return false;
+        if (!Send(signal)) return false;
         if (Find() is { IsPaused: true } paused) Signal.Continue.Send(paused.Pid);
         var deadline = time.GetUtcNow() + grace;
         while (Find() is { } stat)
@@ -103,7 +110,7 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     public bool Kill(Signal signal = Signal.Kill)
     {
         if (!IsRunning) return false;
-        File.WriteAllText(StoppedFile, "");
+        PreventRestart();
         return Send(signal);
     }
 
@@ -160,14 +167,19 @@ public sealed class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimePro
     /// </summary>
     internal void Forget() => File.Delete(RecordFile);
 
+    private void PreventRestart()
+    {
+        File.WriteAllText(StoppedFile, "");
+        if (Spec.StaticPod is { } pod) File.Delete(pod.Manifest(paths));
+    }
+
     private static DateTimeOffset? WrittenAt(string file) => new FileInfo(file) is { Exists: true } found ? found.LastWriteTimeUtc : null;
 
     private async Task LaunchAsync(ProcessRecord? failed, CancellationToken cancellationToken)
     {
         // Not cancelled after this: a process without a record could not be found again.
         cancellationToken.ThrowIfCancellationRequested();
-        if (!SmallDisk.Of(this, paths).HasContents)
-            throw new ClusterException($"the data of {Name} is on a disk that is not mounted any more; get it back with `mk heal {Name}`");
+        RequireData();
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
         List<string> command = ["--fork", "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile, paths.Binary("mk"), paths.Root,
             Name];

@@ -44,4 +44,10 @@ public sealed record ProcessSpec
 
     /// <summary>The number of its node, from 1; 0 for the control plane.</summary>
     public int Node { get; init; }
+
+    /// <summary>Null unless it is a process of the control plane that a kubelet runs.</summary>
+    public StaticPod? StaticPod { get; init; }
+
+    /// <summary>The node that it fails with; 0 for none.</summary>
+    public int RunsOn => StaticPod?.Node ?? Node;
 }

@@ -15,6 +15,7 @@ public enum Signal
     Terminate = 15,
     Continue = 18,
     Stop = 19,
+    Power = 30,
 }
 
 public static partial class Signals

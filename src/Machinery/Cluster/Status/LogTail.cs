@@ -9,7 +9,7 @@ public static partial class LogTail
 
     /// <summary>The last lines, indented.</summary>
     public static string Of(string file, int lines) =>
-        File.Exists(file) ? string.Join('\n', File.ReadLines(file).TakeLast(lines).Select(l => "  " + l)) : $"  ({file} does not exist)";
+        File.Exists(file) ? string.Join('\n', File.ReadLines(file).TakeLast(lines).Select(l => "  " + Plain(l))) : $"  ({file} does not exist)";
 
     /// <summary>
     /// The last message without klog's header, or null if there is none. Indented lines belong to the message above them.
@@ -36,7 +36,7 @@ public static partial class LogTail
         {
             if (lines is not { } most)
             {
-                await output.WriteLineAsync(line).ConfigureAwait(false);
+                await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
                 continue;
             }
 
@@ -44,14 +44,20 @@ public static partial class LogTail
             if (kept.Count > most) kept.Dequeue();
         }
 
-        foreach (var line in kept) await output.WriteLineAsync(line).ConfigureAwait(false);
+        foreach (var line in kept) await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
         while (follow)
         {
             while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
-                await output.WriteLineAsync(line).ConfigureAwait(false);
+                await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken).ConfigureAwait(false);
         }
     }
+
+    /// <summary>Without the time and the stream that a container runtime writes before each line.</summary>
+    private static string Plain(string line) => RuntimeHeader().Replace(line, "");
+
+    [GeneratedRegex(@"^\d{4}-\S+ std(out|err) [FP] ")]
+    private static partial Regex RuntimeHeader();
 
     [GeneratedRegex(@"^[IWEF]\d{4} \S+ +\d+ \S+\] ")]
     private static partial Regex KlogHeader();

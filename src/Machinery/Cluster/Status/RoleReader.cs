@@ -1,4 +1,3 @@
-using System.Globalization;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
@@ -55,8 +54,8 @@ internal sealed class RoleReader(LocalCluster cluster, HttpClient http)
     {
         try
         {
-            var port = ClusterNetwork.StoreMetricsPort(n).ToString(CultureInfo.InvariantCulture);
-            var metrics = await http.GetStringAsync(new Uri($"http://127.0.0.1:{port}/metrics"), cancellationToken).ConfigureAwait(false);
+            var url = new Uri(cluster.Spec.Addresses.StoreMetrics(n) + "/metrics");
+            var metrics = await http.GetStringAsync(url, cancellationToken).ConfigureAwait(false);
             return ($"store-{n}", ProcessReading.Of(ProcessKind.Store, null, metrics));
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException)

@@ -64,6 +64,8 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
             Restarts = record?.Restarts ?? 0,
             Reason = failed
                 ? $"{record!.Failure}; restarting within {record.Pause.TotalSeconds:0}s"
+                : record is not null && process is { Spec.StaticPod: { } pod, IsStopped: false }
+                    ? $"not running; see `mk logs {process.Name}`, and the manifest {pod.Name}.yaml on {ClusterNetwork.NodeName(pod.Node)}"
                 : process.Container is { Pid: null } container ? container.NotRunning
                 : $"not running; start it with `mk start {process.Name}`",
         };
@@ -89,8 +91,8 @@ internal sealed class StatusReader(LocalCluster cluster, TimeProvider time) : ID
     }
 
     /// <summary>Whether this program cannot reach the process either, because it is on a node that is cut off.</summary>
-    private bool IsCutOff(ProcessSpec process) => process.Node > 0 && _faults.Any(f =>
-        f is { Kind: FaultKind.Cut, From: null } && (f.Target == process.Name || f.Target == ClusterNetwork.NodeName(process.Node)));
+    private bool IsCutOff(ProcessSpec process) => process.RunsOn > 0 && _faults.Any(f =>
+        f is { Kind: FaultKind.Cut, From: null } && (f.Target == process.Name || f.Target == ClusterNetwork.NodeName(process.RunsOn)));
 
     private static IEnumerable<string> Reasons(ClusterProcess process, ProcessStat now, string? problem, IReadOnlyList<Fault> faults)
     {

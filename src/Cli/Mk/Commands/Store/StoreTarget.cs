@@ -153,7 +153,7 @@ public sealed class StoreTarget
         var tls = SslClientAuthentication.From(paths.PkiFile("etcd/ca.crt"), paths.PkiFile("etcd/healthcheck-client.crt"),
             paths.PkiFile("etcd/healthcheck-client.key"));
         return new StoreTarget(paths,
-            [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", ClusterNetwork.StoreEndpoint(n)))], tls)
+            [.. Enumerable.Range(1, spec.Stores).Select(n => new StoreEndpoint($"store-{n}", spec.Addresses.Store(n)))], tls)
         {
             User = user,
         };

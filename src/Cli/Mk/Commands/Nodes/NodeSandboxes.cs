@@ -2,7 +2,7 @@ using Grpc.Core;
 using MiniKube.Machinery.Grpc.Client;
 using Runtime.V1;
 
-namespace MiniKube.Cli.Mk.Commands;
+namespace MiniKube.Cli.Mk.Commands.Nodes;
 
 /// <summary>Removes the pods of a node through its container runtime, which then releases their mounts and addresses.</summary>
 public static class NodeSandboxes

@@ -1,0 +1,22 @@
+using System.CommandLine;
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Cli.Mk.Commands.Nodes;
+
+/// <summary><c>mk shutdown</c>.</summary>
+public static class ShutdownCommand
+{
+    public static Command Build(TimeProvider time)
+    {
+        var name = new Argument<string>("NODE") { Description = "a node, such as node-1" };
+        var state = StateOption.Create();
+        var command = new Command("shutdown", "Shut a node down gracefully: its pods end in order and are replaced at once") { name, state };
+        command.SetAction(async (arguments, cancellationToken) =>
+        {
+            var node = arguments.GetValue(name)!;
+            await LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time).ShutDownAsync(node, cancellationToken);
+            await Console.Out.WriteLineAsync($"{node} is shut down; start it with `mk start {node}`");
+        });
+        return command;
+    }
+}

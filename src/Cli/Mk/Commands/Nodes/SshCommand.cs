@@ -1,0 +1,87 @@
+using System.CommandLine;
+using System.Diagnostics;
+using MiniKube.Machinery.Cluster;
+
+namespace MiniKube.Cli.Mk.Commands.Nodes;
+
+/// <summary><c>mk ssh</c>: a shell that looks like one on a node. It has the node's network and host name, the node's
+/// <c>/etc/kubernetes</c>, and the tools with which operators look at a node.</summary>
+public static class SshCommand
+{
+    /// <summary>The environment variable that tells the tools their node.</summary>
+    public const string NodeVariable = "MK_NODE";
+
+    /// <summary>Runs in new namespaces for mounts and the host name, so the machine's <c>/etc</c> is not changed.</summary>
+    private const string Enter = $$"""
+        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc && echo "${{NodeVariable}}" >/proc/sys/kernel/hostname && exec "$@"
+        """;
+
+    public static Command Build(TimeProvider time)
+    {
+        var name = new Argument<string>("NODE") { Description = "a node, such as node-1 or control-plane-1" };
+        var words = new Argument<string[]>("COMMAND") { Description = "a shell command, after --; the default is an interactive shell" };
+        var state = StateOption.Create();
+        var command = new Command("ssh", "Open a shell on a node, with crictl, systemctl and journalctl") { name, words, state };
+        command.SetAction(async (arguments, cancellationToken) =>
+        {
+            var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
+            string[] shell = arguments.GetValue(words) is { Length: > 0 } given ? ["bash", "-c", string.Join(' ', given)] : ["bash"];
+            using var process = Process.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell))!;
+            await process.WaitForExitAsync(cancellationToken);
+            return process.ExitCode;
+        });
+        return command;
+    }
+
+    private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
+    {
+        var (paths, name, network) = (cluster.Paths, ClusterNetwork.NodeName(node), "/run/netns/" + ClusterNetwork.NodeNamespace(node));
+        if (cluster.Spec.HasContainers) throw new CommandException($"this node is a container; use `docker compose exec {name} bash`");
+        if (!File.Exists(network)) throw new CommandException("the cluster is not running; start it with `mk up`");
+        var folder = Path.Combine(paths.Node(node), "shell");
+        LinkFiles(paths, node, folder);
+        foreach (var tool in (string[])["crictl", "systemctl", "journalctl"]) WriteTool(Path.Combine(folder, "bin", tool), paths);
+        return new ProcessStartInfo("nsenter",
+            [$"--net={network}", "unshare", "--mount", "--uts", "--propagation=slave", "sh", "-c", Enter, folder, .. shell])
+        {
+            Environment =
+            {
+                [NodeVariable] = name,
+                ["MK_STATE"] = paths.Root,
+                ["MK_MACHINE"] = $"{Environment.ProcessId}",
+                ["KUBECONFIG"] = paths.AdminKubeconfig,
+                ["CONTAINER_RUNTIME_ENDPOINT"] = "unix://" + paths.ContainerdSocket(node),
+                ["CONTAINERD_ADDRESS"] = paths.ContainerdSocket(node),
+                ["PATH"] = $"{folder}/bin:{Environment.GetEnvironmentVariable("PATH")}",
+            },
+        };
+    }
+
+    private static void LinkFiles(ClusterPaths paths, int node, string folder)
+    {
+        var kubernetes = Path.GetDirectoryName(paths.Manifests(node))!;
+        Link(Path.Combine(folder, "etc", "kubernetes"), kubernetes);
+        Link(Path.Combine(kubernetes, "kubelet.conf"), paths.Kubeconfig("kubelet-" + ClusterNetwork.NodeName(node)));
+        if (!ClusterNetwork.IsControlPlaneNode(node)) return;
+        Link(Path.Combine(kubernetes, "pki"), paths.Pki);
+        Link(Path.Combine(kubernetes, "admin.conf"), paths.AdminKubeconfig);
+    }
+
+    private static void Link(string path, string target)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        if (!Path.Exists(path)) File.CreateSymbolicLink(path, target);
+    }
+
+    /// <summary>A tool is a command of mk. It runs in the namespaces of the machine, because processes that it starts inherit them.</summary>
+    private static void WriteTool(string file, ClusterPaths paths)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(file, $"""
+            #!/bin/sh
+            exec nsenter --target "$MK_MACHINE" --mount --net --uts "{paths.Binary("mk")}" {Path.GetFileName(file)} "$@"
+
+            """);
+        File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    }
+}

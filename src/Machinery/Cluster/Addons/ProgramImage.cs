@@ -1,0 +1,93 @@
+using System.Formats.Tar;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using System.Text;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Addons;
+
+/// <summary>
+/// An image with executables of the cluster, and the system libraries that these need. The .NET runtime is not in it. Pods mount that of
+/// the node, so that all processes of the machine share its pages, and the image stays small.
+/// </summary>
+/// <param name="Name">Contains a hash of the files, so that a changed program replaces the running pods.</param>
+public sealed record ProgramImage(string Name, string DotnetRoot, IReadOnlyList<LayerEntry> Files)
+{
+    private const string Library = "docker.io/library/";
+
+    /// <summary>Where the pods find the .NET runtime.</summary>
+    public const string MountedRoot = "/usr/share/dotnet";
+
+    /// <param name="binaries">The folder with the executables of the cluster.</param>
+    public static Task<ProgramImage> OfAddonsAsync(string binaries, CancellationToken cancellationToken) =>
+        ReadAsync("mk-addons", Addon.All.Select(a => Path.Combine(binaries, a.Program)), [], cancellationToken);
+
+    /// <summary>The image of the static pods. It also has a shell and etcdctl, which operators use in the pod of the store.</summary>
+    /// <param name="programs">The paths of the executables.</param>
+    public static async Task<ProgramImage> OfControlPlaneAsync(IEnumerable<string> programs, CancellationToken cancellationToken)
+    {
+        List<LayerEntry> tools = [.. await LocalImages.BusyboxAsync(cancellationToken).ConfigureAwait(false)];
+        // The df of busybox names another mount of the same disk.
+        foreach (var tool in (string[])["etcdctl", "df"])
+        {
+            var found = await Tool.RunAsync("sh", ["-c", "command -v " + tool], cancellationToken: cancellationToken).ConfigureAwait(false);
+            tools.Add(Entry("app/" + tool, found.Require().Trim()));
+        }
+
+        return await ReadAsync("mk-control-plane", programs, tools, cancellationToken).ConfigureAwait(false);
+    }
+
+    private static async Task<ProgramImage> ReadAsync(string name, IEnumerable<string> programs, IEnumerable<LayerEntry> tools,
+        CancellationToken cancellationToken)
+    {
+        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "../../.."));
+        var libraries = await SystemLibraries.FindAsync(RuntimeEnvironment.GetRuntimeDirectory(), cancellationToken).ConfigureAwait(false);
+        var own = programs.Select(p => (Folder: Path.GetDirectoryName(p)!, Name: Path.GetFileName(p)))
+            .SelectMany(p => ProgramFiles.Of(p.Name, p.Folder).Select(file => Path.Combine(p.Folder, file)));
+        List<LayerEntry> files =
+        [
+            .. tools,
+            .. libraries.Select(l => Entry(l.TrimStart('/'), l)),
+            .. own.Distinct().Order(StringComparer.Ordinal).Select(p => Entry("app/" + Path.GetFileName(p), p)),
+        ];
+        return new ProgramImage($"{Library}{name}:{Digest(files)}", root, files);
+    }
+
+    /// <summary>Writes the archive of the image into a folder unless it is there, and removes those of older images.</summary>
+    /// <returns>Its path.</returns>
+    public string EnsureArchive(string folder)
+    {
+        var nameAndTag = Name[Library.Length..].Split(':');
+        var file = Path.Combine(folder, $"{nameAndTag[0]}-{nameAndTag[1]}.tar");
+        if (File.Exists(file)) return file;
+        foreach (var older in Directory.EnumerateFiles(folder, nameAndTag[0] + "-*")) File.Delete(older);
+        ImageArchive.Write(file,
+        [
+            new ImageSpec([Name], [], Files)
+            {
+                Environment =
+                [
+                    "PATH=/app:/bin", $"DOTNET_ROOT={MountedRoot}", .. RuntimeSettings.Agent.Select(s => $"{s.Key}={s.Value}"),
+                ],
+            },
+        ]);
+        return file;
+    }
+
+    private static LayerEntry Entry(string path, string file) =>
+        new(path, TarEntryType.RegularFile, File.ReadAllBytes(file), Mode: File.GetUnixFileMode(file) | UnixFileMode.OtherRead);
+
+    private static string Digest(IEnumerable<LayerEntry> files)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        foreach (var file in files)
+        {
+            hash.AppendData(Encoding.UTF8.GetBytes($"{file.Path} {file.Content?.Length} {file.Mode}\n"));
+            hash.AppendData(file.Content ?? []);
+        }
+
+        return Convert.ToHexStringLower(hash.GetHashAndReset())[..12];
+    }
+}

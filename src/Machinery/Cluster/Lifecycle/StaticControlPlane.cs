@@ -1,0 +1,38 @@
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Addons;
+using MiniKube.Machinery.Cluster.Layout;
+
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>What <c>mk up</c> does in addition for the layout of kubeadm, in which the control plane consists of static pods.</summary>
+internal sealed class StaticControlPlane(LocalCluster cluster)
+{
+    private static readonly byte[] Labels = """
+        {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": "", "node.kubernetes.io/exclude-from-external-load-balancers": ""}}}
+        """u8.ToArray();
+
+    /// <summary>Gives the kubelets the manifests of the pods that are not running, and waits for these. Their image must be there.</summary>
+    /// <returns>How many were started.</returns>
+    public async Task<int> StartAsync(ProgramImage image, CancellationToken cancellationToken)
+    {
+        var processes = cluster.Processes.Where(p => p.Spec.StaticPod is not null).ToList();
+        foreach (var process in processes)
+        {
+            var file = process.Spec.StaticPod!.PlannedManifest(cluster.Paths);
+            Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+            await File.WriteAllTextAsync(file, StaticPodManifest.Text(process.Spec, cluster.Paths, image), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        return (await Task.WhenAll(processes.Select(p => p.StartAsync(cancellationToken))).ConfigureAwait(false)).Count(started => started);
+    }
+
+    /// <summary>A kubelet may register its node with the taint of the control plane, but not with its label.</summary>
+    public async Task LabelNodesAsync(KubeClient client, CancellationToken cancellationToken)
+    {
+        foreach (var node in cluster.Spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
+            await client.Resource<Node>().PatchAsync(null, ClusterNetwork.NodeName(node), PatchKind.StrategicMerge, Labels, null,
+                cancellationToken).ConfigureAwait(false);
+    }
+}
