@@ -34,7 +34,8 @@ public sealed class KubeadmTests : IAsyncLifetime
 
     private async Task TheControlPlaneIsPodsAsync()
     {
-        await UntilAsync("kubectl get pods -n kube-system -o wide | grep -E 'apiserver|scheduler|controller|etcd' | grep -c '1/1 *Running'", "4");
+        await UntilAsync(
+            "kubectl get pods -n kube-system -o wide | grep -E 'apiserver|scheduler|controller|etcd' | grep -c '1/1 *Running'", "4");
         (await RunAsync("kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[*].spec.taints}'"))
             .MustSay("""{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane"}""");
         (await RunAsync($"{Etcd} sh -c '{Etcdctl} endpoint health && {Etcdctl} member list -w table && df -h /var/lib/etcd'"))
@@ -44,7 +45,8 @@ public sealed class KubeadmTests : IAsyncLifetime
     private async Task ServicesHaveBothFamiliesAsync()
     {
         await RunAsync($$$"""
-            kubectl apply -f {{{LocalClusterFixture.Root}}}/deploy/examples/web.yaml && kubectl rollout status deployment/web --timeout=300s &&
+            kubectl apply -f {{{LocalClusterFixture.Root}}}/deploy/examples/web.yaml &&
+                kubectl rollout status deployment/web --timeout=300s &&
             kubectl patch service web -p '{"spec": {"ipFamilyPolicy": "RequireDualStack"}}'
             """);
         var address = (await RunAsync("kubectl get service web -o jsonpath='{.spec.clusterIPs[1]}'")).Output;

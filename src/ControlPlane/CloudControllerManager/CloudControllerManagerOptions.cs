@@ -42,7 +42,7 @@ public sealed record CloudControllerManagerOptions
     public string? Validate()
     {
         if (CloudProviders.WhyInvalid(this) is { } error) return error;
-        if (ClusterCidr.Length > 0 && IpFamily.WhyNoNetworks(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
+        if (ClusterCidr.Length > 0 && IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
         if (ConcurrentServiceSyncs is < 1 or > 100) return "--concurrent-service-syncs must be between 1 and 100";
         foreach (var (flag, period) in Periods)
             if (period < TimeSpan.FromSeconds(1)) return $"--{flag} must be at least 1s";

@@ -84,7 +84,7 @@ public sealed record ControllerManagerOptions
     /// <summary>The first error in the options, or null.</summary>
     public string? Validate()
     {
-        if (AllocateNodeCidrs && IpFamily.WhyNoNetworks(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
+        if (AllocateNodeCidrs && IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
         if (RootCaFile.Length > 0 && !File.Exists(RootCaFile)) return $"--root-ca-file: {RootCaFile} does not exist";
         if (MaxEndpointsPerSlice is < 1 or > 1000) return "--max-endpoints-per-slice must be between 1 and 1000";
         if (Signing.Validate() is { } error) return error;

@@ -48,7 +48,7 @@ public sealed record ClusterPaths(string Root)
 
     public string Node(int n) => Path.Combine(Root, "nodes", ClusterNetwork.NodeName(n));
 
-    /// <summary>The manifests of the static pods of a node. In the shell of <c>mk ssh</c>, it is <c>/etc/kubernetes/manifests</c>.</summary>
+    /// <summary>The manifests of the static pods of a node. For <c>mk ssh</c>, it is <c>/etc/kubernetes/manifests</c>.</summary>
     public string Manifests(int n) => Path.Combine(Node(n), "kubernetes", "manifests");
 
     public string ContainerdSocket(int n) => Path.Combine(Node(n), "containerd.sock");

@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Cluster;
 public sealed record ClusterSpec
 {
     /// <summary>The most processes of one kind in the control plane.</summary>
-    public const int MostOfAKind = 5;
+    public const int MaxReplicas = 5;
 
     public int Nodes { get; init; } = 3;
 
@@ -33,8 +33,8 @@ public sealed record ClusterSpec
     /// <summary>The memory that each node reports, as a Kubernetes quantity.</summary>
     public string NodeMemory { get; init; } = "4Gi";
 
-    /// <summary><c>processes</c>: the control plane consists of processes of the machine. <c>kubeadm</c>: it consists of static pods on nodes
-    /// of its own. Cannot be changed later.</summary>
+    /// <summary><c>processes</c>: the control plane consists of processes of the machine. <c>kubeadm</c>: it consists of static pods on
+    /// nodes of its own. Cannot be changed later.</summary>
     public string Layout { get; init => field = value ?? field; } = "processes";
 
     /// <summary>Whether pods and nodes have IPv6 addresses in addition. Cannot be changed later.</summary>
@@ -79,7 +79,8 @@ public sealed record ClusterSpec
     /// <exception cref="ClusterException">A value is out of range.</exception>
     public void Validate()
     {
-        if (Layout is not ("processes" or "kubeadm")) throw new ClusterException($"the layout must be processes or kubeadm, not \"{Layout}\"");
+        if (Layout is not ("processes" or "kubeadm"))
+            throw new ClusterException($"the layout must be processes or kubeadm, not \"{Layout}\"");
         if (ProxyMode is not ("iptables" or "nftables"))
             throw new ClusterException($"the proxy mode must be iptables or nftables, not \"{ProxyMode}\"");
         if (HasContainers && (HasStaticPods || DualStack || ProxyMode != "iptables"))
@@ -92,10 +93,10 @@ public sealed record ClusterSpec
         if (ConsolePort is < 0 or > ushort.MaxValue)
             throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
         Require("nodes", Nodes, 50);
-        Require("API servers", ApiServers, MostOfAKind);
-        Require("schedulers", Schedulers, MostOfAKind);
-        Require("controller managers", ControllerManagers, MostOfAKind);
-        Require("cloud controller managers", CloudControllerManagers, MostOfAKind, least: 0);
+        Require("API servers", ApiServers, MaxReplicas);
+        Require("schedulers", Schedulers, MaxReplicas);
+        Require("controller managers", ControllerManagers, MaxReplicas);
+        Require("cloud controller managers", CloudControllerManagers, MaxReplicas, least: 0);
     }
 
     /// <summary>Null if no cluster was started from the state folder.</summary>

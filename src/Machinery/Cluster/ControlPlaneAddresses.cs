@@ -4,16 +4,31 @@ namespace MiniKube.Machinery.Cluster;
 /// <c>n</c> of each kind is on control-plane node <c>n</c>, and has the usual port.</summary>
 public sealed class ControlPlaneAddresses(ClusterSpec spec)
 {
+    public const int StoreClientPort = 2379;
+    public const int StorePeerPort = 2380;
+    public const int StoreMetricsPort = 2381;
+    public const int ControllerManagerPort = 10257;
+    public const int CloudControllerManagerPort = 10258;
+    public const int SchedulerPort = 10259;
+
+    public static IReadOnlyList<int> StorePorts { get; } = [StoreClientPort, StorePeerPort, StoreMetricsPort];
+
+    /// <summary>These serve metrics without asking for credentials.</summary>
+    public static IReadOnlyList<int> OpenPorts { get; } = [StoreMetricsPort, ControllerManagerPort, SchedulerPort];
+
+    /// <summary>The port of the n-th process of a kind, if all are on one machine.</summary>
+    public static int SharedPort(int usual, int n) => usual + (10 * (n - 1));
+
     public string Host(int n) => spec.HasStaticPods ? spec.Network.NodeIp(ClusterNetwork.ControlPlaneNode(n)) : "127.0.0.1";
 
     /// <param name="usual">The port of the first process of the kind.</param>
-    public int Port(int usual, int n) => spec.HasStaticPods ? usual : usual + (10 * (n - 1));
+    public int Port(int usual, int n) => spec.HasStaticPods ? usual : SharedPort(usual, n);
 
-    public string Store(int n) => $"https://{Host(n)}:{Port(2379, n)}";
+    public string Store(int n) => $"https://{Host(n)}:{Port(StoreClientPort, n)}";
 
-    public string StorePeer(int n) => $"https://{Host(n)}:{Port(2380, n)}";
+    public string StorePeer(int n) => $"https://{Host(n)}:{Port(StorePeerPort, n)}";
 
-    public string StoreMetrics(int n) => $"http://{Host(n)}:{Port(2381, n)}";
+    public string StoreMetrics(int n) => $"http://{Host(n)}:{Port(StoreMetricsPort, n)}";
 
     /// <summary>All members, separated by commas.</summary>
     public string Stores => string.Join(',', Enumerable.Range(1, spec.Stores).Select(Store));

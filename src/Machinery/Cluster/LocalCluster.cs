@@ -79,7 +79,7 @@ public sealed class LocalCluster
     {
         RequireNode(node);
         var kubelet = ProcessesOf(node).First(p => p.Spec.Kind == ProcessKind.Kubelet);
-        if (!await kubelet.StopAsync(KubeletProcess.ShutdownGrace * 2, Signal.Power, cancellationToken).ConfigureAwait(false))
+        if (!await kubelet.StopAsync(KubeletProcess.ShutdownGrace * 3, Signal.Power, cancellationToken).ConfigureAwait(false))
             throw new ClusterException($"{kubelet.Name} is not running, so it cannot end the pods");
         foreach (var process in ProcessesOf(node).Reverse()) await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
         KillContainers(node);

@@ -19,11 +19,16 @@ public sealed class KubeletConfiguration
         ["cgroupsPerQOS"] = "true",
         ["cpuManagerPolicy"] = "none",
         ["failSwapOn"] = "false",
+        ["logging.flushFrequency"] = "0",
+        ["logging.options.json.infoBufferSize"] = "0",
+        ["logging.options.text.infoBufferSize"] = "0",
+        ["logging.verbosity"] = "0",
+        ["readOnlyPort"] = "0",
         ["serializeImagePulls"] = "false",
     };
 
     /// <summary>kubeadm writes these for fields that are not set.</summary>
-    private static readonly string[] Unset = ["", "0", "0s", "null"];
+    private static readonly string[] Unset = ["", "0s", "null"];
 
     private readonly YamlMappingNode _root = [];
     private readonly HashSet<string> _read = new(StringComparer.Ordinal);
@@ -65,7 +70,7 @@ public sealed class KubeletConfiguration
             HealthzPort = Or(flags.HealthzPort, Number("healthzPort")),
             ClusterDns = Or(flags.ClusterDns, List("clusterDNS")),
             ClusterDomain = Or(flags.ClusterDomain, Text("clusterDomain")),
-            ResolvConf = Or(flags.ResolvConf, Text("resolvConf")),
+            ResolvConf = Or(flags.ResolvConf, Text("resolvConf") ?? (_root.Children.ContainsKey("resolvConf") ? "/dev/null" : null)),
             MaxPods = Or(flags.MaxPods, Number("maxPods")),
             PodMaxPids = Or(flags.PodMaxPids, Number("podPidsLimit")),
             NodeStatusUpdateFrequency = Or(flags.NodeStatusUpdateFrequency, Span("nodeStatusUpdateFrequency")),

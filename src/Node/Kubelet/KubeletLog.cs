@@ -75,8 +75,8 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "static pod {File}: {Problem}")]
     public static partial void StaticPodInvalid(this ILogger log, string file, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write mirror pods: {Problem}")]
-    public static partial void MirrorPodsFailed(this ILogger log, string problem);
+    [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write the mirror pod {Pod}: {Problem}")]
+    public static partial void MirrorPodFailed(this ILogger log, string pod, string problem);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "the node is shutting down; its pods have {Seconds} seconds to end")]
     public static partial void ShuttingDown(this ILogger log, double seconds);

@@ -88,8 +88,8 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
             .Add("server", Server(certificates).RunAsync).AddTask("static pods", RunStaticPodsAsync)
-            .RunAsync("shutdown", ShutDownAsync, cancellationToken);
-        await stop.CancelAsync();
+            .AddTask("shutdown", token => ShutDownAsync(stop, token))
+            .RunAsync(stop.Token);
         await _pods.DrainAsync();
     }
 
@@ -193,19 +193,18 @@ public sealed class KubeletProcess : IAsyncDisposable
     private Task RunStaticPodsAsync(CancellationToken cancellationToken)
     {
         if (string.IsNullOrEmpty(_parts.Settings.StaticPodPath)) return Task.CompletedTask;
-        var source = new StaticPodSource(_parts.Settings.StaticPodPath, _parts.Settings.NodeName, _pods, _parts.Time, _parts.Log);
-        var mirrors = new MirrorPods(source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
-        return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync).RunAsync(cancellationToken);
+        var source = new StaticPodSource(_parts.Settings.StaticPodPath, _parts.Settings.NodeName, _pods, _parts.Runtime,
+            _parts.Time, _parts.Log);
+        var mirrors = new MirrorPods(source, _source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+        return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync)
+            .RunAsync(cancellationToken);
     }
 
-    /// <summary>Returns when the node has been told to shut down, and its pods have ended.</summary>
-    private async Task ShutDownAsync(CancellationToken cancellationToken)
+    private async Task ShutDownAsync(CancellationTokenSource kubelet, CancellationToken cancellationToken)
     {
-        await NodeShutdown.WaitForSignalAsync(cancellationToken);
-        _parts.Log.ShuttingDown(_parts.Settings.ShutdownGrace.TotalSeconds);
-        _agent.BeginShutdown();
-        await new NodeShutdown(_pods, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time)
-            .EndPodsAsync(cancellationToken);
+        var shutdown = new NodeShutdown(_pods, _parts.Settings.ShutdownGrace, _parts.Settings.ShutdownCriticalGrace, _parts.Time);
+        await shutdown.RunAsync(_agent, _status, _parts.Log, cancellationToken);
+        await kubelet.CancelAsync();
     }
 
     private CleanupLoop Cleanup(Task podsKnown) => new(

@@ -87,7 +87,7 @@ public sealed class ProxyLoop
     private Task ReconcileAsync(string what, CancellationToken cancellationToken) => what switch
     {
         Rules => SyncRulesAsync(cancellationToken),
-        Routes => SyncRoutesAsync(cancellationToken),
+        Routes => Task.WhenAll(_options.Families.Select(family => SyncRoutesAsync(family, cancellationToken))),
         _ => CheckAsync(cancellationToken),
     };
 
@@ -146,17 +146,13 @@ public sealed class ProxyLoop
             .Select(s => new IPEndPoint(IPAddress.Parse(s.Address), s.Port));
     }
 
-    private async Task SyncRoutesAsync(CancellationToken cancellationToken)
+    private async Task SyncRoutesAsync(IpFamily family, CancellationToken cancellationToken)
     {
-        foreach (var family in _options.Families)
-        {
-            var table = new RouteTable(_commands, family);
-            var wanted = RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family);
-            var plan = RoutePlan.Between(wanted, await table.ListAsync(cancellationToken));
-            await table.ApplyAsync(plan, cancellationToken);
-            foreach (var route in plan.Replace) _log.RouteSet(route.Destination, route.Gateway);
-            foreach (var route in plan.Delete) _log.RouteRemoved(route.Destination);
-        }
+        var table = new RouteTable(_commands, family);
+        var plan = RoutePlan.Between(RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family), await table.ListAsync(cancellationToken));
+        await table.ApplyAsync(plan, cancellationToken);
+        foreach (var route in plan.Replace) _log.RouteSet(route.Destination, route.Gateway);
+        foreach (var route in plan.Delete) _log.RouteRemoved(route.Destination);
     }
 
     /// <summary>Somebody may flush tables or routes behind our back (a firewall's reload): look for it now and then.</summary>

@@ -60,7 +60,7 @@ public sealed record ProxyOptions
     {
         if (Cleanup) return null;
         if (Kubeconfig.Length == 0) return "--kubeconfig is required";
-        if (IpFamily.WhyNoNetworks(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
+        if (IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
         if (ProxyMode is not ("iptables" or "nftables")) return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
         if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out var n) || IpFamily.Of(n) != IpFamily.V4) is { } wrong)
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";

@@ -32,6 +32,7 @@ public sealed class CidrAllocatorTests
     {
         var allocator = new CidrAllocator(IPNetwork.Parse("fd00:10:244::/62"), 64);
         foreach (var cidr in new[] { "fd00:10:244::/63", "0.0.0.0/0", "fd00:11::/64" }) allocator.Occupy(cidr);
-        Assert.Equal(("fd00:10:244:2::/64", "fd00:10:244:3::/64", null), (allocator.Allocate(), allocator.Allocate(), allocator.Allocate()));
+        Assert.Equal(("fd00:10:244:2::/64", "fd00:10:244:3::/64", null),
+            (allocator.Allocate(), allocator.Allocate(), allocator.Allocate()));
     }
 }

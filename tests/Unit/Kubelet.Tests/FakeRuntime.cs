@@ -83,6 +83,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
                 Network = new Cri.PodSandboxNetworkStatus { Ip = "10.244.1.5" },
             };
             status.Labels.Add(config.Labels);
+            status.Annotations.Add(config.Annotations);
             _sandboxes.Add(status);
             return status.Id;
         });
@@ -112,7 +113,10 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
             return Task.FromResult<IReadOnlyList<Cri.PodSandbox>>(
                 [.. _sandboxes.Where(s => podUid is null || s.Labels[RuntimeLabels.PodUid] == podUid).Reverse()
-                    .Select(s => new Cri.PodSandbox { Id = s.Id, Metadata = s.Metadata, State = s.State, Labels = { s.Labels } })]);
+                    .Select(s => new Cri.PodSandbox
+                    {
+                        Id = s.Id, Metadata = s.Metadata, State = s.State, Labels = { s.Labels }, Annotations = { s.Annotations },
+                    })]);
         }
     }
 

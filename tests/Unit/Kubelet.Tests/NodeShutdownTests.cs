@@ -25,7 +25,8 @@ public sealed class NodeShutdownTests
         pods.Apply(Named("late", 0));
         while (await Task.WhenAny(ended, Task.Delay(5)) != ended) world.Time.Advance(0.2);
 
-        Assert.Equal(["stop ordinary 20", "stop critical 10"], world.Runtime.Calls.Where(c => c.StartsWith("stop ", StringComparison.Ordinal)
+        Assert.Equal(["stop ordinary 20", "stop critical 10"],
+            world.Runtime.Calls.Where(c => c.StartsWith("stop ", StringComparison.Ordinal)
             && !c.Contains("sandbox", StringComparison.Ordinal)));
         Assert.Equal(("Failed", "Terminated"), (world.Latest("critical")!.Phase, world.Latest("critical")!.Reason));
         Assert.True(world.HasEvent("Warning NodeShutdown: Pod was rejected as the node is shutting down."));

@@ -34,7 +34,7 @@ public sealed class StaticPodSourceTests : IAsyncDisposable
         pods.Start(stop.Token);
         var file = Path.Combine(_folder, "pod.yaml");
         await File.WriteAllTextAsync(file, Manifest);
-        var source = new StaticPodSource(_folder, "node-1", pods, _world.Time, NullLogger.Instance);
+        var source = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance);
         var run = source.RunAsync(stop.Token);
         var first = (await _world.SeeAsync(s => s.Phase == "Running")).ContainerStatuses![0].ContainerID;
 
@@ -48,6 +48,26 @@ public sealed class StaticPodSourceTests : IAsyncDisposable
         await stop.CancelAsync();
         await run.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await pods.DrainAsync();
+    }
+
+    [Fact]
+    public async Task A_manifest_that_was_changed_while_no_kubelet_ran_replaces_its_pod_without_an_API_server()
+    {
+        foreach (var name in (string[])["old", "new"])
+        {
+            using var stop = new CancellationTokenSource();
+            var services = _world.Services();
+            var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+            pods.Start(stop.Token);
+            await File.WriteAllTextAsync(Path.Combine(_folder, "pod.yaml"), Manifest.Replace("main", name, StringComparison.Ordinal));
+            var run = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
+            await PassUntilAsync(() => _world.HasEvent("Normal Started: Started container " + name));
+            await stop.CancelAsync();
+            await Task.WhenAll(run, pods.DrainAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        Assert.Equal(["start old", "stop old", "start new"], _world.Runtime.Calls.Select(c => string.Join(' ', c.Split(' ').Take(2)))
+            .Where(c => c is "start old" or "stop old" or "start new"));
     }
 
     private async Task PassUntilAsync(Func<bool> reached)

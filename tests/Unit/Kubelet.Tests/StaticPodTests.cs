@@ -13,7 +13,7 @@ public sealed class StaticPodTests
         var pod = StaticManifest.Parse(Manifest, "node-1");
         Assert.Equal(("st-node-1", "default", "node-1", "Always"), (pod.Name, pod.Namespace, pod.Spec!.NodeName, pod.Spec.RestartPolicy));
         Assert.True(StaticManifest.IsStatic(pod));
-        Assert.Equal(pod.Uid, StaticManifest.Parse(Manifest, "node-1").Uid);
+        Assert.Equal(pod.Uid, StaticManifest.Parse(Manifest + "\n# a comment\n", "node-1").Uid);
         Assert.NotEqual(pod.Uid, StaticManifest.Parse(Manifest + "  hostNetwork: true\n", "node-1").Uid);
         Assert.NotEqual(pod.Uid, StaticManifest.Parse(Manifest, "node-2").Uid);
     }

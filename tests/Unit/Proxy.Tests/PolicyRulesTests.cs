@@ -136,7 +136,8 @@ public sealed class PolicyRulesTests
             i => new NetworkPolicyPeer { IpBlock = new() { Cidr = $"1.{i >> 16}.{(i >> 8) & 255}.{i & 255}/32" } })];
         var tooLarge = new List<string>();
         var policy = Policy(new() { Ingress = [new() { From = blocks }] });
-        var rules = PolicyRules.Build([policy], new PolicyObjects(IpFamily.V4, [Web], new Dictionary<string, IReadOnlyDictionary<string, string>>()),
+        var rules = PolicyRules.Build([policy],
+            new PolicyObjects(IpFamily.V4, [Web], new Dictionary<string, IReadOnlyDictionary<string, string>>()),
             "node-1", ["10.244.1.0/24"], tooLarge);
         Assert.Equal("default/policy", Assert.Single(tooLarge));
         Assert.Empty(rules.Mangle[PolicyDirection.Ingress.PolicyChain(policy)]!);
@@ -152,7 +153,8 @@ public sealed class PolicyRulesTests
         var rule = new NetworkPolicyIngressRule { Ports = [.. Enumerable.Repeat(new NetworkPolicyPort { Port = name }, 1000)] };
         var tooLarge = new List<string>();
         PolicyRules.Build([Policy(new() { Ingress = [.. Enumerable.Repeat(rule, rules)] })],
-            new PolicyObjects(IpFamily.V4, [pod], new Dictionary<string, IReadOnlyDictionary<string, string>>()), "node-1", ["10.244.1.0/24"], tooLarge);
+            new PolicyObjects(IpFamily.V4, [pod], new Dictionary<string, IReadOnlyDictionary<string, string>>()),
+                "node-1", ["10.244.1.0/24"], tooLarge);
         Assert.Single(tooLarge);
     }
 

@@ -68,7 +68,8 @@ public sealed class RealKernelTests : IAsyncLifetime
         var policy = PolicyRulesTests.Policy(new() { Ingress = [new() { Ports = ports, From = peers }], Egress = [new() { To = peers }] });
         foreach (var (family, network) in new[] { (IpFamily.V4, "10.244.1.0/24"), (IpFamily.V6, "fd00:1::/64") })
         {
-            var pods = Enumerable.Range(2, 120).Select(i => PolicyRulesTests.Pod(i == 2 ? "web" : $"p{i}", null).At([$"10.244.1.{i}", $"fd00:1::{i}"]));
+            var pods = Enumerable.Range(2, 120)
+                .Select(i => PolicyRulesTests.Pod(i == 2 ? "web" : $"p{i}", null).At([$"10.244.1.{i}", $"fd00:1::{i}"]));
             var namespaces = new Dictionary<string, IReadOnlyDictionary<string, string>> { ["default"] = new Dictionary<string, string>() };
             var wanted = PolicyRules.Build([policy], new PolicyObjects(family, pods, namespaces), "node-1", [network]);
             Assert.InRange(await new IptablesSync(new ProcessIptables(_node, family), ["mangle"]).ApplyAsync(wanted, default), 10, 30);

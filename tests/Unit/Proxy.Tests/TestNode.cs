@@ -19,6 +19,7 @@ internal sealed class TestNode : ICommandRunner
 
     public Process Start(params string[] command) => Process.Start("nsenter", [$"--net=/run/netns/{_name}", .. command]);
 
-    public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input, CancellationToken cancellationToken) =>
+    public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
+        CancellationToken cancellationToken) =>
         _machine.RunAsync("nsenter", [$"--net=/run/netns/{_name}", program, .. arguments], input, cancellationToken);
 }

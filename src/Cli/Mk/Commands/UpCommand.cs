@@ -55,7 +55,9 @@ public sealed class UpCommand
     private ClusterSpec Defaults(ParseResult result)
     {
         var spec = Apply(result, new ClusterSpec());
-        return spec.HasStaticPods ? spec with { ApiServers = spec.Stores, Schedulers = spec.Stores, ControllerManagers = spec.Stores } : spec;
+        return spec.HasStaticPods
+            ? spec with { ApiServers = spec.Stores, Schedulers = spec.Stores, ControllerManagers = spec.Stores }
+            : spec;
     }
 
     private ClusterSpec Apply(ParseResult result, ClusterSpec spec) => spec with

@@ -33,12 +33,12 @@ public sealed class IpFamily
         IPNetwork.TryParse(text, out var network) ? Of(network) : All.FirstOrDefault(f => f.Normalize(text) is not null);
 
     /// <summary>Reads the value of a flag such as <c>--cluster-cidr</c>.</summary>
-    /// <exception cref="FormatException">See <see cref="WhyNoNetworks"/>.</exception>
+    /// <exception cref="FormatException">See <see cref="ValidateCidrs"/>.</exception>
     public static IReadOnlyList<IPNetwork> ParseNetworks(string list) =>
-        WhyNoNetworks(list) is { } problem ? throw new FormatException(problem) : [.. list.Split(',').Select(n => IPNetwork.Parse(n))];
+        ValidateCidrs(list) is { } problem ? throw new FormatException(problem) : [.. list.Split(',').Select(n => IPNetwork.Parse(n))];
 
     /// <summary>Null if the text is an IPv4 network, optionally followed by a comma and an IPv6 network.</summary>
-    public static string? WhyNoNetworks(string list)
+    public static string? ValidateCidrs(string list)
     {
         var networks = list.Split(',');
         if (networks.FirstOrDefault(n => !IPNetwork.TryParse(n, out _)) is { } wrong) return $"\"{wrong}\" is not a valid CIDR";

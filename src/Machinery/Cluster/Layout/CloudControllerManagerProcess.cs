@@ -9,7 +9,7 @@ public static class CloudControllerManagerProcess
     public static ProcessSpec Of(int n, ClusterPaths paths)
     {
         var name = $"cloud-controller-manager-{n}";
-        var port = 10258 + (10 * (n - 1));
+        var port = ControlPlaneAddresses.SharedPort(ControlPlaneAddresses.CloudControllerManagerPort, n);
         return new ProcessSpec
         {
             Name = name,

@@ -8,7 +8,7 @@ public static class ControllerManagerProcess
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var name = $"controller-manager-{n}";
-        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(10257, n));
+        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(ControlPlaneAddresses.ControllerManagerPort, n));
         return new ProcessSpec
         {
             Name = name,

@@ -8,7 +8,7 @@ public static class SchedulerProcess
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
     {
         var name = $"scheduler-{n}";
-        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(10259, n));
+        var (host, port) = (spec.Addresses.Host(n), spec.Addresses.Port(ControlPlaneAddresses.SchedulerPort, n));
         return new ProcessSpec
         {
             Name = name,

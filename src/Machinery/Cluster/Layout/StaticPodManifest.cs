@@ -54,6 +54,7 @@ public static class StaticPodManifest
     private static Container ContainerOf(ProcessSpec process, ProgramImage image, Folder[] folders)
     {
         var health = new Uri(process.HealthUrl!);
+        var ports = process.Kind == ProcessKind.Store ? ControlPlaneAddresses.StorePorts : [health.Port];
         // The image has the settings of an agent.
         var settings = process.Environment.Except(RuntimeSettings.Agent).Select(e => new EnvVar { Name = e.Key, Value = e.Value }).ToList();
         return new Container
@@ -62,6 +63,8 @@ public static class StaticPodManifest
             Image = image.Name,
             Command = [Path.GetFileName(process.FileName), .. process.Arguments.Select(a => folders.Aggregate(a, Translate))],
             Env = settings.Count > 0 ? settings : null,
+            // So that no other pod of the node can ask for them.
+            Ports = [.. ports.Select(port => new ContainerPort { ContainerPortValue = port, HostPort = port })],
             StartupProbe = Check("/livez", seconds: 2, failures: 150),
             LivenessProbe = Check("/livez", seconds: 10, failures: 8),
             ReadinessProbe = process.Kind is ProcessKind.Store or ProcessKind.ApiServer ? Check("/readyz", seconds: 5, failures: 3) : null,

@@ -89,7 +89,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
     private void RequireProcesses()
     {
         // The cluster works without its console, whose port may be taken. Static pods are restarted by their kubelets.
-        if (cluster.Processes.FirstOrDefault(p => p.Spec is { Kind: not ProcessKind.Console, StaticPod: null } && !p.IsRunning) is { } ended)
+        if (cluster.Processes.FirstOrDefault(p => p.Spec is { Kind: not ProcessKind.Console, StaticPod: null } && !p.IsRunning)
+            is { } ended)
             throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}");
     }
 }

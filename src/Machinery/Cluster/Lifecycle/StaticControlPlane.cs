@@ -9,15 +9,17 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 internal sealed class StaticControlPlane(LocalCluster cluster)
 {
     private static readonly byte[] Labels = """
-        {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": "", "node.kubernetes.io/exclude-from-external-load-balancers": ""}}}
+        {"metadata": {"labels": {"node-role.kubernetes.io/control-plane": "",
+            "node.kubernetes.io/exclude-from-external-load-balancers": ""}}}
         """u8.ToArray();
 
-    /// <summary>Gives the kubelets the manifests of the pods that are not running, and waits for these. Their image must be there.</summary>
+    /// <summary>Gives the kubelets the manifests of the pods that are not running, and waits for these.</summary>
     /// <returns>How many were started.</returns>
     public async Task<int> StartAsync(ProgramImage image, CancellationToken cancellationToken)
     {
         var processes = cluster.Processes.Where(p => p.Spec.StaticPod is not null).ToList();
-        foreach (var process in processes)
+        // Like any other process, one that runs stays as it was started.
+        foreach (var process in processes.Where(p => !p.IsRunning))
         {
             var file = process.Spec.StaticPod!.PlannedManifest(cluster.Paths);
             Directory.CreateDirectory(Path.GetDirectoryName(file)!);

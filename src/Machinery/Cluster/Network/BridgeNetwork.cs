@@ -12,7 +12,7 @@ internal static class BridgeNetwork
     private const string BridgeNamespace = "mk-switch";
     private const string Bridge = "mk-br0";
 
-    /// <summary>Of a node. The search for duplicate IPv6 addresses would keep each new pod without connections for a second or two.</summary>
+    /// <summary>Of a node. Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
     private const string Settings = """
         cd /proc/sys/net; echo 1 >ipv4/ip_forward || exit
         echo 1 >bridge/bridge-nf-call-iptables; echo 0 >ipv6/conf/default/accept_dad; true
@@ -87,7 +87,7 @@ internal static class BridgeNetwork
             if (via is not null) await IpAsync($"route replace {cidr} via {via}", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The commands that give a device its addresses. Nobody else has them, so the search for duplicates is skipped.</summary>
+    /// <summary>The commands that give a device its addresses. Nobody else has them, so duplicate address detection is skipped.</summary>
     private static string[] Addresses(ClusterSpec spec, string address, string device) => spec.DualStack
         ? [$"addr add {address}/24 dev {device}", $"addr add {NodeNetwork.V6(address)}/64 dev {device} nodad"]
         : [$"addr add {address}/24 dev {device}"];
@@ -101,6 +101,7 @@ internal static class BridgeNetwork
     {
         var (ns, machine) = (ClusterNetwork.NodeNamespace(n), spec.Network.ControlPlane);
         if (Exists(ns)) return false;
+        var open = string.Join(',', ControlPlaneAddresses.OpenPorts);
         string[] node =
         [
             $"netns add {ns}",
@@ -111,7 +112,7 @@ internal static class BridgeNetwork
             .. spec.DualStack ? In(ns, $"route add ::/0 via {NodeNetwork.V6(machine)}") : [],
             // The metrics of the control plane need no credentials, so only the node itself and this machine may ask for them.
             .. ClusterNetwork.IsControlPlaneNode(n)
-                ? [$"netns exec {ns} iptables -A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports 2381,10257,10259 -j REJECT"]
+                ? [$"netns exec {ns} iptables -A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT"]
                 : Array.Empty<string>(),
         ];
         await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);

@@ -21,7 +21,8 @@ internal sealed class ConnectionReader
 
         void Listen(string url, string name)
         {
-            if (Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Port > 0) _listeners[Key(address.Host, address.Port)] = name;
+            if (Uri.TryCreate(url, UriKind.Absolute, out var address) && address.Port > 0)
+                _listeners[Key(address.Host, address.Port)] = name;
         }
     }
 

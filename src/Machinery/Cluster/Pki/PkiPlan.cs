@@ -23,7 +23,7 @@ public sealed record PkiPlan
     public static PkiPlan Local(ClusterSpec spec)
     {
         // Nodes of the control plane can be added later.
-        string[] hosts = [spec.Network.ControlPlane, .. Enumerable.Range(1, ClusterSpec.MostOfAKind).Select(spec.Addresses.Host)];
+        string[] hosts = [spec.Network.ControlPlane, .. Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(spec.Addresses.Host)];
         return new PkiPlan
         {
             ServerUrl = spec.Network.ServerUrl,

@@ -10,14 +10,23 @@ public sealed partial class ClusterProcess
 
     private readonly StaticPodFinder? _staticPod = spec.StaticPod is null ? null : new StaticPodFinder(spec.StaticPod, paths, spec.LogFile);
 
-    /// <summary>Gives the kubelet the manifest as it was planned, and waits for the process if the kubelet is running.</summary>
+    /// <summary>Takes the manifest away from the kubelet. One that the user has edited is kept for the next start.</summary>
+    private void Withdraw(StaticPod pod)
+    {
+        var manifest = pod.Manifest(paths);
+        if (File.Exists(manifest) && File.ReadAllText(manifest) != File.ReadAllText(pod.PlannedManifest(paths)))
+            File.Move(manifest, pod.EditedManifest(paths), overwrite: true);
+        File.Delete(manifest);
+    }
+
+    /// <summary>Gives the kubelet the manifest that was withdrawn, or else the planned one, and waits for the process.</summary>
     private async Task PlaceAsync(StaticPod pod, CancellationToken cancellationToken)
     {
         RequireData();
         var (manifest, kubelet) = (pod.Manifest(paths), $"kubelet-{ClusterNetwork.NodeName(pod.Node)}");
-        var hidden = Path.Combine(paths.Manifests(pod.Node), $".{pod.Name}"); // the kubelet must not read half of it
-        File.Copy(pod.PlannedManifest(paths), hidden, overwrite: true);
-        File.Move(hidden, manifest, overwrite: true);
+        // It is moved into place, so that the kubelet never reads half of it.
+        if (!File.Exists(pod.EditedManifest(paths))) File.Copy(pod.PlannedManifest(paths), pod.EditedManifest(paths));
+        File.Move(pod.EditedManifest(paths), manifest, overwrite: true);
         new ProcessRecord { StartedAt = time.GetUtcNow() }.Save(RecordFile);
         for (var begin = time.GetTimestamp(); !IsRunning; await Task.Delay(PodPollInterval, time, cancellationToken).ConfigureAwait(false))
         {

@@ -170,7 +170,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     private void PreventRestart()
     {
         File.WriteAllText(StoppedFile, "");
-        if (Spec.StaticPod is { } pod) File.Delete(pod.Manifest(paths));
+        if (Spec.StaticPod is { } pod) Withdraw(pod);
     }
 
     private static DateTimeOffset? WrittenAt(string file) => new FileInfo(file) is { Exists: true } found ? found.LastWriteTimeUtc : null;

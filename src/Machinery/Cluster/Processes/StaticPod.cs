@@ -14,6 +14,9 @@ public sealed record StaticPod(int Node, string Name)
 
     public string Manifest(ClusterPaths paths) => Path.Combine(paths.Manifests(Node), Name + ".yaml");
 
+    /// <summary>Where a manifest with changes of the user is while the process is stopped.</summary>
+    public string EditedManifest(ClusterPaths paths) => Path.Combine(paths.Node(Node), "kubernetes", Name + ".yaml.stopped");
+
     /// <summary>The manifest as <c>mk up</c> has planned it. <c>mk start</c> copies it to its place.</summary>
     public string PlannedManifest(ClusterPaths paths) => Path.Combine(paths.Node(Node), "planned", Name + ".yaml");
 }
@@ -47,9 +50,10 @@ internal sealed class StaticPodFinder(StaticPod pod, ClusterPaths paths, string 
         try
         {
             using var config = JsonDocument.Parse(File.ReadAllBytes(Path.Combine(container, "config.json")));
-            string? Label(string name) =>
-                config.RootElement.GetProperty("annotations").TryGetProperty("io.kubernetes.cri." + name, out var value) ? value.GetString() : null;
-            if ((Label("sandbox-namespace"), Label("sandbox-name"), Label("container-name")) != (StaticPod.Namespace, pod.PodName, pod.Name))
+            var labels = config.RootElement.GetProperty("annotations");
+            string? Label(string name) => labels.TryGetProperty("io.kubernetes.cri." + name, out var value) ? value.GetString() : null;
+            if ((Label("sandbox-namespace"), Label("sandbox-name"), Label("container-name"))
+                != (StaticPod.Namespace, pod.PodName, pod.Name))
                 return null;
             var file = new FileInfo(Path.Combine(container, "init.pid"));
             var pid = int.Parse(File.ReadAllText(file.FullName), CultureInfo.InvariantCulture);

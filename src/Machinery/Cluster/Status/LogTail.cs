@@ -9,7 +9,8 @@ public static partial class LogTail
 
     /// <summary>The last lines, indented.</summary>
     public static string Of(string file, int lines) =>
-        File.Exists(file) ? string.Join('\n', File.ReadLines(file).TakeLast(lines).Select(l => "  " + Plain(l))) : $"  ({file} does not exist)";
+        File.Exists(file) ? string.Join('\n', File.ReadLines(file).TakeLast(lines).Select(l => "  " + Plain(l)))
+            : $"  ({file} does not exist)";
 
     /// <summary>
     /// The last message without klog's header, or null if there is none. Indented lines belong to the message above them.

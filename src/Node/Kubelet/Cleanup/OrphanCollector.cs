@@ -20,7 +20,7 @@ public sealed class OrphanCollector(
             var uid = sandbox.Labels[RuntimeLabels.PodUid];
             if (!running.Add(uid) || pods.Knows(uid)) continue;
             log.CleanedUp("orphaned pod", $"{sandbox.Metadata.Namespace}/{sandbox.Metadata.Name}");
-            pods.RemoveOrphan(FromSandbox(sandbox, uid));
+            pods.RemoveOrphan(PodOf(sandbox));
         }
         bool Unwanted(string uid) => !running.Contains(uid) && !pods.Knows(uid);
         foreach (var uid in volumes.KnownPods().Where(Unwanted)) await TearDownAsync(uid, cancellationToken);
@@ -48,11 +48,18 @@ public sealed class OrphanCollector(
         }
     }
 
-    private static Pod FromSandbox(Cri.PodSandbox sandbox, string uid) => new()
+    /// <summary>What is known of a pod from its sandbox alone.</summary>
+    public static Pod PodOf(Cri.PodSandbox sandbox) => new()
     {
         ApiVersion = "v1",
         Kind = "Pod",
-        Metadata = new ObjectMeta { Name = sandbox.Metadata.Name, Namespace = sandbox.Metadata.Namespace, Uid = uid },
+        Metadata = new ObjectMeta
+        {
+            Name = sandbox.Metadata.Name,
+            Namespace = sandbox.Metadata.Namespace,
+            Uid = sandbox.Labels[RuntimeLabels.PodUid],
+            Annotations = sandbox.Annotations.ToDictionary(StringComparer.Ordinal),
+        },
         Spec = new PodSpec { Containers = [] },
     };
 }

@@ -1,26 +1,39 @@
 using System.Runtime.InteropServices;
 using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Registration;
 using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
 /// <summary>Ends all pods in order before the machine is switched off: first the ordinary ones, then the critical ones. Their controllers
-/// replace them at once, and not five minutes after the node has fallen silent. The signal is SIGPWR.</summary>
+/// replace them at once, and not five minutes after the node has stopped responding. The signal is SIGPWR.</summary>
 /// <param name="grace">For all pods together.</param>
 /// <param name="criticalGrace">The part of it that is reserved for critical pods.</param>
 public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criticalGrace, TimeProvider time)
 {
     private const PosixSignal PowerFailure = (PosixSignal)30;
+    private const string NotReady = "node.kubernetes.io/not-ready";
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>For killing what has not ended, and for reporting it.</summary>
-    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(2);
+    /// <summary>For each step that waits for somebody else: the controller manager, the runtime, the API server.</summary>
+    private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
-    public static async Task WaitForSignalAsync(CancellationToken cancellationToken)
+    /// <summary>Returns when the signal has come, and the pods have ended.</summary>
+    public async Task RunAsync(NodeAgent agent, StatusManager statuses, ILogger log, CancellationToken cancellationToken)
     {
         var signalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        using var registration = PosixSignalRegistration.Create(PowerFailure, context => context.Cancel = signalled.TrySetResult());
+        using var registration = PosixSignalRegistration.Create(PowerFailure, context =>
+        {
+            context.Cancel = true;
+            signalled.TrySetResult();
+        });
         await signalled.Task.WaitAsync(cancellationToken);
+        log.ShuttingDown(grace.TotalSeconds);
+        agent.BeginShutdown();
+        // Until the node is tainted, the replacements of its pods could be scheduled to it.
+        await UntilAsync(() => agent.Node?.Spec?.Taints?.Any(t => t.Key == NotReady) == true, Allowance, cancellationToken);
+        await EndPodsAsync(cancellationToken);
+        await UntilAsync(() => statuses.IsAllWritten, Allowance, cancellationToken);
     }
 
     /// <summary>Returns when the pods have ended, or their time is over.</summary>
@@ -29,18 +42,21 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
         pods.RefuseNew(new PodFailure("NodeShutdown", "Pod was rejected as the node is shutting down."));
         await EndAsync(pod => !EvictionPlan.IsCritical(pod), grace - criticalGrace, cancellationToken);
         await EndAsync(EvictionPlan.IsCritical, criticalGrace, cancellationToken);
-        await Task.Delay(Allowance, time, cancellationToken);
     }
 
     private async Task EndAsync(Func<Pod, bool> includes, TimeSpan limit, CancellationToken cancellationToken)
     {
         var failure = new PodFailure(PodFailure.Terminated, "Pod was terminated in response to imminent node shutdown.")
         {
-            MostSeconds = (long)limit.TotalSeconds,
+            MaxGraceSeconds = (long)limit.TotalSeconds,
         };
         foreach (var pod in pods.List().Where(p => includes(p) && !p.IsTerminal)) pods.Evict(pod, failure);
-        var begin = time.GetTimestamp();
-        while (pods.List().Any(p => includes(p) && Runs(p)) && time.GetElapsedTime(begin) < limit + Allowance)
+        await UntilAsync(() => !pods.List().Any(p => includes(p) && Runs(p)), limit + Allowance, cancellationToken);
+    }
+
+    private async Task UntilAsync(Func<bool> holds, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        for (var begin = time.GetTimestamp(); !holds() && time.GetElapsedTime(begin) < limit;)
             await Task.Delay(PollInterval, time, cancellationToken);
     }
 

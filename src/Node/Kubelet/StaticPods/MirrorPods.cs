@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
@@ -6,100 +5,51 @@ using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.StaticPods;
 
-/// <summary>Shows each static pod to the API server as a mirror pod. A mirror pod that somebody deletes is created again.</summary>
-public sealed class MirrorPods(StaticPodSource source, PodManager pods, KubeClient client, Func<KubeNode?> node, TimeProvider time,
-    ILogger log)
+/// <summary>Shows each static pod to the API server as a mirror pod. A mirror pod that somebody deletes is created again, and one without a
+/// manifest is deleted.</summary>
+public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManager pods, KubeClient client, Func<KubeNode?> node,
+    TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(20);
-    private readonly Dictionary<string, Shown> _shown = new(StringComparer.Ordinal);
-
-    /// <summary>What the API server was last told of a pod.</summary>
-    private sealed record Shown(Pod Pod, PodStatus? Status, DateTimeOffset At);
+    private readonly ResourceClient<Pod> _client = client.Resource<Pod>();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        await api.Synced.WaitAsync(cancellationToken);
+        for (object?[] shown = []; ; await Task.Delay(Period, time, cancellationToken))
         {
-            var pause = Period;
-            try
-            {
-                if (node() is { } owner) await ShowAllAsync(owner, cancellationToken);
-            }
-            catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
-            {
-                log.MirrorPodsFailed(e.Message);
-                pause = RetryPause;
-            }
-            await Task.Delay(pause, time, cancellationToken);
+            if (files.Wanted is not { } manifests || node() is not { } owner) continue;
+            var (mirrors, known) = (api.Mirrors(), pods.List());
+            Pod[] wanted = [.. manifests.Select(pod => known.FirstOrDefault(p => p.Uid == pod.Uid) ?? pod)];
+            object?[] state = [manifests, .. mirrors, .. wanted.Select(p => p.Status)];
+            if (state.SequenceEqual(shown, ReferenceEqualityComparer.Instance)) continue;
+            var results = await Task.WhenAll(wanted.Concat(mirrors).Select(p => p.Key).Distinct().Select(key => TryAsync(key,
+                ShowAsync(wanted.FirstOrDefault(p => p.Key == key), mirrors.FirstOrDefault(p => p.Key == key), owner, cancellationToken))));
+            if (results.Contains(false)) await Task.Delay(RetryPause, time, cancellationToken);
+            else shown = state;
         }
     }
 
-    private async Task ShowAllAsync(KubeNode owner, CancellationToken cancellationToken)
+    /// <summary>Takes one step. The watch reports its result, which leads to the next one.</summary>
+    private Task ShowAsync(Pod? pod, Pod? mirror, KubeNode owner, CancellationToken cancellationToken)
     {
-        var wanted = source.Wanted;
-        foreach (var gone in _shown.Values.Select(s => s.Pod).Where(p => wanted.All(w => w.Key != p.Key)).ToList())
+        if (mirror is null) return _client.CreateAsync(StaticManifest.Mirror(pod!, owner), cancellationToken);
+        if (pod is null || mirror.IsBeingDeleted || mirror.Annotations[RuntimeLabels.ConfigMirror] != pod.Uid
+            || (mirror.IsTerminal && !pod.IsTerminal))
         {
-            await DeleteAsync(gone, cancellationToken);
-            _shown.Remove(gone.Key);
+            var options = new DeleteOptions { GracePeriodSeconds = 0, Preconditions = new Preconditions { Uid = mirror.Uid } };
+            return _client.DeleteAsync(mirror.Namespace, mirror.Name, options, cancellationToken);
         }
-        foreach (var pod in wanted)
-        {
-            var now = new Shown(pod, pods.List().FirstOrDefault(p => p.Uid == pod.Uid)?.Status, time.GetUtcNow());
-            if (_shown.TryGetValue(pod.Key, out var shown) && shown.Pod.Uid == pod.Uid && ReferenceEquals(shown.Status, now.Status)
-                && now.At - shown.At < CheckEvery)
-                continue;
-            try
-            {
-                await ShowAsync(pod, now.Status, owner, cancellationToken);
-            }
-            catch (StatusException e) when (e.Code is >= 400 and < 429)
-            {
-                log.StaticPodInvalid(pod.Key, e.Message); // a pod that is refused must not keep the others back
-            }
-            _shown[pod.Key] = now;
-        }
+        return pod.Status is { } status && StatusPatch.Between(mirror, status) is { } patch
+            ? _client.PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken)
+            : Task.CompletedTask;
     }
 
-    private async Task ShowAsync(Pod pod, PodStatus? status, KubeNode owner, CancellationToken cancellationToken)
+    private async Task<bool> TryAsync(string pod, Task request)
     {
-        var mirror = await FindAsync(pod, cancellationToken);
-        if (mirror is not null && (mirror.IsBeingDeleted || mirror.Annotations.GetValueOrDefault(RuntimeLabels.ConfigMirror) != pod.Uid
-            || (mirror.IsTerminal && status is not null && !PodPhase.IsTerminal(status.Phase))))
-        {
-            await DeleteAsync(pod, cancellationToken);
-            mirror = null;
-        }
-        mirror ??= await client.Resource<Pod>().CreateAsync(StaticManifest.Mirror(pod, owner), cancellationToken);
-        if (status is not null && StatusPatch.Between(mirror, status) is { } patch)
-            await client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
+        await request.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (request.Exception?.InnerException is { } error) log.MirrorPodFailed(pod, error.Message);
+        return request.IsCompletedSuccessfully;
     }
-
-    private async Task<Pod?> FindAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await client.Resource<Pod>().GetAsync(pod.Namespace, pod.Name, cancellationToken);
-        }
-        catch (StatusException e) when (IsAbsent(e))
-        {
-            return null;
-        }
-    }
-
-    private async Task DeleteAsync(Pod pod, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await client.Resource<Pod>().DeleteAsync(pod.Namespace, pod.Name, new DeleteOptions { GracePeriodSeconds = 0 }, cancellationToken);
-        }
-        catch (StatusException e) when (IsAbsent(e))
-        {
-            // It is gone already.
-        }
-    }
-
-    /// <summary>A node may use only pods that are bound to it, so a request for one that does not exist is refused.</summary>
-    private static bool IsAbsent(StatusException error) => error.IsNotFound || error.IsForbidden;
 }

@@ -30,7 +30,7 @@ public static class StaticManifest
             throw new FormatException(e.Message, e);
         }
         if (pod.Kind != "Pod" || pod.Spec is null || pod.Name.Length == 0) throw new FormatException("not a pod with a name and a spec");
-        var uid = Uid(text, nodeName);
+        var uid = Uid(pod, nodeName);
         var annotations = new Dictionary<string, string>(pod.Annotations, StringComparer.Ordinal)
         {
             [RuntimeLabels.ConfigHash] = uid,
@@ -77,6 +77,6 @@ public static class StaticManifest
 
     private static byte[] ToJson(string text) => YamlDocuments.ToJson(Encoding.UTF8.GetBytes(text));
 
-    private static string Uid(string text, string nodeName) =>
-        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(nodeName + "\0" + text)).AsSpan(0, 16));
+    private static string Uid(Pod pod, string nodeName) =>
+        Convert.ToHexStringLower(SHA256.HashData([.. Encoding.UTF8.GetBytes(nodeName + "\0"), .. ApiJson.Serialize(pod)]).AsSpan(0, 16));
 }

@@ -1,35 +1,56 @@
+using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.StaticPods;
 
 /// <summary>Runs the pods whose manifests are in a folder. It needs no API server, because these pods may be the control plane.</summary>
-public sealed class StaticPodSource(string folder, string nodeName, PodManager pods, TimeProvider time, ILogger log)
+public sealed class StaticPodSource(string folder, string nodeName, PodManager pods, IContainerRuntime runtime, TimeProvider time,
+    ILogger log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
-    private List<(string File, DateTime Written, long Length)> _files = [];
-    private volatile IReadOnlyList<Pod> _wanted = [];
+    private List<(string File, DateTime Written, long Length)>? _files;
+    private volatile IReadOnlyList<Pod>? _wanted;
     private volatile TaskCompletionSource? _renamed;
 
-    /// <summary>The pods of the manifests, as last read.</summary>
-    public IReadOnlyList<Pod> Wanted => _wanted;
+    /// <summary>The pods of the manifests, as last read; null before the first time.</summary>
+    public IReadOnlyList<Pod>? Wanted => _wanted;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var watcher = WatchNames();
-        while (true)
+        for (var isTakenOver = false; ;)
         {
             var renamed = _renamed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (List(new DirectoryInfo(folder)) is var files && !files.SequenceEqual(_files)) Read(files);
-            // The pod of a changed or returned manifest waits until the old one has ended and released its ports.
-            foreach (var pod in _wanted.Where(p => !pods.Knows(p.Uid)))
-                if (!pods.List().Any(other => other.Key == pod.Key && StaticManifest.IsStatic(other))) pods.Apply(pod);
+            ReadIfChanged();
+            if (_wanted is { } wanted && (isTakenOver = isTakenOver || await EndLeftoversAsync(wanted, cancellationToken)))
+            {
+                // The pod of a changed or returned manifest waits until the old one has ended and released its ports.
+                foreach (var pod in wanted.Where(p => !pods.Knows(p.Uid)))
+                    if (!pods.List().Any(other => other.Key == pod.Key && StaticManifest.IsStatic(other))) pods.Apply(pod);
+            }
             await renamed.Task.WaitAsync(Period, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
         }
     }
 
-    /// <summary>A manifest that is moved away is noticed at once. Changes within a file wait for the period: it may be half written.
-    /// </summary>
+    /// <summary>Ends the pods whose manifests were changed or removed while no kubelet ran.</summary>
+    /// <returns>False if the runtime does not respond yet.</returns>
+    private async Task<bool> EndLeftoversAsync(IReadOnlyList<Pod> wanted, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var running = (await runtime.ListPodSandboxesAsync(null, cancellationToken)).Select(OrphanCollector.PodOf);
+            foreach (var pod in running.Where(p => StaticManifest.IsStatic(p) && wanted.All(w => w.Uid != p.Uid))) pods.RemoveOrphan(pod);
+            return true;
+        }
+        catch (RuntimeException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>A manifest that is moved away is noticed at once, so that its container is not restarted meanwhile.</summary>
     private FileSystemWatcher? WatchNames()
     {
         try
@@ -46,18 +67,20 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
         }
     }
 
-    private List<(string File, DateTime Written, long Length)> List(DirectoryInfo manifests)
+    /// <summary>If a file cannot be read, all pods stay as they are until it can.</summary>
+    private void ReadIfChanged()
     {
         try
         {
-            return !manifests.Exists ? [] : [.. manifests.EnumerateFiles().Where(f => !f.Name.StartsWith('.'))
+            var manifests = new DirectoryInfo(folder);
+            var files = (manifests.Exists ? manifests.EnumerateFiles() : []).Where(f => !f.Name.StartsWith('.'))
                 .Select(f => f.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? f).Where(f => f.Exists)
-                .Select(f => (f.FullName, f.LastWriteTimeUtc, f.Length)).OrderBy(f => f.FullName, StringComparer.Ordinal)];
+                .Select(f => (f.FullName, f.LastWriteTimeUtc, f.Length)).OrderBy(f => f.FullName, StringComparer.Ordinal).ToList();
+            if (_files?.SequenceEqual(files) != true) Read(files);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            log.StaticPodInvalid(manifests.FullName, e.Message);
-            return _files;
+            log.StaticPodInvalid(folder, e.Message);
         }
     }
 
@@ -72,12 +95,12 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
                 var pod = StaticManifest.Parse(length == 0 ? "" : File.ReadAllText(file), nodeName);
                 if (!found.TryAdd(pod.Key, pod)) throw new FormatException($"another file has the pod {pod.Key} already");
             }
-            catch (Exception e) when (e is FormatException or IOException)
+            catch (FormatException e)
             {
                 log.StaticPodInvalid(file, e.Message);
             }
         }
-        foreach (var gone in _wanted.Where(p => found.GetValueOrDefault(p.Key)?.Uid != p.Uid)) pods.Remove(gone.Uid);
+        foreach (var gone in (_wanted ?? []).Where(p => found.GetValueOrDefault(p.Key)?.Uid != p.Uid)) pods.Remove(gone.Uid);
         (_files, _wanted) = (files, [.. found.Values]);
     }
 }

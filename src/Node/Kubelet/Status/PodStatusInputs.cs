@@ -44,7 +44,7 @@ public sealed record PodFailure(string Reason, string Message)
     public const string Terminated = "Terminated";
 
     /// <summary>The longest grace period that the pod gets.</summary>
-    public long MostSeconds { get; init; } = long.MaxValue;
+    public long MaxGraceSeconds { get; init; } = long.MaxValue;
 }
 
 /// <summary>Probe verdicts, for the plan and for the status.</summary>

@@ -29,6 +29,10 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 
     public PodStatus? Latest(string podUid) => _entries.TryGetValue(podUid, out var entry) ? entry.Wanted : null;
 
+    /// <summary>Whether the API server has all statuses.</summary>
+    public bool IsAllWritten =>
+        _entries.Values.All(e => StaticPods.StaticManifest.IsStatic(e.Known) || StatusPatch.Between(e.Known, e.Wanted) is null);
+
     public void Forget(string podUid) => _entries.TryRemove(podUid, out _);
 
     /// <summary>Writes until cancelled. Failures are retried with growing pauses.</summary>

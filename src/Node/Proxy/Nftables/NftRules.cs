@@ -96,15 +96,15 @@ public sealed class NftRules(string clusterCidr)
         // Traffic from outside the pod network is masqueraded, so that replies return through this node.
         List<string> rules = [$"{Ip} daddr {port.ClusterIP} {Ip} saddr != {clusterCidr} {Masquerade}"];
         if (port.AffinitySeconds is not null)
-            rules.AddRange(endpoints.Select(e => $"{Ip} saddr @{AffinitySet(port, e)} {Target(table, port, e)}"));
+            rules.AddRange(endpoints.Select(e => $"{Ip} saddr @{AffinitySet(port, e)} {AddTarget(table, port, e)}"));
         rules.AddRange(endpoints.Select((e, i) =>
-            i < endpoints.Count - 1 ? $"numgen random mod {endpoints.Count - i} == 0 {Target(table, port, e)}" : Target(table, port, e)));
+            (i < endpoints.Count - 1 ? $"numgen random mod {endpoints.Count - i} == 0 " : "") + AddTarget(table, port, e)));
         table.AddChain(Chain(kind, port), endpoints.Count > 0 ? rules : [hasAny ? "drop" : "reject"]);
     }
 
-    /// <summary>An endpoint that remembers its clients has a chain. If its set is full, only that rule fails, and the next one is reached.
-    /// </summary>
-    private string Target(NftTable table, ServicePortState port, EndpointInfo endpoint)
+    /// <summary>Returns the statement that leads to an endpoint. One that remembers its clients gets a chain: if its set is full, only
+    /// that rule fails, and the next one is reached.</summary>
+    private string AddTarget(NftTable table, ServicePortState port, EndpointInfo endpoint)
     {
         var translation = $"meta l4proto {port.Protocol} counter dnat to {endpoint.Address}";
         if (port.AffinitySeconds is not { } seconds) return translation;

@@ -56,8 +56,9 @@ public sealed class PolicyRules
         var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
         var rules = builder._rules;
         Enter(rules, "FORWARD", Entry);
+        if (objects.Family == IpFamily.V6 && podCidrs.Count > 0) CheckSenders(rules);
         if (policies.Count == 0) return rules;
-        if (objects.Family == IpFamily.V6) CloseDetours(rules);
+        if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
         if (podCidrs.Count == 0) return rules;
         rules.Mangle.Add(Entry, new Rule { Match = "-m conntrack --ctstate RELATED,ESTABLISHED", Target = "RETURN" });
         foreach (var direction in (PolicyDirection[])[PolicyDirection.Egress, PolicyDirection.Ingress])
@@ -65,12 +66,16 @@ public sealed class PolicyRules
         return rules;
     }
 
-    /// <summary>Pods must not avoid policies through the IPv6 addresses that the kernel gives each interface, or by sending with the
-    /// address of another pod. For IPv4, a setting of the kernel prevents that.</summary>
-    private static void CloseDetours(RuleSet rules)
+    /// <summary>Pods must not avoid policies through the IPv6 addresses that the kernel gives each interface.</summary>
+    private static void BlockLinkLocal(RuleSet rules)
     {
         rules.Mangle.Add(Entry, new Rule { Source = LinkLocal, Target = "DROP" });
         rules.Mangle.Add(Entry, new Rule { Destination = LinkLocal, Target = "DROP" });
+    }
+
+    /// <summary>Pods must not send with the IPv6 address of another pod. For IPv4, a setting of the kernel prevents that.</summary>
+    private static void CheckSenders(RuleSet rules)
+    {
         Enter(rules, "PREROUTING", Senders);
         rules.Mangle.Add(Senders, new Rule { Match = "-i veth+ -m rpfilter --invert", Target = "DROP" });
     }

@@ -30,7 +30,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
         }
     }
 
-    private string WholeAddress => rules.Family.Address(UInt128.MaxValue).ToString();
+    private string HostMask => rules.Family.Address(UInt128.MaxValue).ToString();
 
     private void Add(ServicePortState port)
     {
@@ -164,7 +164,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
             foreach (var endpoint in endpoints)
             {
                 var target = port.Name.EndpointChain(endpoint.Address);
-                var match = $"-m recent --rcheck --seconds {seconds} --reap --name {target} --mask {WholeAddress} --rsource";
+                var match = $"-m recent --rcheck --seconds {seconds} --reap --name {target} --mask {HostMask} --rsource";
                 rules.Nat.Add(chain, new Rule { Comment = $"{port.Name} -> {endpoint.Address}", Match = match, Target = target });
             }
         }
@@ -189,7 +189,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
         {
             Protocol = port.Protocol,
             Comment = port.Name.ToString(),
-            Match = port.AffinitySeconds is null ? null : $"-m recent --set --name {chain} --mask {WholeAddress} --rsource",
+            Match = port.AffinitySeconds is null ? null : $"-m recent --set --name {chain} --mask {HostMask} --rsource",
             Target = $"DNAT --to-destination {endpoint.Address}",
         });
     }

@@ -56,7 +56,9 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
                 NodePort = external && IsPort(port.NodePort) ? port.NodePort.Value : 0,
                 ExternalIPs = Sorted(spec.ExternalIPs),
                 LoadBalancerIPs = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [],
-                SourceRanges = spec.Type == "LoadBalancer" ? SortedRanges(spec.LoadBalancerSourceRanges) : [],
+                SourceRanges = spec.Type == "LoadBalancer" && spec.LoadBalancerSourceRanges is { Count: > 0 } ranges
+                    ? SortedRanges(ranges)
+                    : [],
                 AffinitySeconds = spec.SessionAffinity == "ClientIP"
                     ? spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds ?? DefaultAffinitySeconds
                     : null,
@@ -108,13 +110,15 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     private IReadOnlyList<string> Sorted(IEnumerable<string>? addresses) =>
         [.. (addresses ?? []).Select(family.Normalize).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
 
-    /// <summary>In the form in which the kernel's tools print them: <c>10.1.2.3/24</c> becomes <c>10.1.2.0/24</c>.</summary>
-    private IReadOnlyList<string> SortedRanges(IEnumerable<string>? ranges) =>
-        [.. (ranges ?? []).Select(r => r.Trim())
+    /// <summary>In the form in which the kernel's tools print them: <c>10.1.2.3/24</c> becomes <c>10.1.2.0/24</c>. If no range is of
+    /// this family, the result is one that contains no client.</summary>
+    private IReadOnlyList<string> SortedRanges(IEnumerable<string> ranges) =>
+        [.. ranges.Select(r => r.Trim())
             .Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
             .Select(r => IPNetwork.Parse(r).ToString())
             .Distinct(StringComparer.Ordinal)
-            .Order(StringComparer.Ordinal)];
+            .Order(StringComparer.Ordinal)
+            .DefaultIfEmpty($"{family.Address(0)}/{family.Bits}")];
 
     private static bool IsPort([NotNullWhen(true)] int? number) => number is > 0 and <= ushort.MaxValue;
 }

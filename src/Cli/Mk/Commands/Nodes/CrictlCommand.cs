@@ -30,6 +30,7 @@ public sealed class CrictlCommand(TimeProvider time)
             Bind(new Command("ps", "List containers") { crictl._all, crictl._quiet, crictl._name }, crictl.ContainersAsync),
             Bind(new Command("pods", "List pods") { crictl._quiet, crictl._name }, crictl.PodsAsync),
             Bind(new Command("logs", "Fetch the log of a container") { crictl._id, crictl._tail, crictl._follow }, crictl.LogsAsync),
+            Bind(new Command("inspect", "Show the status of a container") { crictl._id }, crictl.InspectAsync),
             Bind(new Command("stop", "Stop a running container") { crictl._id }, crictl.StopAsync),
         };
         command.Hidden = true;
@@ -45,7 +46,8 @@ public sealed class CrictlCommand(TimeProvider time)
             using var channel = GrpcChannels.Open(endpoint);
             try
             {
-                await run(new RuntimeClient(channel), arguments, new(deadline: DateTime.UtcNow + Timeout, cancellationToken: cancellationToken));
+                await run(new RuntimeClient(channel), arguments,
+                    new(deadline: DateTime.UtcNow + Timeout, cancellationToken: cancellationToken));
             }
             catch (RpcException e) when (!cancellationToken.IsCancellationRequested)
             {
@@ -87,6 +89,12 @@ public sealed class CrictlCommand(TimeProvider time)
         var container = await runtime.ContainerStatusAsync(new ContainerStatusRequest { ContainerId = arguments.GetValue(_id) }, call);
         await LogTail.CopyAsync(container.Status.LogPath, arguments.GetValue(_tail) is >= 0 and var lines ? lines : null,
             arguments.GetValue(_follow), Console.Out, time, call.CancellationToken);
+    }
+
+    private async Task InspectAsync(RuntimeClient runtime, ParseResult arguments, CallOptions call)
+    {
+        var container = await runtime.ContainerStatusAsync(new ContainerStatusRequest { ContainerId = arguments.GetValue(_id) }, call);
+        await Console.Out.WriteLineAsync(PrettyJson.Format(System.Text.Json.Nodes.JsonNode.Parse(container.ToString())!));
     }
 
     private async Task StopAsync(RuntimeClient runtime, ParseResult arguments, CallOptions call)

@@ -10,7 +10,7 @@ public static class ShutdownCommand
     {
         var name = new Argument<string>("NODE") { Description = "a node, such as node-1" };
         var state = StateOption.Create();
-        var command = new Command("shutdown", "Shut a node down gracefully: its pods end in order and are replaced at once") { name, state };
+        var command = new Command("shutdown", "Shut a node down gracefully: its pods end and are replaced at once") { name, state };
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var node = arguments.GetValue(name)!;

@@ -21,7 +21,7 @@ public static class SshCommand
         var name = new Argument<string>("NODE") { Description = "a node, such as node-1 or control-plane-1" };
         var words = new Argument<string[]>("COMMAND") { Description = "a shell command, after --; the default is an interactive shell" };
         var state = StateOption.Create();
-        var command = new Command("ssh", "Open a shell on a node, with crictl, systemctl and journalctl") { name, words, state };
+        var command = new Command("ssh", "Open a shell on a node, or run `mk ssh NODE -- COMMAND` there") { name, words, state };
         command.SetAction(async (arguments, cancellationToken) =>
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
@@ -73,7 +73,7 @@ public static class SshCommand
         if (!Path.Exists(path)) File.CreateSymbolicLink(path, target);
     }
 
-    /// <summary>A tool is a command of mk. It runs in the namespaces of the machine, because processes that it starts inherit them.</summary>
+    /// <summary>A tool is a command of mk. It runs in the namespaces of the machine, which processes that it starts inherit.</summary>
     private static void WriteTool(string file, ClusterPaths paths)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

@@ -28,6 +28,11 @@ public static class SystemdCommands
             await Console.Out.WriteLineAsync(Status(unit, process, time.GetUtcNow()));
             return process.IsRunning ? 0 : Inactive;
         });
+        Add("is-active", "Print whether a unit runs", async (_, process, _) =>
+        {
+            await Console.Out.WriteLineAsync(process.IsRunning ? "active" : "inactive");
+            return process.IsRunning ? 0 : Inactive;
+        });
         Add("start", "Start a unit", (_, process, cancellationToken) => DoneAsync(process.StartAsync(cancellationToken)));
         Add("stop", "Stop a unit", (_, process, cancellationToken) => DoneAsync(process.StopAsync(StopGrace, cancellationToken)));
         Add("restart", "Stop and start a unit", async (_, process, cancellationToken) =>
@@ -51,10 +56,13 @@ public static class SystemdCommands
         var unit = new Option<string>("--unit", "-u") { Description = "the unit whose log is shown", Required = true };
         var follow = new Option<bool>("--follow", "-f") { Description = "show the last lines, and then new ones" };
         var lines = new Option<int?>("--lines", "-n") { Description = "the number of lines to show" };
-        var command = new Command("journalctl", "Show the log of a unit of a node") { unit, follow, lines, NoPager() };
+        var end = new Option<bool>("--pager-end", "-e") { Description = "show the last 1000 lines" };
+        var catalog = new Option<bool>("--catalog", "-x") { Description = "add explanations from the message catalog, which is empty" };
+        var command = new Command("journalctl", "Show the log of a unit of a node") { unit, follow, lines, end, catalog, NoPager() };
         command.Hidden = true;
         command.SetAction((given, cancellationToken) => LogTail.CopyAsync(Find(given.GetValue(unit)!, time).Spec.LogFile,
-            given.GetValue(lines) ?? (given.GetValue(follow) ? 10 : null), given.GetValue(follow), Console.Out, time, cancellationToken));
+            given.GetValue(lines) ?? (given.GetValue(follow) ? 10 : given.GetValue(end) ? 1000 : null), given.GetValue(follow),
+            Console.Out, time, cancellationToken));
         return command;
     }
 

@@ -50,7 +50,11 @@ internal static class ServiceFamilies
 
     /// <summary>To release the secondary address, it is enough to change the policy.</summary>
     private static ServiceSpec Downgraded(ServiceSpec spec, ServiceSpec? old) => spec.IpFamilyPolicy != Single || old is null ? spec
-        : spec with { ClusterIPs = FirstIfSame(spec.ClusterIPs, old.ClusterIPs), IpFamilies = FirstIfSame(spec.IpFamilies, old.IpFamilies) };
+        : spec with
+        {
+            ClusterIPs = FirstIfSame(spec.ClusterIPs, old.ClusterIPs),
+            IpFamilies = FirstIfSame(spec.IpFamilies, old.IpFamilies),
+        };
 
     private static IReadOnlyList<string>? FirstIfSame(IReadOnlyList<string>? now, IReadOnlyList<string>? before) =>
         now is [var first, _] && now.SequenceEqual(before ?? []) ? [first] : now;
@@ -71,7 +75,8 @@ internal static class ServiceFamilies
             if (families.Take(i).Contains(families[i]))
                 return FieldError.Duplicate(Families.Index(i), families[i]);
             if (i < addresses.Count && IpFamily.Of(addresses[i]) is { } actual && actual != family)
-                return FieldError.Invalid(Addresses.Index(i), addresses[i], $"expected an {family} address as indicated by `ipFamilies[{i}]`");
+                return FieldError.Invalid(Addresses.Index(i), addresses[i],
+                    $"expected an {family} address as indicated by `ipFamilies[{i}]`");
         }
         return null;
     }

@@ -10,7 +10,8 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.Routes;
 /// <param name="Create">Each with the node that it leads to.</param>
 public sealed record RoutePlan(IReadOnlyList<(CloudRoute Route, Node Node)> Create, IReadOnlyList<CloudRoute> Delete)
 {
-    public static RoutePlan For(IEnumerable<Node> nodes, IReadOnlyCollection<CloudRoute> routes, params IReadOnlyList<IPNetwork> clusterCidrs)
+    public static RoutePlan For(IEnumerable<Node> nodes, IReadOnlyCollection<CloudRoute> routes,
+        params IReadOnlyList<IPNetwork> clusterCidrs)
     {
         // Pods still run on a node that is being deleted, until its finalizers are removed.
         var wanted = nodes.SelectMany(n => n.PodCidrs.Select(c => (Route: new CloudRoute(n.Name, c), Node: n))).ToList();
