@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Cel.Syntax;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Cel;
 
@@ -70,17 +71,20 @@ public sealed class CelEnvironment
         new(_functions, Variables, Types) { Typing = Typing, Created = types };
 
     /// <summary>Makes a program of the expression, or says what is wrong with it.</summary>
-    public CelCompilation Compile(string text)
+    /// <param name="patterns">Shared by the expressions that are written with one request.</param>
+    public CelCompilation Compile(string text, PatternSet? patterns = null)
     {
         var compilation = new CelCompilation(text);
         if (text.Length > CelLimits.ExpressionLength)
             return compilation.Fail($"expression code point size exceeds limit: size: {text.Length}, limit {CelLimits.ExpressionLength}");
         var expression = Parser.Parse(text, compilation.Report);
         if (expression is null || compilation.Issues.Count > 0) return compilation;
-        var checker = new Checker(this, compilation.Report);
+        patterns ??= new PatternSet();
+        var checker = new Checker(this, patterns, compilation.Report);
         var type = checker.Check(expression);
         if (compilation.Issues.Count > 0) return compilation;
-        compilation.Program = new CelProgram(text, type, Planner.Plan(expression), checker.Slots, CostEstimator.Estimate(expression));
+        compilation.Program =
+            new CelProgram(text, type, Planner.Plan(expression), checker.Slots, CostEstimator.Estimate(expression), patterns);
         return compilation;
     }
 

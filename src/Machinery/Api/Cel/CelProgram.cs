@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Cel;
 
@@ -15,10 +16,11 @@ public sealed class CelProgram
 {
     private readonly Node _root;
     private readonly int _slots;
+    private readonly PatternSet _patterns;
     private Frame? _idle;
 
-    internal CelProgram(string text, CelType resultType, Node root, int slots, CelRange estimatedCost) =>
-        (Text, ResultType, _root, _slots, EstimatedCost) = (text, resultType, root, slots, estimatedCost);
+    internal CelProgram(string text, CelType resultType, Node root, int slots, CelRange estimatedCost, PatternSet patterns) =>
+        (Text, ResultType, _root, _slots, EstimatedCost, _patterns) = (text, resultType, root, slots, estimatedCost, patterns);
 
     public string Text { get; }
 
@@ -32,7 +34,7 @@ public sealed class CelProgram
     /// <param name="costLimit">An evaluation that costs more fails.</param>
     public CelOutcome Evaluate(CelValue[] inputs, long costLimit = CelLimits.CostOfCall)
     {
-        var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots);
+        var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns);
         frame.Begin(inputs, costLimit);
         try
         {

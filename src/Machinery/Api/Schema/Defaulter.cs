@@ -6,23 +6,21 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <see cref="Zero.Kept"/>. Absent objects are not created for the sake of defaults inside them.</summary>
 public sealed class Defaulter
 {
-    private const int MostSteps = 10_000_000;
-
+    private readonly SchemaBudget _budget;
     private long _bytes = ApiLimits.ObjectBytes;
-    private int _steps = MostSteps;
     private bool _filled;
 
-    private Defaulter()
-    {
-    }
+    private Defaulter(SchemaBudget budget) => _budget = budget;
 
     /// <summary>A small object with many empty parts can have huge defaults. They end when the object is larger than any may be, so a new
     /// one is refused; one that was stored under another schema stays readable.</summary>
+    /// <param name="budget">Each field takes a step, and so does each byte that is written. Null allows as many steps as any object takes
+    /// that can be validated.</param>
     /// <returns>Whether anything was written.</returns>
-    public static bool Apply(JsonNode? document, SchemaNode schema)
+    public static bool Apply(JsonNode? document, SchemaNode schema, SchemaBudget? budget = null)
     {
         if (!schema.HasDefaults) return false;
-        var run = new Defaulter();
+        var run = new Defaulter(budget ?? new SchemaBudget(SchemaBudget.MostSteps + ApiLimits.ObjectBytes));
         run.Fill(document, schema);
         return run._filled;
     }
@@ -47,11 +45,12 @@ public sealed class Defaulter
     {
         foreach (var field in schema.Fields)
         {
-            if (_bytes < 0 || --_steps < 0) return;
+            if (_bytes < 0 || !_budget.Spend(1)) return;
             if (field.Default is { } value && IsAbsent(obj, field))
             {
                 obj[field.Name] = value.DeepClone();
                 _bytes -= field.DefaultBytes;
+                _budget.Spend(field.DefaultBytes);
                 _filled = true;
             }
 

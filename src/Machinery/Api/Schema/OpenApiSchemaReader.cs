@@ -6,15 +6,23 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>Builds the schema tree of a kind from an OpenAPI v3 document: the structural schema of a CustomResourceDefinition. Anything in
 /// the document that is not of the type it should have counts as absent: whether a schema is well-formed is checked where it comes
 /// in.</summary>
-public static class OpenApiSchemaReader
+public sealed class OpenApiSchemaReader
 {
     private static readonly SchemaField[] OfEveryObject = OfObject(isEmbedded: false);
     private static readonly SchemaField[] OfEveryEmbedded = OfObject(isEmbedded: true);
     private static readonly SchemaField ListMetadata = new() { Name = "metadata", Node = SchemaRegistry.For<ListMeta>() };
 
+    private readonly PatternSet _patterns;
+
+    private OpenApiSchemaReader(PatternSet patterns) => _patterns = patterns;
+
     /// <param name="document">What is below <c>openAPIV3Schema</c>. It has to outlive the tree, which is read as it is used.</param>
     /// <param name="apiName">The name of the kind's definition in OpenAPI.</param>
-    public static SchemaNode ReadKind(JsonElement document, ApiKindAttribute kind, string apiName) =>
+    /// <param name="patterns">Those of the document, if they have been prepared.</param>
+    public static SchemaNode ReadKind(JsonElement document, ApiKindAttribute kind, string apiName, PatternSet? patterns = null) =>
+        new OpenApiSchemaReader(patterns ?? new PatternSet()).ReadRoot(document, kind, apiName);
+
+    private SchemaNode ReadRoot(JsonElement document, ApiKindAttribute kind, string apiName) =>
         new(SchemaType.Object, $"{kind.Version}.{kind.Kind}",
             () => [.. OfEveryObject, .. FieldsOf(document).Where(f => !IsOfEveryObject(f))], null)
         {
@@ -56,7 +64,7 @@ public static class OpenApiSchemaReader
     ];
 
     /// <summary>Metadata is a record; what the schema demands of names in it comes on top.</summary>
-    private static ValueRules? WithMetadata(ValueRules? rules, JsonElement document)
+    private ValueRules? WithMetadata(ValueRules? rules, JsonElement document)
     {
         if (Member(document, "properties") is not { } properties || Member(properties, "metadata") is not { } metadata
             || Member(metadata, "properties") is null)
@@ -66,7 +74,7 @@ public static class OpenApiSchemaReader
         return rules with { AllOf = [.. rules.AllOf, demanded] };
     }
 
-    private static SchemaNode Read(JsonElement schema)
+    private SchemaNode Read(JsonElement schema)
     {
         var type = TypeOf(schema);
         return new SchemaNode(type, NameOf(type), () => type == SchemaType.Map ? [] : FieldsOf(schema), ElementsOf(schema, type))
@@ -90,7 +98,7 @@ public static class OpenApiSchemaReader
         };
     }
 
-    private static Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type)
+    private Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type)
     {
         // The parts of allOf, anyOf, oneOf and not say nothing of the type, but they can restrict the elements of a list.
         var below = Member(schema, type == SchemaType.Map ? "additionalProperties" : "items");
@@ -124,7 +132,7 @@ public static class OpenApiSchemaReader
         _ => type.ToString().ToLowerInvariant(),
     };
 
-    private static IReadOnlyList<SchemaField> FieldsOf(JsonElement schema)
+    private IReadOnlyList<SchemaField> FieldsOf(JsonElement schema)
     {
         var required = Strings(schema, "required").ToHashSet(StringComparer.Ordinal);
         var fields = new List<SchemaField>();
@@ -156,7 +164,7 @@ public static class OpenApiSchemaReader
 
     private static bool IsOfEveryObject(SchemaField field) => field.Name is "apiVersion" or "kind" or "metadata";
 
-    private static ValueRules? RulesOf(JsonElement schema)
+    private ValueRules? RulesOf(JsonElement schema)
     {
         var rules = new ValueRules
         {
@@ -170,7 +178,7 @@ public static class OpenApiSchemaReader
             MultipleOf = Number(schema, "multipleOf"),
             MinLength = Count(schema, "minLength"),
             MaxLength = Count(schema, "maxLength"),
-            Pattern = Text(schema, "pattern") is { Length: > 0 } pattern ? new ValuePattern(pattern) : null,
+            Pattern = Text(schema, "pattern") is { Length: > 0 } pattern ? _patterns.Get(pattern) : null,
             MinItems = Count(schema, "minItems"),
             MaxItems = Count(schema, "maxItems"),
             UniqueItems = Flag(schema, "uniqueItems"),
@@ -184,7 +192,7 @@ public static class OpenApiSchemaReader
         return rules == ValueRules.None ? null : rules;
     }
 
-    private static IReadOnlyList<SchemaNode> Schemas(JsonElement schema, string name) =>
+    private IReadOnlyList<SchemaNode> Schemas(JsonElement schema, string name) =>
         Member(schema, name) is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() > 0
             ? [.. list.EnumerateArray().Select(Read)]
             : ValueRules.None.AllOf;

@@ -51,9 +51,10 @@ public static class SchemaValidator
     }
 
     /// <summary>Checks a value and everything below it.</summary>
-    public static IReadOnlyList<FieldError> Validate(JsonNode? value, SchemaNode schema, FieldPath path)
+    /// <param name="budget">Null gives the value a budget of its own.</param>
+    public static IReadOnlyList<FieldError> Validate(JsonNode? value, SchemaNode schema, FieldPath path, SchemaBudget? budget = null)
     {
-        var errors = new SchemaErrors();
+        var errors = new SchemaErrors(budget);
         CheckValue(value, schema, path, errors);
         return errors.Found;
     }
@@ -73,6 +74,7 @@ public static class SchemaValidator
         switch (value)
         {
             case JsonObject obj when schema.Fields.Count > 0:
+                if (!errors.Spend(schema.Fields.Count)) return;
                 foreach (var field in schema.Fields) CheckField(obj, field, path, errors);
                 break;
             case JsonObject map when schema is { Type: SchemaType.Map, Element: { } element } && HasChecks(element):
@@ -89,7 +91,6 @@ public static class SchemaValidator
 
     private static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
     {
-        if (!errors.Spend(1)) return;
         var value = obj[field.Name];
         if (value is null && !(field.Node.IsNullable && obj.ContainsKey(field.Name)))
         {

@@ -8,10 +8,14 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>Holds a value of the right type against the rules of its schema. Messages are Kubernetes'.</summary>
 internal static class ValueChecks
 {
-    private const int CharactersPerStep = 64;
+    private const int CharactersPerStep = 32;
+
+    /// <summary>For a value that is written as JSON to be compared, as numbers are.</summary>
+    private const int StepsToWrite = 5;
 
     public static void Check(JsonNode? value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
+        if (!errors.Spend(1)) return;
         switch (value)
         {
             case JsonObject obj:
@@ -40,7 +44,7 @@ internal static class ValueChecks
     {
         if (schema.ListType is not (ListType.Set or ListType.Map)) return;
         var seen = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < list.Count; i++)
+        for (var i = 0; i < list.Count && errors.Spend(StepsToWrite + schema.ListKeys.Count); i++)
         {
             var identity = schema.ListType == ListType.Set ? list[i] : list[i] is JsonObject element ? KeysOf(element, schema) : null;
             if (!seen.Add(identity?.ToJsonString() ?? $"{i}")) errors.Add(FieldError.Duplicate(path.Index(i), identity));
@@ -52,27 +56,30 @@ internal static class ValueChecks
 
     private static void CheckEnum(JsonNode? value, IReadOnlyList<string> allowed, FieldPath path, SchemaErrors errors)
     {
-        var text = TextOf(value);
-        if (errors.Spend((allowed.Count / 16) + (text.Length / CharactersPerStep)) && !allowed.Contains(text))
-            errors.Add(FieldError.NotSupported(path, value, allowed));
-    }
+        var plain = value is JsonValue v && v.TryGetValue<string>(out var found) ? found : null;
+        var text = plain ?? value?.ToJsonString() ?? "null";
+        var steps = plain is null ? StepsToWrite + (text.Length / 2) : text.Length / CharactersPerStep;
+        if (!errors.Spend(steps + (allowed.Count / 4)) || allowed.Contains(text)) return;
 
-    private static string TextOf(JsonNode? value) =>
-        value is JsonValue v && v.TryGetValue<string>(out var text) ? text : value?.ToJsonString() ?? "null";
+        // The message quotes every value.
+        if (errors.Spend(allowed.Sum(a => 2L + (a.Length / CharactersPerStep)))) errors.Add(FieldError.NotSupported(path, value, allowed));
+    }
 
     private static void CheckText(string text, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
         if (!errors.Spend((text.Length / CharactersPerStep) + ((rules.Pattern?.StepsFor(text) ?? 0) / 16))) return;
-        if (rules.MinLength is { } least && Length(text) < least) Add(errors, path, text, $"should be at least {least} chars long");
-        if (rules.MaxLength is { } most && Length(text) > most)
+        if (rules.MinLength is { } least && TextLength.Of(text) < least) Add(errors, path, text, $"should be at least {least} chars long");
+        if (rules.MaxLength is { } most && TextLength.Of(text) > most)
             errors.Add(FieldError.TooLong(path, (int)Math.Min(most, int.MaxValue)));
-        if (rules.Pattern is { } pattern && !pattern.Matches(text)) Add(errors, path, text, $"should match '{pattern}'");
+        if (rules.Pattern is not { Regex: var regex } pattern) return;
+        var allocated = GC.GetAllocatedBytesForCurrentThread();
+        var isMatch = regex.IsMatch(text);
+        if (errors.Spend(ValuePattern.StepsSince(allocated)) && !isMatch) Add(errors, path, text, $"should match '{pattern}'");
     }
-
-    private static int Length(string text) => text.EnumerateRunes().Count();
 
     private static void CheckNumber(JsonValue value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
+        if (!errors.Spend(StepsToWrite)) return;
         var exact = ValueTypes.Number(value);
         var number = exact ?? (value.ToJsonString()[0] == '-' ? decimal.MinValue : decimal.MaxValue);
         if (rules.Minimum is { } least && (rules.ExclusiveMinimum ? number <= least : number < least))
@@ -93,6 +100,7 @@ internal static class ValueChecks
 
     private static void CheckCombinations(JsonNode? value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
+        if (!errors.Spend(rules.AllOf.Count + rules.AnyOf.Count + rules.OneOf.Count)) return;
         foreach (var schema in rules.AllOf) SchemaValidator.CheckValue(value, schema, path, errors);
         if (rules.AnyOf.Count > 0 && !rules.AnyOf.Any(s => Fits(value, s, path, errors)))
             Add(errors, path, "must validate at least one schema (anyOf)");

@@ -13,22 +13,35 @@ public sealed class ValuePattern(string text)
         new(() => new Regex(Translate(text), RegexOptions.NonBacktracking | RegexOptions.CultureInvariant));
 
     private readonly Lazy<long> _size = new(() => Measure(text) ?? long.MaxValue);
+    private string? _complaint;
 
     /// <summary>The largest number of repetitions, those of groups within groups multiplied: the limit of Go.</summary>
     private const int MostRepetitions = 1000;
 
     /// <summary>The time and the memory that it takes to prepare a pattern grow steeply with the characters that it tells apart.</summary>
-    internal const int MostCharacters = 128;
+    private const int MostCharacters = 128;
+
+    /// <summary>The highest <see cref="Cost"/>: enough for one pattern with the most characters, or for about 200 usual ones.</summary>
+    internal const long MostCost = 8_000_000;
+
+    /// <summary>What it takes at most to prepare the pattern, in steps of 100 ns.</summary>
+    internal long Cost => field > 0 ? field : field = Estimate(text);
+
+    /// <summary>Whether the cost has been paid.</summary>
+    internal bool IsPrepared => _regex.IsValueCreated;
 
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public static string? Complaint(string pattern) => new ValuePattern(pattern).Complaint();
 
     /// <inheritdoc cref="Complaint(string)"/>
-    internal string? Complaint()
+    internal string? Complaint() => IsPrepared ? null : _complaint ??= Prepare();
+
+    private string? Prepare()
     {
         if (Measure(text) is null) return "error parsing regexp: invalid repeat count";
         if (Characters(text) > MostCharacters)
             return $"error parsing regexp: expression too large: more than {MostCharacters} different characters";
+        if (Cost > MostCost) return "error parsing regexp: expression too large";
         try
         {
             Matches("");
@@ -49,6 +62,11 @@ public sealed class ValuePattern(string text)
     /// <summary>The steps that it can take to match a text. At each character, every character of the pattern may have to be looked at,
     /// with the repetitions written out. Each step takes up to 5 ns.</summary>
     public long StepsFor(string value) => (long)Math.Min((double)value.Length * _size.Value, long.MaxValue / 2);
+
+    /// <summary>The steps for the states that matches have added to their automata, beyond <see cref="StepsFor"/>. Only the memory that
+    /// they take tells how many there are. Usual patterns have few, but <c>a.{20}b</c> has a new one for nearly each character.</summary>
+    /// <param name="allocated">What the thread had allocated before the matches.</param>
+    internal static long StepsSince(long allocated) => (GC.GetAllocatedBytesForCurrentThread() - allocated) / 8;
 
     public override string ToString() => text;
 
@@ -141,9 +159,39 @@ public sealed class ValuePattern(string text)
     }
 
     /// <summary>The different characters of a pattern, including those that are written as a number or as a class of Unicode.</summary>
-    internal static int Characters(string pattern) => pattern.Distinct().Count() + pattern.Split('\\').Skip(1)
+    private static int Characters(string pattern) => pattern.Distinct().Count() + pattern.Split('\\').Skip(1)
         .Where(e => e is ['u' or 'x' or 'c' or 'p' or 'P' or (>= '0' and <= '7'), ..])
         .DistinctBy(e => e[..Math.Min(e.Length, 5)]).Count();
+
+    /// <summary>Preparing compares each different character or class with each group of characters that the pattern tells apart. The
+    /// factors are measured.</summary>
+    private static long Estimate(string pattern)
+    {
+        var sets = new HashSet<string>(StringComparer.Ordinal);
+        for (var i = 0; i < pattern.Length; i++)
+        {
+            var start = i;
+            if (pattern[i] == '[') i = EndOfClass(pattern, i);
+            else if (pattern[i] == '\\') i += EscapeLength(pattern.AsSpan(i + 1));
+            else if ("()|*+?^${},".Contains(pattern[i], StringComparison.Ordinal)) continue;
+            sets.Add(pattern[start..Math.Min(i + 1, pattern.Length)]);
+        }
+
+        var characters = Characters(string.Concat(sets));
+        var unicodeClasses = sets.Sum(s => s.Split('\\').Skip(1).Count(e => e is ['p' or 'P' or 'b' or 'B', ..]));
+        return 5000 + (150L * pattern.Length) + (300L * sets.Count * characters) + (15_000L * unicodeClasses);
+    }
+
+    /// <param name="rest">What follows the backslash.</param>
+    private static int EscapeLength(ReadOnlySpan<char> rest) => rest switch
+    {
+        ['u', ..] => 5,
+        ['p' or 'P', '{', _, '}', ..] => 4,
+        ['p' or 'P', ..] => 5,
+        ['x' or (>= '0' and <= '7'), ..] => 3,
+        ['c', ..] => 2,
+        _ => 1,
+    };
 
     /// <summary>The bracket that ends a class such as <c>[^](]</c>. What is in it has no other meaning.</summary>
     private static int EndOfClass(string pattern, int at)

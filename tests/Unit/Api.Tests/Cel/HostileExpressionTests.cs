@@ -27,6 +27,7 @@ public sealed class HostileExpressionTests
     [InlineData("self.numbers.all(n, self['text'].size() > 1)")]
     [InlineData("self.numbers.all(n, self.texts.all(t, true))")]
     [InlineData("self.numbers.all(n, self.map == self.map)")]
+    [InlineData("self.numbers.all(n, !(n in self.texts))")]
     [InlineData("self.text.matches('[ab]*a[ab]{900}c')")]
     public void A_long_text_is_not_read_again_and_again(string expression)
     {
@@ -40,6 +41,13 @@ public sealed class HostileExpressionTests
         };
         var outcome = Compile(expression).Evaluate([CelDocument.Of(JsonNode.Parse(self.ToJsonString()))]);
         Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_pattern_from_an_object_is_paid_for_before_it_is_prepared()
+    {
+        var pattern = string.Concat(Enumerable.Range(0x5E00, 100).Select(c => (char)c));
+        Assert.Contains("cost limit exceeded", Compile("'a'.matches(self)").Evaluate([pattern]).Value.Error, StringComparison.Ordinal);
     }
 
     [Fact]

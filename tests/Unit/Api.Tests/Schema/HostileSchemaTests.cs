@@ -17,6 +17,7 @@ public sealed class HostileSchemaTests
         { "{\"type\":\"string\",\"allOf\":[" + Repeat(2000, _ => "{\"maxLength\":9}") + "]}", "\"x\"" },
         { "{\"type\":\"string\",\"anyOf\":[" + Repeat(2000, _ => "{\"maxLength\":0}") + "]}", "\"x\"" },
         { "{\"type\":\"string\",\"pattern\":\"[ab]*a[ab]{900}c\"}", $"\"{new string('a', 100)}\"" },
+        { "{\"type\":\"integer\",\"allOf\":[" + Repeat(100, _ => "{\"maximum\":9}") + "]}", "1" },
     };
 
     [Fact]
@@ -29,6 +30,35 @@ public sealed class HostileSchemaTests
     }
 
     [Fact]
+    public void Few_characters_in_many_classes_are_too_much_too() => Assert.Contains("too large",
+        ValuePattern.Complaint(Repeat(1000, i => $"[{(char)(0x4E00 + (i % 30))}{(char)(0x4E20 + (i / 30))}]")), StringComparison.Ordinal);
+
+    [Fact]
+    public void Patterns_with_many_states_are_paid_for()
+    {
+        var text = new string(new Random(1).GetItems<char>("ab", 10_000));
+        var schema = SchemaOf("{\"allOf\":[" + Repeat(50, i => $"{{\"pattern\":\"^[ab]*a[ab]{{20}}c|{i}\"}}") + "]}");
+        Assert.Contains(SchemaValidator.Validate(ListOf(1, $"\"{text}\""), schema), e => e.Type == FieldErrorType.Forbidden);
+    }
+
+    [Fact]
+    public void A_pattern_is_prepared_once_for_all_places()
+    {
+        var parts = SchemaOf("{\"allOf\":[{\"pattern\":\"a\"},{\"pattern\":\"a\"}]}").Find("l")!.Node.Element!.Rules!.AllOf;
+        Assert.Same(parts[0].Rules!.Pattern, parts[1].Rules!.Pattern);
+    }
+
+    [Fact]
+    public void The_largest_object_is_accepted_with_a_usual_schema()
+    {
+        var element = """
+            {"type":"object","properties":{"name":{"type":"string","maxLength":63,"pattern":"^[a-z0-9]([-a-z0-9]*[a-z0-9])?$"},
+             "port":{"type":"integer","minimum":1,"maximum":65535},"protocol":{"type":"string","enum":["TCP","UDP"]},
+            """ + Repeat(20, i => $"\"a{i}\":" + "{\"type\":\"string\"}") + "}}";
+        Assert.Empty(SchemaValidator.Validate(ListOf(40_000, """{"name":"web-12345","port":80,"protocol":"TCP"}"""), SchemaOf(element)));
+    }
+
+    [Fact]
     public void A_number_has_one_spelling_and_is_finite()
     {
         Assert.Equal("[80,80,80,0.5,0,9007199254740993]", JsonTree.Parse("[80,80.0,8e1,0.50,1e-999,9007199254740993]"u8)!.ToJsonString());
@@ -36,7 +66,7 @@ public sealed class HostileSchemaTests
     }
 
     [Theory]
-    [MemberData(nameof(Elements))]
+    [MemberData(nameof(Elements), DisableDiscoveryEnumeration = true)]
     public void Validation_ends_when_it_takes_too_many_steps(string element, string value)
     {
         var errors = SchemaValidator.Validate(ListOf(10_000, value), SchemaOf(element));

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -58,6 +59,24 @@ public sealed class ValidationRulesTests
     public void What_was_there_before_the_rule_is_left_alone() =>
         Assert.Equal("", Check(JsonNode.Parse("""{"metadata":{"labels":{"a":"b"}},"spec":{"min":5,"replicas":1}}""")!.AsObject(),
             JsonNode.Parse("""{"spec":{"min":5,"replicas":1}}""")!.AsObject()));
+
+    [Fact]
+    public void Rules_end_when_more_have_failed_than_are_reported() =>
+        Assert.Equal(ApiLimits.FieldErrors + 1, CheckList("false", rules: 10, elements: 100).Count);
+
+    [Fact]
+    public void A_constant_rule_has_a_cost() => Assert.Contains("running out of cost budget",
+        Assert.Single(CheckList("true", rules: 100, elements: 40_000)).Detail, StringComparison.Ordinal);
+
+    private static IReadOnlyList<FieldError> CheckList(string rule, int rules, int elements)
+    {
+        string all = string.Join(',', Enumerable.Repeat($$"""{"rule":"{{rule}}"}""", rules));
+        RuleTree tree = Build($$"""
+            {"type":"object","properties":{"l":{"type":"array","items":{"type":"boolean","x-kubernetes-validations":[{{all}}]} } } }
+            """);
+        var list = new JsonArray([.. Enumerable.Range(0, elements).Select(_ => (JsonNode)true)]);
+        return RuleEvaluation.Check(tree, new JsonObject { ["l"] = list }, null);
+    }
 
     private static string Check(JsonObject obj, JsonObject? old) => string.Join('\n', RuleEvaluation.Check(Tree, obj, old));
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Cel;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
@@ -15,6 +16,7 @@ public sealed record CompiledValidation(Validation Rule, PolicyExpression Expres
 public sealed class CompiledPolicy
 {
     private readonly List<PolicyExpression> _all = [];
+    private readonly PatternSet _patterns = new();
     private int _length;
 
     /// <param name="objectType">Set to check the expressions for one type of objects.</param>
@@ -74,7 +76,7 @@ public sealed class CompiledPolicy
     private PolicyExpression Compile(CelEnvironment environment, string field, string text, params CelType[] results)
     {
         _length += text.Length;
-        var compilation = _length > CelLimits.PolicyLength ? null : environment.Compile(text);
+        var compilation = _length > CelLimits.PolicyLength ? null : environment.Compile(text, _patterns);
         var error = compilation is null ? $"all expressions together must have at most {CelLimits.PolicyLength} characters"
             : compilation.IsSuccess ? null : $"compilation failed: {compilation.Message}";
         if (compilation?.Program is { } program && results.Length > 0 && !results.Any(program.ResultType.Matches))

@@ -9,25 +9,30 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 internal static class DefaultRules
 {
     /// <param name="node">A structural schema.</param>
-    public static void Check(SchemaNode node, FieldPath path, FieldErrors errors)
+    /// <param name="budget">Of the definition. Each default is checked with all defaults below it.</param>
+    public static void Check(SchemaNode node, FieldPath path, SchemaBudget budget, FieldErrors errors)
     {
         foreach (SchemaField field in node.Fields.Where(f => f.Node.IsStructural))
         {
             FieldPath at = path.Child("properties").Key(field.Name);
-            if (field.Default is { } value)
-                CheckDefault(value, field.Node, at.Child("default"), errors);
-            Check(field.Node, at, errors);
+            if (field.Default is { } value && !budget.IsExceeded)
+                CheckDefault(value, field.Node, at.Child("default"), budget, errors);
+            Check(field.Node, at, budget, errors);
         }
         if (node.Element is { IsStructural: true, Document: not null } element)
-            Check(element, path.Child(node.Type == SchemaType.List ? "items" : "additionalProperties"), errors);
+            Check(element, path.Child(node.Type == SchemaType.List ? "items" : "additionalProperties"), budget, errors);
     }
 
-    private static void CheckDefault(JsonNode value, SchemaNode schema, FieldPath path, FieldErrors errors)
+    private static void CheckDefault(JsonNode value, SchemaNode schema, FieldPath path, SchemaBudget budget, FieldErrors errors)
     {
         JsonNode complete = value.DeepClone();
         if (Pruner.Prune(complete, schema) > 0)
             errors.Invalid(path, value, "must not have unknown fields");
-        Defaulter.Apply(complete, schema);
-        errors.AddRange(SchemaValidator.Validate(complete, schema, path));
+        Defaulter.Apply(complete, schema, budget);
+        IReadOnlyList<FieldError> found = SchemaValidator.Validate(complete, schema, path, budget);
+        if (budget.IsExceeded)
+            errors.Forbidden(path, "the defaults of the definition are too large together, with the defaults inside them");
+        else
+            errors.AddRange(found);
     }
 }

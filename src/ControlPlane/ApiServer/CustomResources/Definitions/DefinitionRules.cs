@@ -86,8 +86,9 @@ internal static class DefinitionRules
             errors.Invalid(Versions, Text(spec), "must contain unique version names");
         if (spec.Versions.Count(v => v.Storage) != 1)
             errors.Invalid(Versions, Text(spec), "must have exactly one version marked as storage version");
+        var budget = new DefinitionBudget();
         for (int i = 0; i < spec.Versions.Count; i++)
-            VersionRules.Check(spec.Versions[i], Versions.Index(i), errors);
+            VersionRules.Check(spec.Versions[i], Versions.Index(i), budget, errors);
     }
 
     private static void CheckStoredVersions(CustomResourceDefinition definition, FieldErrors errors)

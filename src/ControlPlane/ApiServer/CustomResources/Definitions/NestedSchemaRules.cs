@@ -5,9 +5,9 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 
 /// <summary>What may stand below allOf, anyOf, oneOf and not: restrictions of values that the schema around them describes.</summary>
-internal sealed class NestedSchemaRules(FieldErrors errors)
+internal sealed class NestedSchemaRules(DefinitionBudget budget, FieldErrors errors)
 {
-    private readonly SchemaKeywords _keywords = new(errors);
+    private readonly SchemaKeywords _keywords = new(budget, errors);
 
     /// <param name="schema">Its allOf, anyOf, oneOf and not are checked.</param>
     /// <param name="around">The structural schema of the same value.</param>

@@ -1,13 +1,16 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 
 /// <summary>Checks the keywords of one schema, without those below it.</summary>
-internal sealed class SchemaKeywords(FieldErrors errors)
+internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors)
 {
+    /// <summary>Each is looked up in every element of a list, several times for each write. Kubernetes has no limit.</summary>
+    private const int MostListKeys = 16;
+
     private static readonly string[] Types = ["array", "boolean", "integer", "number", "object", "string"];
 
     public void Check(JSONSchemaProps schema, FieldPath path)
@@ -24,8 +27,13 @@ internal sealed class SchemaKeywords(FieldErrors errors)
         }
         if (schema.PreserveUnknownFields == false)
             errors.Invalid(path.Child("x-kubernetes-preserve-unknown-fields"), false, "must be true or undefined");
-        if (schema.Pattern is { Length: > 0 } pattern && ValuePattern.Complaint(pattern) is { } complaint)
+        if (schema.Pattern is { Length: > 0 } pattern && budget.Patterns.Complaint(pattern) is { } complaint)
             errors.Invalid(path.Child("pattern"), pattern, $"must be a valid regular expression, but isn't: {complaint}");
+        if (schema.Validations is { Count: > 0 } rules && !budget.TryAdd(rules))
+        {
+            errors.Forbidden(path.Child("x-kubernetes-validations"),
+                $"all rules of a definition together must have at most {CelLimits.PolicyLength} characters");
+        }
         CheckMapType(schema, path);
         CheckListType(schema, path);
     }
@@ -93,6 +101,11 @@ internal sealed class SchemaKeywords(FieldErrors errors)
         FieldPath keysPath = path.Child("x-kubernetes-list-map-keys");
         FieldPath itemPath = path.Child("items");
         IReadOnlyList<string> keys = schema.ListMapKeys ?? [];
+        if (keys.Count > MostListKeys)
+        {
+            errors.Add(FieldError.TooMany(keysPath, keys.Count, MostListKeys));
+            return;
+        }
         if (keys.Count == 0)
             errors.Required(keysPath, "must not be empty if x-kubernetes-list-type is map");
         if (keys.Distinct(StringComparer.Ordinal).Count() < keys.Count)

@@ -6,14 +6,14 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 
 /// <summary>Checks that a schema is structural: the type of every value is known from its place, and what stands below allOf, anyOf, oneOf
 /// and not only restricts values (<see cref="NestedSchemaRules"/>). Pruning and defaulting rely on it.</summary>
-internal sealed class SchemaRules(FieldErrors errors)
+internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
 {
     private static readonly string[] AllowedWithStatus = ["Description", "Type", "Format", "Title", "Maximum", "ExclusiveMaximum", "Minimum",
         "ExclusiveMinimum", "MaxLength", "MinLength", "Pattern", "MaxItems", "MinItems", "UniqueItems", "MultipleOf", "Required", "Items",
         "Properties", "ExternalDocs", "Example", "XPreserveUnknownFields", "XValidations"];
 
-    private readonly SchemaKeywords _keywords = new(errors);
-    private readonly NestedSchemaRules _nested = new(errors);
+    private readonly SchemaKeywords _keywords = new(budget, errors);
+    private readonly NestedSchemaRules _nested = new(budget, errors);
 
     private enum Place
     {
@@ -141,7 +141,12 @@ internal sealed class SchemaRules(FieldErrors errors)
                 "must not specify anything other than name and generateName, but metadata is implicitly specified");
         }
         foreach (var (name, property) in metadata.Properties ?? new Dictionary<string, JSONSchemaProps>())
-            _keywords.Check(property, properties.Key("metadata").Child("properties").Key(name));
+        {
+            FieldPath at = properties.Key("metadata").Child("properties").Key(name);
+            _keywords.Check(property, at);
+            if (place == Place.Root) // elsewhere, metadata is checked like any other property
+                _nested.CheckAll(property, property, at, at);
+        }
     }
 
     private static bool RestrictsOnlyNames(JSONSchemaProps metadata) =>

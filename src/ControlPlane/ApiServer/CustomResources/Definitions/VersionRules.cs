@@ -24,7 +24,7 @@ internal static class VersionRules
     private static readonly string[] ColumnTypes = ["boolean", "date", "integer", "number", "string"];
     private static readonly string[] ColumnFormats = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 
-    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)
+    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, DefinitionBudget budget, FieldErrors errors)
     {
         if (version.Name.Length > 0)
             errors.Rule(path.Child("name"), version.Name, NameRules.Dns1035Label(version.Name));
@@ -39,20 +39,20 @@ internal static class VersionRules
         if (version.Schema?.OpenAPIV3Schema is not { } root)
             errors.Required(schema, "schemas are required");
         else
-            CheckSchema(root, schema, hasStatus: version.Subresources?.Status is not null, errors);
+            CheckSchema(root, schema, hasStatus: version.Subresources?.Status is not null, budget, errors);
         CheckSelectable(version, path.Child("selectableFields"), errors);
     }
 
-    private static void CheckSchema(JSONSchemaProps schema, FieldPath path, bool hasStatus, FieldErrors errors)
+    private static void CheckSchema(JSONSchemaProps schema, FieldPath path, bool hasStatus, DefinitionBudget budget, FieldErrors errors)
     {
         int before = errors.Count;
-        new SchemaRules(errors).CheckRoot(schema, path, hasStatus);
+        new SchemaRules(budget, errors).CheckRoot(schema, path, hasStatus);
         if (errors.Count > before)
             return;
         JsonElement document = JsonSerializer.SerializeToElement(schema, ApiJson.TypeInfo<JSONSchemaProps>());
-        SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "");
-        DefaultRules.Check(node, path, errors);
-        RuleTree.Build(node, path, errors);
+        SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "", budget.Patterns);
+        DefaultRules.Check(node, path, budget.Defaults, errors);
+        RuleTree.Build(node, path, errors, budget.Patterns);
     }
 
     private static void CheckWarning(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
@@ -17,7 +18,7 @@ internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, Cel
 }
 
 /// <summary>Compiles the rules that stand at one value.</summary>
-internal sealed class RuleCompiler(CelType self)
+internal sealed class RuleCompiler(CelType self, PatternSet patterns)
 {
     private static readonly string[] Reasons = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
@@ -29,19 +30,19 @@ internal sealed class RuleCompiler(CelType self)
     {
         int before = errors.Count;
         CheckTexts(rule, path, errors);
-        var (environment, compilation) = (_plain, _plain.Compile(rule.Rule));
+        var (environment, compilation) = (_plain, _plain.Compile(rule.Rule, patterns));
         if (!compilation.IsSuccess)
         {
             // A rule that uses oldSelf compares an object with its previous state.
             CelType old = rule.OptionalOldSelf == true ? CelType.Optional(self) : self;
             environment = _plain.With(new CelVariable("oldSelf", old));
-            compilation = environment.Compile(rule.Rule);
+            compilation = environment.Compile(rule.Rule, patterns);
         }
         CelProgram? program = Check(compilation, CelType.Bool, "cel expression", path.Child("rule"), rule.Rule, errors);
         CelProgram? message = string.IsNullOrWhiteSpace(rule.MessageExpression)
             ? null
-            : Check(environment.Compile(rule.MessageExpression), CelType.String, "messageExpression", path.Child("messageExpression"),
-                rule.MessageExpression, errors);
+            : Check(environment.Compile(rule.MessageExpression, patterns), CelType.String, "messageExpression",
+                path.Child("messageExpression"), rule.MessageExpression, errors);
         if (program is not null)
             CheckCost("estimated rule cost", program, cardinality, path.Child("rule"), errors);
         return errors.Count == before ? new CompiledRule(rule, program!, message, environment != _plain) : null;

@@ -20,10 +20,11 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     /// <returns>Null if there are no rules.</returns>
     /// <param name="path">Of the schema in its definition.</param>
     /// <param name="errors">Receives what is wrong with the rules, which are then left out.</param>
-    public static RuleTree? Build(SchemaNode schema, FieldPath path, List<FieldError> errors)
+    /// <param name="patterns">Those of the whole definition.</param>
+    public static RuleTree? Build(SchemaNode schema, FieldPath path, List<FieldError> errors, PatternSet? patterns = null)
     {
         double total = 0;
-        RuleTree? tree = Build(schema, "selfType", path, 1, true, ref total, errors);
+        RuleTree? tree = Build(schema, "selfType", path, 1, true, ref total, patterns ?? new PatternSet(), errors);
         if (total > CelLimits.EstimatedCostOfDefinition)
         {
             errors.Add(FieldError.Forbidden(path,
@@ -34,13 +35,13 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     }
 
     private static RuleTree? Build(SchemaNode schema, string name, FieldPath path, double cardinality, bool hasOld, ref double total,
-        List<FieldError> errors)
+        PatternSet patterns, List<FieldError> errors)
     {
         var fields = new Dictionary<string, RuleTree>(StringComparer.Ordinal);
         foreach (SchemaField field in schema.Fields.Where(f => f.Node.Document is not null))
         {
-            if (Build(field.Node, $"{name}.{field.Name}", path.Child("properties").Key(field.Name), cardinality, hasOld, ref total, errors)
-                is { } below)
+            FieldPath at = path.Child("properties").Key(field.Name);
+            if (Build(field.Node, $"{name}.{field.Name}", at, cardinality, hasOld, ref total, patterns, errors) is { } below)
                 fields.Add(field.Name, below);
         }
         RuleTree? element = null;
@@ -49,15 +50,15 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
             bool isList = schema.Type == SchemaType.List;
             long count = SchemaTypes.TypeOf(schema, name)?.MaxSize ?? 1;
             element = Build(item, name + (isList ? ".@idx" : ".@elem"), path.Child(isList ? "items" : "additionalProperties"),
-                cardinality * Math.Max(count, 1), hasOld && (!isList || schema.ListType == ListType.Map), ref total, errors);
+                cardinality * Math.Max(count, 1), hasOld && (!isList || schema.ListType == ListType.Map), ref total, patterns, errors);
         }
-        List<CompiledRule> rules = Compile(schema, name, path.Child(Keyword), cardinality, hasOld, errors);
+        List<CompiledRule> rules = Compile(schema, name, path.Child(Keyword), cardinality, hasOld, patterns, errors);
         total += rules.Sum(r => r.Program.EstimatedCost.Max * cardinality);
         return rules.Count == 0 && fields.Count == 0 && element is null ? null : new RuleTree(schema, rules, fields, element);
     }
 
     private static List<CompiledRule> Compile(SchemaNode schema, string name, FieldPath path, double cardinality, bool hasOld,
-        List<FieldError> errors)
+        PatternSet patterns, List<FieldError> errors)
     {
         if (schema.Document is not { ValueKind: JsonValueKind.Object } document || !document.TryGetProperty(Keyword, out JsonElement list))
             return [];
@@ -66,7 +67,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
             errors.Add(FieldError.Forbidden(path, "rules need a value with a type"));
             return [];
         }
-        var compiler = new RuleCompiler(self);
+        var compiler = new RuleCompiler(self, patterns);
         var rules = new List<CompiledRule>();
         foreach (var (i, element) in list.EnumerateArray().Index())
         {

@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Cel.Syntax;
 using MiniKube.Machinery.Api.Cel.Values;
 
@@ -41,14 +40,14 @@ internal sealed partial class Checker
     }
 
     /// <summary>A literal that would fail at every evaluation.</summary>
-    private static bool IsMalformed(CallExpression call)
+    private bool IsMalformed(CallExpression call)
     {
         if (call.Arguments is not [.., LiteralExpression { Value: { Kind: CelKind.String } literal }]) return false;
         return call.Function switch
         {
             "duration" => !CelDuration.TryParse(literal.AsString, out _),
             "timestamp" => !CelTimestamp.TryParse(literal.AsString, out _),
-            "matches" => PatternCache.Find(literal.AsString, null) is null,
+            "matches" => patterns.Complaint(literal.AsString) is not null,
             _ => false,
         };
     }

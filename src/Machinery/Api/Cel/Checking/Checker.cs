@@ -1,9 +1,10 @@
 using MiniKube.Machinery.Api.Cel.Syntax;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Cel.Checking;
 
 /// <summary>Finds out what each name and call of an expression refers to, and which types there are.</summary>
-internal sealed partial class Checker(CelEnvironment environment, Action<int, string> report)
+internal sealed partial class Checker(CelEnvironment environment, PatternSet patterns, Action<int, string> report)
 {
     private readonly TypeInference _types = new();
     private readonly List<LocalVariable> _scope = [];

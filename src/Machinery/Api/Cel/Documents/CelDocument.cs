@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel.Values;
@@ -8,6 +10,11 @@ namespace MiniKube.Machinery.Api.Cel.Documents;
 /// <summary>Objects of the API as values. They are read where an expression looks at them, and never copied.</summary>
 public static class CelDocument
 {
+    private const int LongText = 1024;
+
+    /// <summary>A parsed document would decode a text whenever it is read.</summary>
+    private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
+
     /// <summary>A document without a schema: numbers are of the type that fits them, and all strings are strings.</summary>
     public static CelValue Of(JsonNode? node) => node switch
     {
@@ -56,6 +63,8 @@ public static class CelDocument
         {
             return element.ValueKind switch
             {
+                JsonValueKind.String when JsonMarshal.GetRawUtf8Value(element).Length >= LongText =>
+                    LongTexts.GetValue(value, static v => v.GetValue<string>()),
                 JsonValueKind.String => element.GetString()!,
                 JsonValueKind.Number => element.TryGetInt64(out var whole) ? (CelValue)whole : element.GetDouble(),
                 JsonValueKind.True => true,

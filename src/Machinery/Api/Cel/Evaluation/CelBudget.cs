@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
@@ -10,6 +11,9 @@ public sealed class CelBudget
     private long _work;
 
     public long Cost { get; private set; }
+
+    /// <summary>The regular expressions that the program has as literals. They were prepared with it, and are not paid for again.</summary>
+    internal PatternSet? Patterns { get; init; }
 
     /// <summary>The budget used so far: the cost of the expression or of the text it has created, whichever is higher.</summary>
     public long Spent => Math.Max(Cost, (CelLimits.CreatedCharacters - _work) / CelLimits.WorkPerCost);
@@ -31,12 +35,12 @@ public sealed class CelBudget
         if (_work < 0 || steps < 0 || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) throw new CelLimitException();
     }
 
-    /// <summary>Counts a value that was read. Texts of a document are decoded whenever they are read, and their characters are counted
-    /// whenever a function takes them.</summary>
+    /// <summary>Counts a value that was read. The characters of a text are counted whenever a function takes it.</summary>
     public void Read(in CelValue value)
     {
-        const int charactersPerStep = 32;
-        if (value.Kind == CelKind.String && value.AsString.Length >= charactersPerStep) Work(value.AsString.Length / charactersPerStep);
+        const int charactersPerStep = 4;
+        const int shortestCounted = 32;
+        if (value.Kind == CelKind.String && value.AsString.Length >= shortestCounted) Work(value.AsString.Length / charactersPerStep);
         else if (value.Kind == CelKind.Bytes) Work(value.AsBytes.Length / charactersPerStep);
     }
 

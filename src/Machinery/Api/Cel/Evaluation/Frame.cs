@@ -1,12 +1,14 @@
+using MiniKube.Machinery.Api.Schema;
+
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
 /// <summary>What one evaluation works on. Frames are used again, one evaluation after the other.</summary>
-internal sealed class Frame(int slots)
+internal sealed class Frame(int slots, PatternSet patterns)
 {
     private readonly CelValue[] _locals = new CelValue[slots];
     private CelValue[] _inputs = [];
 
-    public CelBudget Budget { get; } = new();
+    public CelBudget Budget { get; } = new() { Patterns = patterns };
 
     public ref CelValue Local(int slot) => ref _locals[slot];
 

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Cel.Costs;
+using MiniKube.Machinery.Api.Schema;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 
 namespace MiniKube.Machinery.Api.Cel.Libraries;
@@ -22,23 +23,35 @@ internal static class RegexLibrary
         },
     ];
 
-    private static CelValue Matches(CelCall call) =>
-        PatternFor(call) is { } regex ? regex.IsMatch(call[0].AsString) : Malformed(call[1]);
+    private delegate CelValue Search(CelCall call, Regex regex);
 
-    private static CelValue Find(CelCall call) =>
-        PatternFor(call) is { } regex ? regex.Match(call[0].AsString).Value : Malformed(call[1]);
+    private static CelValue Matches(CelCall call) => Run(call, static (c, regex) => regex.IsMatch(c[0].AsString));
+
+    private static CelValue Find(CelCall call) => Run(call, static (c, regex) => regex.Match(c[0].AsString).Value);
+
+    private static CelValue FindAll(CelCall call, long limit) => Run(call, (c, regex) => FindAll(c, regex, limit));
+
+    private static CelValue Run(CelCall call, Search search)
+    {
+        if (PatternFor(call) is not { } regex) return Malformed(call[1]);
+        var allocated = GC.GetAllocatedBytesForCurrentThread();
+        var result = search(call, regex);
+        call.Budget.Work(ValuePattern.StepsSince(allocated) * CelLimits.WorkPerCost);
+        return result;
+    }
 
     private static Regex? PatternFor(CelCall call)
     {
-        if (PatternCache.Find(call[1].AsString, call.Budget) is not { } pattern) return null;
+        var pattern = call.Budget.Patterns?.Find(call[1].AsString) ?? PatternCache.Get(call[1].AsString);
+        if (!pattern.IsPrepared) call.Budget.Work(pattern.Cost * CelLimits.WorkPerCost);
+        if (pattern.Complaint() is not null) return null;
         call.Budget.Work(pattern.StepsFor(call[0].AsString) / 2);
         return pattern.Regex;
     }
 
     /// <param name="limit">Negative for all matches.</param>
-    private static CelValue FindAll(CelCall call, long limit)
+    private static CelValue FindAll(CelCall call, Regex regex, long limit)
     {
-        if (PatternFor(call) is not { } regex) return Malformed(call[1]);
         var found = new List<CelValue>();
         foreach (var match in regex.EnumerateMatches(call[0].AsString))
         {

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Cel.Evaluation;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
 
@@ -9,10 +10,11 @@ internal static class Equality
     /// <param name="budget">Counts the steps: nested lists can be far larger than the expression that makes them.</param>
     public static bool AreEqual(in CelValue a, in CelValue b, CelBudget? budget)
     {
-        budget?.Work(1);
+        budget?.Work(CelLimits.WorkPerCost);
+        budget?.Read(a);
+        budget?.Read(b);
         if (IsNumber(a.Kind) && IsNumber(b.Kind)) return CompareNumbers(a, b) == 0;
         if (a.Kind != b.Kind) return false;
-        budget?.Read(a);
         return a.Kind switch
         {
             CelKind.Null => true,
@@ -33,7 +35,8 @@ internal static class Equality
     /// <param name="budget">Counts the steps, as for <see cref="AreEqual"/>.</param>
     public static int Hash(in CelValue value, CelBudget? budget)
     {
-        budget?.Work(1);
+        budget?.Work(CelLimits.WorkPerCost);
+        budget?.Read(value);
         return value.Kind switch
         {
             CelKind.Int => ((double)value.AsInt).GetHashCode(),
@@ -131,20 +134,11 @@ internal static class ValueSize
 {
     public static long Of(in CelValue value) => value.Kind switch
     {
-        CelKind.String => OfText(value.AsString),
+        CelKind.String => TextLength.Of(value.AsString),
         CelKind.Bytes => value.AsBytes.Length,
         CelKind.List => value.AsList.Count,
         CelKind.Map => value.AsMap.Count,
         CelKind.Object => (value.AsObject as CelObject)?.Size ?? 1,
         _ => 1,
     };
-
-    /// <summary>The number of code points.</summary>
-    public static long OfText(string text)
-    {
-        if (!text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF')) return text.Length;
-        var count = 0;
-        foreach (var _ in text.EnumerateRunes()) count++;
-        return count;
-    }
 }

@@ -1,0 +1,27 @@
+using System.Collections.Concurrent;
+
+namespace MiniKube.Machinery.Api.Schema;
+
+/// <summary>The regular expressions of one definition or policy. Each is prepared once, however often it occurs, and together they may cost
+/// as much as a single one. Thread-safe.</summary>
+public sealed class PatternSet
+{
+    private readonly ConcurrentDictionary<string, ValuePattern> _patterns = new(StringComparer.Ordinal);
+    private long _cost;
+
+    /// <summary>Adds a pattern and prepares it.</summary>
+    /// <returns>Why it cannot be used; null if it can.</returns>
+    public string? Complaint(string text)
+    {
+        if (Find(text) is { } known) return known.Complaint();
+        var pattern = PatternCache.Get(text);
+        if (pattern.Cost <= ValuePattern.MostCost && Interlocked.Add(ref _cost, pattern.Cost) > ValuePattern.MostCost)
+            return "error parsing regexp: expression too large: the different regular expressions are too complex together";
+        return _patterns.GetOrAdd(text, pattern).Complaint();
+    }
+
+    /// <summary>Adds a pattern that was checked when it was written. It is prepared when it is first used.</summary>
+    internal ValuePattern Get(string text) => _patterns.GetOrAdd(text, PatternCache.Get);
+
+    internal ValuePattern? Find(string text) => _patterns.GetValueOrDefault(text);
+}
