@@ -115,6 +115,30 @@ public sealed class TlsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(9000, true)]
+    [InlineData(17_000, false)]
+    public async Task A_client_limits_the_handshake_of_a_server_but_not_its_responses(int padding, bool isAccepted)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=webhook", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509Extension("1.2.3.4", new byte[padding + 1], critical: false));
+        using var server = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddMinutes(-5), DateTimeOffset.UtcNow.AddDays(1));
+        await using var port = await HealthServer.StartAsync(new HealthServerOptions { Port = 0, Certificate = () => server },
+            new HealthChecks(), new MetricRegistry(), NullLoggerFactory.Instance, default);
+        for (var round = 0; round < 2; round++) // a turn that was not given back would stop the second
+        {
+            using var http = new HttpClient(new SocketsHttpHandler { SslOptions = ClientTls.Unverified() }.WithLimitedHandshakes());
+            var error = await Record.ExceptionAsync(async () =>
+            {
+                for (var i = 0; i < 150; i++) await http.GetStringAsync(new Uri(port.Address, "/livez"));
+            });
+            if (isAccepted) Assert.Null(error);
+            else Assert.Contains("handshake of the server is longer", error?.InnerException?.Message, StringComparison.Ordinal);
+        }
+    }
+
     [Fact]
     public async Task A_client_does_not_request_the_issuer_that_a_server_names()
     {

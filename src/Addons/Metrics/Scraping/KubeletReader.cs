@@ -2,6 +2,7 @@ using System.Net;
 using System.Text;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Tls;
 using IPAddress = System.Net.IPAddress;
 
 namespace MiniKube.Addons.Metrics.Scraping;
@@ -19,6 +20,7 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
         {
             Server = address,
             TlsServerName = node,
+            AdaptConnections = ClientTls.WithLimitedHandshakes,
             TokenFile = tokenFile.Length > 0 ? tokenFile : server.Config.TokenFile,
         },
         server.Options with { Timeout = TimeSpan.FromSeconds(10) });

@@ -37,7 +37,7 @@ public sealed class ServerConnection
             ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
             PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new GroupLines(context.PlaintextStream)),
             SslOptions = Tls(spec, identity),
-        });
+        }.WithLimitedHandshakes());
     }
 
     /// <summary>Scheme, host and port. The host is only the name that the certificate must have.</summary>

@@ -82,7 +82,7 @@ public sealed class WebhookClient
             trust.ImportFromPem(Encoding.UTF8.GetString(authorities));
             handler.SslOptions = ClientTls.Options(() => trust, certificate: null);
         }
-        return new HttpMessageInvoker(handler);
+        return new HttpMessageInvoker(handler.WithLimitedHandshakes());
     }
 
     internal static async Task<byte[]> ReadAsync(HttpContent content, CancellationToken cancellationToken)

@@ -21,6 +21,9 @@ public sealed record ClientConfig
     /// <summary>The name that the server's certificate must have, if it is not the host of <see cref="Server"/>.</summary>
     public string? TlsServerName { get; init; }
 
+    /// <summary>Changes how connections are made, for a server that is not an API server.</summary>
+    public Func<SocketsHttpHandler, SocketsHttpHandler>? AdaptConnections { get; init; }
+
     public bool InsecureSkipTlsVerify { get; init; }
 
     public string? Token { get; init; }

@@ -98,7 +98,10 @@ internal sealed class KubeTransport : IDisposable
         return config with { ClientCertificate = now.ClientCertificate, ClientKey = now.ClientKey };
     }
 
-    private static SocketsHttpHandler Connections(ClientConfig config) => new()
+    private static SocketsHttpHandler Connections(ClientConfig config) =>
+        config.AdaptConnections is { } adapt ? adapt(UsualConnections(config)) : UsualConnections(config);
+
+    private static SocketsHttpHandler UsualConnections(ClientConfig config) => new()
     {
         SslOptions = TransportSecurity.Options(config),
         ConnectTimeout = TimeSpan.FromSeconds(2),

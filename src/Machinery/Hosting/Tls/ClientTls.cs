@@ -1,4 +1,6 @@
 using System.Net.Security;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 
 namespace MiniKube.Machinery.Hosting.Tls;
@@ -14,6 +16,41 @@ public static class ClientTls
     /// <summary>Accepts any server.</summary>
     public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>
         Create(static (_, _, _, _) => true, certificate);
+
+    /// <summary>For servers that users or nodes control, whose chains of certificates could take seconds to verify. Call it when the
+    /// handler has its TLS options and callbacks.</summary>
+    public static SocketsHttpHandler WithLimitedHandshakes(this SocketsHttpHandler handler)
+    {
+        var (connect, filter) = (handler.ConnectCallback ?? ConnectAsync, handler.PlaintextStreamFilter);
+        handler.SslOptions.AllowRenegotiation = false; // a second handshake would not be limited
+        handler.ConnectCallback = async (context, cancellationToken) =>
+            new HandshakeStream(await connect(context, cancellationToken).ConfigureAwait(false));
+        handler.PlaintextStreamFilter = (context, cancellationToken) =>
+        {
+            ((HandshakeStream)(context.PlaintextStream is SslStream tls ? InnerStream(tls) : context.PlaintextStream)).End();
+            return filter?.Invoke(context, cancellationToken) ?? ValueTask.FromResult(context.PlaintextStream);
+        };
+        return handler;
+    }
+
+    /// <summary>The property is protected, and the handler offers no other way from a connection to its transport.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]
+    private static extern Stream InnerStream(AuthenticatedStream stream);
+
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
 
     private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback? verify,
         Func<X509Certificate2>? certificate) => new()

@@ -17,7 +17,7 @@ public sealed class HttpProber : IProber, IDisposable
         PooledConnectionLifetime = TimeSpan.Zero,
         ActivityHeadersPropagator = null,
         SslOptions = ClientTls.Unverified(),
-    });
+    }.WithLimitedHandshakes());
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
         SendAsync(target, probe.HttpGet!, timeout, cancellationToken);

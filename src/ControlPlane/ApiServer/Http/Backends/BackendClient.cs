@@ -17,7 +17,7 @@ public sealed class BackendClient(Func<IPAddress, bool> allows) : IDisposable
         PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
         ConnectCallback = ProxyableAddress.Connector(allows),
         SslOptions = ClientTls.Unverified(),
-    });
+    }.WithLimitedHandshakes());
 
     public void Dispose() => Invoker.Dispose();
 }

@@ -31,7 +31,7 @@ public sealed class KubeletClient : IDisposable
             PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
             ConnectCallback = ProxyableAddress.Connector(allows),
             SslOptions = Tls(options, time),
-        });
+        }.WithLimitedHandshakes());
     }
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>

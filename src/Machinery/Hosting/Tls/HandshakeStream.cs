@@ -1,0 +1,86 @@
+namespace MiniKube.Machinery.Hosting.Tls;
+
+/// <summary>Limits what a server sends during its handshake, as <see cref="HandshakeInput"/> does for clients: large handshakes take turns,
+/// and very large ones are refused.</summary>
+internal sealed class HandshakeStream(Stream inner) : Stream
+{
+    /// <summary>Enough for a ServerHello with post-quantum keys, and a chain of three certificates.</summary>
+    private const int UsualBytes = 6 * 1024;
+    private const int MostBytes = 16 * 1024;
+
+    private static readonly SemaphoreSlim Turn = new(1);
+
+    private int _received;
+    private int _hasTurn;
+    private bool _hasEnded;
+
+    public override bool CanRead => inner.CanRead;
+
+    public override bool CanSeek => false;
+
+    public override bool CanWrite => inner.CanWrite;
+
+    public override long Length => throw new NotSupportedException();
+
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    /// <summary>From now on, everything is passed on.</summary>
+    public void End()
+    {
+        EndTurn();
+        _hasEnded = true;
+    }
+
+    public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>
+        _hasEnded ? inner.ReadAsync(buffer, cancellationToken) : ReadHandshakeAsync(buffer, cancellationToken);
+
+    public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        ReadAsync(buffer.AsMemory(offset, count), cancellationToken).AsTask();
+
+    public override int Read(byte[] buffer, int offset, int count) =>
+        _hasEnded ? inner.Read(buffer, offset, count) : throw new NotSupportedException("the handshake must be asynchronous");
+
+    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        inner.WriteAsync(buffer, cancellationToken);
+
+    public override Task WriteAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>
+        inner.WriteAsync(buffer, offset, count, cancellationToken);
+
+    public override void Write(byte[] buffer, int offset, int count) => inner.Write(buffer, offset, count);
+
+    public override Task FlushAsync(CancellationToken cancellationToken) => inner.FlushAsync(cancellationToken);
+
+    public override void Flush() => inner.Flush();
+
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+
+    public override void SetLength(long value) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        EndTurn();
+        if (disposing) inner.Dispose();
+        base.Dispose(disposing);
+    }
+
+    private async ValueTask<int> ReadHandshakeAsync(Memory<byte> buffer, CancellationToken cancellationToken)
+    {
+        // The turn is for computing: a server that sends nothing must not hold it.
+        EndTurn();
+        if (_received == MostBytes) throw new IOException($"tls: the handshake of the server is longer than {MostBytes} bytes");
+        var read = await inner.ReadAsync(buffer[..Math.Min(buffer.Length, MostBytes - _received)], cancellationToken).ConfigureAwait(false);
+        _received += read;
+        if (read > 0 && _received > UsualBytes)
+        {
+            await Turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+            _hasTurn = 1;
+        }
+
+        return read;
+    }
+
+    private void EndTurn()
+    {
+        if (Interlocked.Exchange(ref _hasTurn, 0) == 1) Turn.Release();
+    }
+}
