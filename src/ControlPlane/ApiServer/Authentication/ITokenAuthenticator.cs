@@ -32,9 +32,13 @@ public readonly record struct TokenResult(UserInfo? User, IReadOnlyList<string> 
 /// <summary>Tries each kind of token in turn.</summary>
 public sealed class TokenAuthenticatorChain(IReadOnlyList<ITokenAuthenticator> authenticators) : ITokenAuthenticator
 {
+    /// <summary>No longer token fits into the headers of a request, but a TokenReview could have one.</summary>
+    private const int LongestToken = 64 * 1024;
+
     public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
         CancellationToken cancellationToken)
     {
+        if (token.Length > LongestToken) return TokenResult.Failure($"the token is longer than {LongestToken} characters");
         string? error = null;
         foreach (var authenticator in authenticators)
         {

@@ -43,4 +43,7 @@ internal static partial class ApiLog
 
     [LoggerMessage(113, LogLevel.Error, "handling the APIServices failed and will be retried")]
     public static partial void AggregationFailed(ILogger log, Exception error);
+
+    [LoggerMessage(114, LogLevel.Information, "refused {Count} more requests with invalid credentials")]
+    public static partial void UnauthenticatedOmitted(ILogger log, long count);
 }

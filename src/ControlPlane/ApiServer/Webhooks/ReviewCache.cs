@@ -14,9 +14,13 @@ internal sealed class ReviewCache<T>(
     private const int MaxAnswers = 10_000;
     private const int MaxPending = 500;
 
+    /// <summary>A question is kept until it is answered, so a large one counts as several calls.</summary>
+    private const int BytesPerCall = 64 * 1024;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (T Answer, long At, TimeSpan Lifetime)> _answers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Task<T>> _pending = new(StringComparer.Ordinal);
+    private int _calls;
 
     public ValueTask<T> GetAsync(byte[] question, CancellationToken cancellationToken)
     {
@@ -27,7 +31,8 @@ internal sealed class ReviewCache<T>(
             if (!_pending.TryGetValue(key, out Task<T>? call))
             {
                 var wasAccepted = known.Lifetime > TimeSpan.Zero && !isRefusal(known.Answer);
-                if (_pending.Count >= (wasAccepted ? 2 * MaxPending : MaxPending)) return new(busy);
+                if (_calls >= (wasAccepted ? 2 * MaxPending : MaxPending)) return new(busy);
+                _calls += CallsOf(question);
                 _pending[key] = call = AskAsync(key, question);
             }
             return new(call.WaitAsync(cancellationToken));
@@ -49,9 +54,15 @@ internal sealed class ReviewCache<T>(
         }
         finally
         {
-            lock (_gate) _pending.Remove(key);
+            lock (_gate)
+            {
+                _pending.Remove(key);
+                _calls -= CallsOf(question);
+            }
         }
     }
+
+    private static int CallsOf(byte[] question) => 1 + (question.Length / BytesPerCall);
 
     private void MakeRoom()
     {

@@ -81,6 +81,14 @@ public class ServiceAccountTokensTests
     }
 
     [Fact]
+    public async Task A_revoked_token_does_not_cause_a_read_of_the_store()
+    {
+        Assert.Contains("has been deleted", (await Check(Issue(Rsa, c => c with { Pod = new BoundRef("gone", "pod-0") }), Rsa)).Error,
+            StringComparison.Ordinal);
+        Assert.Equal(0, _objects.FreshReads);
+    }
+
+    [Fact]
     public async Task A_token_dies_with_its_account_or_pod()
     {
         var token = Issue(Rsa, c => c with { Pod = new BoundRef("p", "pod-1") });

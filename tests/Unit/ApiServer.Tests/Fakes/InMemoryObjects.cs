@@ -13,12 +13,16 @@ namespace MiniKube.ApiServer.Tests.Fakes;
 internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
 {
     private readonly Dictionary<ResourceDescriptor, (SortedObjects Items, long LastChange)> _kinds = [];
+    private readonly Lock _gate = new();
     private long _revision = 1;
 
     public ResourceDescriptor Resource(string group, string resource) =>
         ResourceTable.All.Concat(ResourceTable.Internal).First(r => r.Group == group && r.Resource == resource);
 
     public ApiObject? LastDeleted { get; private set; }
+
+    /// <summary>The objects that a server would have read from the store.</summary>
+    public int FreshReads { get; private set; }
 
     public InMemoryObjects With<T>(string group, string resource, T obj)
         where T : class, IKubeObject
@@ -45,8 +49,11 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
         ValueTask.FromResult(Kind(resource).Items.Find(StoredObject.KeyOf(ns, name)));
 
     public async ValueTask<ApiObject?> GetFreshAsync(ResourceDescriptor resource, string ns, string name,
-        CancellationToken cancellationToken) =>
-            (await FindAsync(resource, ns, name, cancellationToken))?.ToObject();
+        CancellationToken cancellationToken)
+    {
+        FreshReads++;
+        return (await FindAsync(resource, ns, name, cancellationToken))?.ToObject();
+    }
 
     public ValueTask<ObjectSnapshot> SnapshotAsync(ResourceDescriptor resource, CancellationToken cancellationToken) =>
         ValueTask.FromResult(new ObjectSnapshot(_revision, Kind(resource).LastChange, Kind(resource).Items));
@@ -82,16 +89,21 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
         Remove(resource, ns, name);
     }
 
-    private (SortedObjects Items, long LastChange) Kind(ResourceDescriptor resource) =>
-        _kinds.GetValueOrDefault(resource, (SortedObjects.Empty, 1));
+    private (SortedObjects Items, long LastChange) Kind(ResourceDescriptor resource)
+    {
+        lock (_gate) return _kinds.GetValueOrDefault(resource, (SortedObjects.Empty, 1));
+    }
 
-    private void Remove(ResourceDescriptor resource, string ns, string name) =>
-        _kinds[resource] = (Kind(resource).Items.Without(StoredObject.KeyOf(ns, name)), ++_revision);
+    private void Remove(ResourceDescriptor resource, string ns, string name)
+    {
+        lock (_gate) _kinds[resource] = (Kind(resource).Items.Without(StoredObject.KeyOf(ns, name)), ++_revision);
+    }
 
     private void Put(ResourceDescriptor resource, JsonObject obj)
     {
         var (ns, name) = (Text(obj, "namespace"), Text(obj, "name"));
         var labels = (obj["metadata"]?["labels"] as JsonObject ?? []).ToDictionary(p => p.Key, p => p.Value!.ToString());
+        using var scope = _gate.EnterScope();
         _kinds[resource] = (Kind(resource).Items.With(new StoredObject
         {
             Namespace = ns,

@@ -72,13 +72,14 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
             ?? (claims.Node is null || claims.Pod is not null ? null : await GoneAsync("nodes", "", claims.Node, cancellationToken));
     }
 
-    // An object that was just created, perhaps through another server, may not be in this cache yet: ask the store before refusing.
+    // An object that was just created, perhaps through another server, may not be in this cache yet: let it catch up before refusing.
+    // Anyone can send a revoked token again and again, so the object is not read from the store: all requests share one question to it.
     private async ValueTask<string?> GoneAsync(string resource, string ns, BoundRef reference, CancellationToken cancellationToken)
     {
         var descriptor = objects.Resource("", resource);
         if ((await objects.FindAsync(descriptor, ns, reference.Name, cancellationToken))?.Uid == reference.Uid) return null;
-        var latest = await objects.GetFreshAsync(descriptor, ns, reference.Name, cancellationToken);
+        var latest = (await objects.FreshSnapshotAsync(descriptor, cancellationToken)).Find(ns, reference.Name);
         if (latest is null) return $"{resource} {ns}/{reference.Name} of the token has been deleted";
-        return latest.Metadata.Uid == reference.Uid ? null : $"{resource} {ns}/{reference.Name} of the token now has another UID";
+        return latest.Uid == reference.Uid ? null : $"{resource} {ns}/{reference.Name} of the token now has another UID";
     }
 }

@@ -38,6 +38,8 @@ public sealed class ApiPipeline
 
     public required ILogger Log { get; init; }
 
+    public required CredentialLog Credentials { get; init; }
+
     public async Task InvokeAsync(HttpContext http)
     {
         RequestTrace trace = Observer.Begin();
@@ -106,7 +108,7 @@ public sealed class ApiPipeline
     {
         AuthenticationResult result = await Authenticator.AuthenticateAsync(http, http.RequestAborted);
         if (result.Error is not null && result.User is null)
-            ApiLog.Unauthenticated(Log, result.Error);
+            Credentials.Refused(result.Error);
         if (result.User is not { } caller)
             throw ApiErrors.Unauthorized();
         if (Auditor is not null)
