@@ -90,6 +90,9 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "the plugin at {Socket} was not registered: {Problem}")]
     public static partial void DriverRefused(this ILogger log, string socket, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "the node was not labelled for a CSI driver: {Problem}")]
+    public static partial void TopologyRefused(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Debug, Message = "CSINode was not written: {Problem}")]
     public static partial void CsiNodeFailed(this ILogger log, string problem);
 

@@ -9,6 +9,9 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
 /// words.</summary>
 public sealed class CsiDriver : IDisposable
 {
+    /// <summary>For drivers and their registration, whose answers are all short.</summary>
+    internal static readonly ChannelSettings Connection = new() { MaxReceiveMessageSize = 16 * 1024 };
+
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
     private readonly GrpcChannel _channel;
@@ -21,7 +24,7 @@ public sealed class CsiDriver : IDisposable
     {
         Name = name;
         _time = time;
-        _channel = GrpcChannels.Open("unix://" + endpoint);
+        _channel = GrpcChannels.Open("unix://" + endpoint, Connection);
         _node = new CsiV1.Node.NodeClient(_channel);
     }
 
@@ -46,6 +49,7 @@ public sealed class CsiDriver : IDisposable
         try
         {
             driver.Info = await driver.CallAsync(o => driver._node.NodeGetInfoAsync(new CsiV1.NodeGetInfoRequest(), o), cancellationToken);
+            if (PluginRules.WhyRefused(driver.Info) is { } problem) throw new VolumeException(problem);
             var answer = await driver.CallAsync(
                 o => driver._node.NodeGetCapabilitiesAsync(new CsiV1.NodeGetCapabilitiesRequest(), o), cancellationToken);
             driver._capabilities = [.. answer.Capabilities.Select(c => c.Rpc?.Type ?? Capability.Unknown)];
@@ -78,15 +82,19 @@ public sealed class CsiDriver : IDisposable
     private async Task<T> CallAsync<T>(Func<CallOptions, AsyncUnaryCall<T>> start, CancellationToken cancellationToken)
     {
         var deadline = (_time.GetUtcNow() + _timeout).UtcDateTime;
-        using var call = start(new CallOptions(deadline: deadline, cancellationToken: cancellationToken));
         try
         {
+            using var call = start(new CallOptions(deadline: deadline, cancellationToken: cancellationToken));
             return await call.ResponseAsync;
         }
         catch (RpcException e)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw new VolumeException($"rpc error: code = {e.StatusCode} desc = {e.Status.Detail}", e);
+            throw new VolumeException($"rpc error: code = {e.StatusCode} desc = {PluginRules.Shorten(e.Status.Detail)}", e);
+        }
+        catch (ObjectDisposedException e)
+        {
+            throw new VolumeException($"driver {Name} is not registered any more", e);
         }
     }
 }

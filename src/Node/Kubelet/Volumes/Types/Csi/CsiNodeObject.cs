@@ -12,6 +12,7 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
 {
     /// <exception cref="InvalidOperationException">The node is not registered yet.</exception>
     /// <exception cref="StatusException">The API server refused.</exception>
+    /// <exception cref="VolumeException">The labels of a driver cannot be set. Everything else is written.</exception>
     public async Task WriteAsync(IReadOnlyList<CsiDriver> drivers, CancellationToken cancellationToken)
     {
         var owner = node() ?? throw new InvalidOperationException($"node \"{nodeName}\" is not registered yet");
@@ -58,15 +59,38 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
         Spec = spec,
     };
 
+    /// <summary>Each driver has a request of its own, because the API server refuses some labels from a node.</summary>
     private async Task LabelAsync(KubeNode owner, IReadOnlyList<CsiDriver> drivers, CancellationToken cancellationToken)
     {
-        var labels = new JsonObject();
-        foreach (var (key, value) in drivers.SelectMany(d => d.Info.AccessibleTopology?.Segments.AsEnumerable() ?? []))
+        var (labels, problems) = (owner.Labels, new List<string>());
+        foreach (var driver in drivers)
         {
-            if (owner.Labels.GetValueOrDefault(key) != value) labels[key] = value;
+            try
+            {
+                if (NewLabels(labels, driver.Info) is not { Count: > 0 } added) continue;
+                var patch = new JsonObject { ["metadata"] = new JsonObject { ["labels"] = added } };
+                labels = (await client.Resource<KubeNode>()
+                    .PatchAsync(null, nodeName, PatchKind.StrategicMerge, patch, null, cancellationToken)).Labels;
+            }
+            catch (Exception e) when (e is VolumeException or StatusException { IsForbidden: true })
+            {
+                problems.Add($"{driver.Name}: {e.Message}");
+            }
         }
-        if (labels.Count == 0) return;
-        var patch = new JsonObject { ["metadata"] = new JsonObject { ["labels"] = labels } };
-        await client.Resource<KubeNode>().PatchAsync(null, nodeName, PatchKind.StrategicMerge, patch, null, cancellationToken);
+        if (problems.Count > 0) throw new VolumeException(string.Join("; ", problems));
+    }
+
+    /// <exception cref="VolumeException">The driver would change a label that the node has.</exception>
+    public static JsonObject NewLabels(IReadOnlyDictionary<string, string> labels, CsiV1.NodeGetInfoResponse driver)
+    {
+        var added = new JsonObject();
+        foreach (var (key, value) in driver.AccessibleTopology?.Segments.AsEnumerable() ?? [])
+        {
+            if (!labels.TryGetValue(key, out var existing)) added[key] = value;
+            else if (existing != value)
+                throw new VolumeException(
+                    $"detected topology value collision: driver reported \"{key}\":\"{value}\" but existing label is \"{key}\":\"{existing}\"");
+        }
+        return added;
     }
 }

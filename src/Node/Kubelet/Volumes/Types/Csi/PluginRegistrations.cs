@@ -12,10 +12,16 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
 public sealed class PluginRegistrations(
     KubeletPaths paths, CsiDrivers drivers, Func<IReadOnlyList<CsiDriver>, CancellationToken, Task> report, TimeProvider time, ILogger log)
 {
+    /// <summary>The drivers of a node, and the sockets that are asked at once.</summary>
+    public const int MostDrivers = 32;
+
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
     private readonly Dictionary<string, Registered> _registered = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, int> _failures = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
     private bool _reported;
 
     /// <param name="Created">Tells a socket from a later one of the same name.</param>
@@ -36,6 +42,7 @@ public sealed class PluginRegistrations(
         {
             var settled = await LookAsync(cancellationToken);
             if (settled) retry = FirstRetry;
+            await Task.Delay(BetweenLooks, time, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             if (!settled) pause.CancelAfter(retry);
             Task woken = wake.Reader.ReadAsync(pause.Token).AsTask();
@@ -44,12 +51,25 @@ public sealed class PluginRegistrations(
         }
     }
 
-    /// <summary>Compares the sockets with what is registered.</summary>
+    /// <summary>Compares the sockets with what is registered. New ones are asked at the same time, so that one that does not answer delays
+    /// no other, and those that have failed least often come first.</summary>
     /// <returns>False if something failed that is to be tried again.</returns>
     public async Task<bool> LookAsync(CancellationToken cancellationToken)
     {
-        var settled = true;
         var sockets = Sockets();
+        Forget(sockets);
+        var waiting = sockets.Where(s => !_registered.ContainsKey(s.Key)).OrderBy(s => _failures.GetValueOrDefault(s.Key)).ToList();
+        var results = await Task.WhenAll(waiting.Take(MostDrivers).Select(s => TryRegisterAsync(s.Key, s.Value, cancellationToken)));
+        var settled = waiting.Count <= MostDrivers && !results.Contains(false);
+        drivers.CompleteSearch();
+        if (!_reported) settled &= await TryReportAsync(cancellationToken);
+        return settled;
+    }
+
+    /// <summary>Removes what is known of sockets that are gone or were replaced.</summary>
+    private void Forget(Dictionary<string, DateTime> sockets)
+    {
+        foreach (var socket in _failures.Keys.Where(s => !sockets.ContainsKey(s)).ToArray()) _failures.Remove(socket);
         foreach (var (socket, known) in _registered.Where(r => sockets.GetValueOrDefault(r.Key) != r.Value.Created).ToArray())
         {
             _registered.Remove(socket);
@@ -57,17 +77,13 @@ public sealed class PluginRegistrations(
             log.DriverRemoved(known.Driver.Name);
             _reported = false;
         }
-        foreach (var (socket, created) in sockets.Where(s => !_registered.ContainsKey(s.Key)).OrderBy(s => s.Value))
-            settled &= await TryRegisterAsync(socket, created, cancellationToken);
-        drivers.CompleteSearch();
-        if (!_reported) settled &= await TryReportAsync(cancellationToken);
-        return settled;
     }
 
     private Dictionary<string, DateTime> Sockets()
     {
         var sockets = new Dictionary<string, DateTime>(StringComparer.Ordinal);
-        foreach (var file in new DirectoryInfo(paths.PluginRegistry).EnumerateFiles())
+        var folder = new DirectoryInfo(paths.PluginRegistry);
+        foreach (var file in folder.Exists ? folder.EnumerateFiles() : [])
         {
             if (file.Name.StartsWith('.')) continue;
             try
@@ -87,38 +103,49 @@ public sealed class PluginRegistrations(
     {
         try
         {
-            using var channel = GrpcChannels.Open("unix://" + socket);
+            using var channel = GrpcChannels.Open("unix://" + socket, CsiDriver.Connection);
             var plugin = new RegistrationClient(channel);
             CallOptions Options() => new(deadline: (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken: cancellationToken);
             var info = await plugin.GetInfoAsync(new InfoRequest(), Options());
-            var problem = WhyRefused(info, socket);
-            CsiDriver? driver = null;
-            if (problem is null)
-            {
-                driver = await CsiDriver.ConnectAsync(info.Name, info.Endpoint, time, cancellationToken);
-                drivers.Add(driver);
-                _reported = false;
-                log.DriverRegistered(info.Name, info.Endpoint);
-            }
+            var endpoint = info.Endpoint.Length > 0 ? info.Endpoint : socket;
+            var problem = PluginRules.WhyRefused(info, socket)
+                ?? Add(await CsiDriver.ConnectAsync(info.Name, endpoint, time, cancellationToken), socket, created);
+            lock (_gate) _registered.TryAdd(socket, new Registered(created, null));
+            if (problem is null) log.DriverRegistered(info.Name, endpoint);
             else log.DriverRefused(socket, problem);
-            _registered[socket] = new Registered(created, driver);
             await plugin.NotifyRegistrationStatusAsync(
                 new RegistrationStatus { PluginRegistered = problem is null, Error = problem ?? "" }, Options());
             return true;
         }
         catch (Exception e) when (e is RpcException or VolumeException or UriFormatException && !cancellationToken.IsCancellationRequested)
         {
-            log.DriverRefused(socket, e.Message);
-            return _registered.ContainsKey(socket);
+            log.DriverRefused(socket, PluginRules.Shorten(e.Message));
+            lock (_gate)
+            {
+                _failures[socket] = _failures.GetValueOrDefault(socket) + 1;
+                return _registered.ContainsKey(socket);
+            }
         }
     }
 
-    private static string? WhyRefused(PluginInfo info, string socket)
+    /// <summary>Of several sockets for one name, the newest counts.</summary>
+    /// <returns>Why the driver is refused; null if it is added.</returns>
+    private string? Add(CsiDriver driver, string socket, DateTime created)
     {
-        if (info.Type != "CSIPlugin") return $"no handler registered for plugin type: {info.Type} at socket {socket}";
-        return info.SupportedVersions.Any(v => v.TrimStart('v').Split('.')[0] == "1")
-            ? null
-            : $"none of the versions specified {string.Join(' ', info.SupportedVersions)} are supported";
+        lock (_gate)
+        {
+            var problem = drivers.List().Count(d => d.Name != driver.Name) >= MostDrivers ? $"the node has {MostDrivers} CSI drivers"
+                : _registered.Values.Any(r => r.Driver?.Name == driver.Name && r.Created > created) ? "the driver has a newer socket"
+                : null;
+            if (problem is not null)
+            {
+                driver.Dispose();
+                return problem;
+            }
+            drivers.Add(driver);
+            (_registered[socket], _reported) = (new Registered(created, driver), false);
+            return null;
+        }
     }
 
     private async Task<bool> TryReportAsync(CancellationToken cancellationToken)
@@ -127,6 +154,11 @@ public sealed class PluginRegistrations(
         {
             await report(drivers.List(), cancellationToken);
             return _reported = true;
+        }
+        catch (VolumeException e)
+        {
+            log.TopologyRefused(e.Message);
+            return false;
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
