@@ -55,6 +55,10 @@ spec:
     expression: object.metadata.?annotations.orValue({})
   - name: oldAnnotations
     expression: oldObject.metadata.?annotations.orValue({})
+  - name: status
+    expression: dyn(object).?status.orValue({})
+  - name: oldStatus
+    expression: dyn(oldObject).?status.orValue({})
   validations:
   - expression: >-
       !variables.isVolume || [dyn(object), dyn(oldObject)].all(v, v == null
@@ -77,11 +81,18 @@ spec:
       variables.isVolume || variables.selectedNode in ['', variables.node]
       && variables.annotations.all(k, k in variables.oldAnnotations && variables.annotations[k] == variables.oldAnnotations[k])
       && variables.oldAnnotations.all(k, k in variables.annotations || k == 'volume.kubernetes.io/selected-node')
-      && (request.?subResource.orValue('') == '' || oldObject.?status.phase.orValue('') == 'Bound')
       && object.spec == oldObject.spec && object.metadata.?labels == oldObject.metadata.?labels
       && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
-      && object.metadata.?finalizers == oldObject.metadata.?finalizers && object.?status.phase == oldObject.?status.phase
+      && object.metadata.?finalizers == oldObject.metadata.?finalizers
     message: the provisioner of a node can only reject claims for the node and report their size
+  - expression: >-
+      variables.isVolume || variables.status == variables.oldStatus
+      || variables.oldStatus.?phase.orValue('') == 'Bound'
+      && variables.oldAnnotations[?'volume.kubernetes.io/storage-provisioner'].orValue('mk.dev/local') == 'mk.dev/local'
+      && [variables.status, variables.oldStatus].all(s, s.all(k, k == 'capacity' || variables.status[?k] == variables.oldStatus[?k]))
+      && variables.status.?capacity.orValue({}) == dyn({'storage': object.spec.resources.requests.storage})
+      && quantity(variables.status.capacity.storage).isGreaterThan(quantity(variables.oldStatus.?capacity.?storage.orValue('0')))
+    message: the provisioner of a node can only report that a bound claim has grown to the size that it requests
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -154,10 +154,10 @@ internal sealed class LocalProvisioner
         if (!volume.IsReservedFor(claim) || claim.Status is not { Phase: "Bound" } status) return;
         var size = new Dictionary<string, Quantity> { ["storage"] = claim.RequestedStorage };
         if (volume.StorageCapacity < claim.RequestedStorage)
-            volume = await _client.Resource<PersistentVolume>().UpdateAsync(
+            await _client.Resource<PersistentVolume>().UpdateAsync(
                 volume with { Spec = volume.Spec! with { Capacity = size } }, cancellationToken);
         if (status.Capacity?.GetValueOrDefault("storage") is { Text: not null } known && known >= claim.RequestedStorage) return;
-        var grown = new PersistentVolumeClaim { Status = new PersistentVolumeClaimStatus { Capacity = volume.Spec!.Capacity } };
+        var grown = new PersistentVolumeClaim { Status = new PersistentVolumeClaimStatus { Capacity = size } };
         await PatchAsync(claim, "status", ApiJson.ToDocument(grown), cancellationToken);
         _events.Event(claim, "Normal", "VolumeResizeSuccessful", $"Resized volume {volume.Name} to {claim.RequestedStorage}");
     }

@@ -72,10 +72,28 @@ public sealed class ProvisionerPolicyTests
     [InlineData("{\"metadata\":{\"name\":\"a\"," + Selected + "},\"spec\":{}}", "{\"metadata\":{\"name\":\"a\"},\"spec\":{}}", false)]
     public Task Claims(string now, string old, bool isAllowed) => CheckAsync("persistentvolumeclaims", now, old, isAllowed);
 
-    private async Task CheckAsync(string resource, string? now, string? old, bool isAllowed)
+    [Theory]
+    [InlineData("1Gi", "2Gi", "", "mk.dev/local", true)]
+    [InlineData("2Gi", "2Gi", "", "mk.dev/local", true)]
+    [InlineData("1Gi", "1Ti", "", "mk.dev/local", false)]
+    [InlineData("2Gi", "1", "", "mk.dev/local", false)]
+    [InlineData("3Gi", "2Gi", "", "mk.dev/local", false)]
+    [InlineData("1Gi", "2Gi", ",\"accessModes\":[\"ReadWriteMany\"]", "mk.dev/local", false)]
+    [InlineData("1Gi", "2Gi", "", "example.com/disk", false)]
+    public Task A_claim_only_grows_to_what_it_requests(string old, string now, string more, string provisioner, bool isAllowed)
+    {
+        string Claim(string size, string status) => $$"""
+            {"metadata":{"name":"a","annotations":{"volume.kubernetes.io/storage-provisioner":"{{provisioner}}"} },
+             "spec":{"resources":{"requests":{"storage":"2Gi"} } },"status":{"phase":"Bound","capacity":{"storage":"{{size}}"}{{status}} } }
+            """;
+        return CheckAsync("persistentvolumeclaims", Claim(now, more), Claim(old, ""), isAllowed, "status");
+    }
+
+    private async Task CheckAsync(string resource, string? now, string? old, bool isAllowed, string subresource = "")
     {
         var plugin = ManifestPolicies.Plugin(_objects);
         var write = Requests.Write(_objects, resource, WithKind(now, resource), old: WithKind(old, resource), user: Provisioner,
+            subresource: subresource,
             ns: resource == "persistentvolumes" ? "" : "default", operation: old is null ? AdmissionOperation.Create : now is null ? AdmissionOperation.Delete : AdmissionOperation.Update);
         var error = await Record.ExceptionAsync(async () => await plugin.ValidateAsync(write, default));
         if (isAllowed) Assert.Null(error);
