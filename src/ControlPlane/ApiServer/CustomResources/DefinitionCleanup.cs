@@ -8,27 +8,58 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
-/// <summary>Deletes the objects of definitions that are being deleted, and releases a definition once it has none left.</summary>
+/// <summary>Deletes the objects of definitions that are being deleted, and releases a definition once it has none left. Each
+/// definition has a task of its own, because its conversion webhook decides how long that takes.</summary>
 internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader reader, IObjectWriter writer, TimeProvider time)
 {
     private const int Parallel = 8;
 
     private readonly DefinitionIndex _index = new();
 
+    /// <summary>By the uid of the definition.</summary>
+    private readonly Dictionary<string, Task<bool>> _running = new(StringComparer.Ordinal);
+
+    /// <summary>How long a pass waits for the tasks that it has started. Later passes collect the others.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(1);
+
     public async ValueTask<bool> RunAsync(ObjectSnapshot definitions, CancellationToken cancellationToken)
     {
         serving.Apply(definitions); // the objects of a definition are found through what is served
-        bool isComplete = true;
+        await CollectAsync();
+        var started = new List<Task>();
         foreach (KnownDefinition definition in _index.Read(definitions))
         {
-            if (definition.Object.Metadata is { DeletionTimestamp: not null, Finalizers: { } finalizers }
-                && finalizers.Contains(DefinitionStatus.Finalizer))
-                isComplete &= await CleanAsync(definition, cancellationToken);
+            if (definition.Object.Metadata is { DeletionTimestamp: not null, Finalizers: { } finalizers, Uid: { } uid }
+                && finalizers.Contains(DefinitionStatus.Finalizer) && !_running.ContainsKey(uid))
+                started.Add(_running[uid] = CleanAsync(definition, cancellationToken));
         }
-        return isComplete;
+        using var over = new CancellationTokenSource(Patience, time);
+        foreach (Task task in started)
+            await task.WaitAsync(over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await CollectAsync();
     }
 
-    private async ValueTask<bool> CleanAsync(KnownDefinition definition, CancellationToken cancellationToken)
+    /// <summary>Forgets the tasks that have ended.</summary>
+    /// <returns>Whether all have ended, and released their definitions.</returns>
+    private async ValueTask<bool> CollectAsync()
+    {
+        bool isComplete = true;
+        foreach (var (uid, task) in _running.Where(r => r.Value.IsCompleted).ToList())
+        {
+            _running.Remove(uid);
+            try
+            {
+                isComplete &= await task;
+            }
+            catch (StatusException)
+            {
+                isComplete = false;
+            }
+        }
+        return isComplete && _running.Count == 0;
+    }
+
+    private async Task<bool> CleanAsync(KnownDefinition definition, CancellationToken cancellationToken)
     {
         int left = 0;
         string? failure = null;
@@ -42,14 +73,14 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
             }
             catch (StatusException e)
             {
-                failure = e.Message; // perhaps its conversion webhook fails; other definitions do not wait for that
+                failure = e.Message; // perhaps its conversion webhook fails
             }
             left = (await reader.FreshSnapshotAsync(resource, cancellationToken)).Items.Count;
         }
         try
         {
             await writer.UpdateAsync(null, CustomResourceDefinitionResource.Descriptor, "", definition.Name,
-                obj => Report(obj, left, failure), cancellationToken, "status");
+                obj => Report(obj, definition, left, failure), cancellationToken, "status");
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -77,8 +108,10 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         });
     }
 
-    private void Report(ApiObject obj, int left, string? failure)
+    private void Report(ApiObject obj, KnownDefinition definition, int left, string? failure)
     {
+        if (obj.Metadata.Uid != definition.Object.Metadata!.Uid)
+            return; // another server has released it, and this is a new one
         var (reason, message) = (left, failure) switch
         {
             (0, _) => ("InstanceDeletionCompleted", "removed all instances"),

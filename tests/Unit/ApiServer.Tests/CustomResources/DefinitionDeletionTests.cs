@@ -41,7 +41,10 @@ public sealed class DefinitionDeletionTests : IDisposable
     {
         _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
         _objects.With(await ServeAsync("good", 1, "alive"), """{"metadata":{"name":"x"}}""");
-        var cleanup = new DefinitionCleanup(_serving, _objects, new FailingDeletes(_objects, "bad"), TimeProvider.System);
+        var cleanup = new DefinitionCleanup(_serving, _objects, new FailingDeletes(_objects, "bad", Task.CompletedTask), TimeProvider.System)
+        {
+            Patience = Timeout.InfiniteTimeSpan,
+        };
 
         Assert.False(await cleanup.RunAsync(await SnapshotAsync(), default));
 
@@ -49,6 +52,26 @@ public sealed class DefinitionDeletionTests : IDisposable
         Assert.Single(bad["metadata"]!["finalizers"]!.AsArray());
         Assert.Equal("could not issue all deletes: no answer", (string)bad["status"]!["conditions"]![1]!["message"]!);
         Assert.Empty((await SnapshotAsync()).Find("", "good.example.com")!.ToObject().Metadata.Finalizers);
+    }
+
+    [Fact]
+    public async Task A_webhook_that_does_not_answer_does_not_delay_the_deletion_of_other_definitions()
+    {
+        _objects.With(await ServeAsync("bad", 1, "slow"), """{"metadata":{"name":"x"}}""");
+        _objects.With(await ServeAsync("good", 1, "alive"), """{"metadata":{"name":"x"}}""");
+        var timeout = new TaskCompletionSource();
+        var cleanup = new DefinitionCleanup(_serving, _objects, new FailingDeletes(_objects, "bad", timeout.Task), TimeProvider.System)
+        {
+            Patience = TimeSpan.FromMilliseconds(5),
+        };
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while ((await SnapshotAsync()).Find("", "good.example.com")!.ToObject().Metadata.Finalizers.Count > 0)
+        {
+            Assert.False(await cleanup.RunAsync(await SnapshotAsync(), default).AsTask().WaitAsync(limit.Token));
+            await Task.Delay(1, limit.Token);
+        }
+        timeout.SetResult();
     }
 
     /// <returns>The resource of the definition.</returns>
@@ -72,7 +95,7 @@ public sealed class DefinitionDeletionTests : IDisposable
 
     private ValueTask<ObjectSnapshot> SnapshotAsync() => _objects.SnapshotAsync(_objects.Resource(Group, Definitions), default);
 
-    private sealed class FailingDeletes(InMemoryObjects objects, string plural) : IObjectWriter
+    private sealed class FailingDeletes(InMemoryObjects objects, string plural, Task timeout) : IObjectWriter
     {
         public ValueTask<ApiObject> CreateAsync(RequestContext? cause, ResourceDescriptor resource, ApiObject obj,
             CancellationToken cancellationToken) => objects.CreateAsync(cause, resource, obj, cancellationToken);
@@ -84,7 +107,11 @@ public sealed class DefinitionDeletionTests : IDisposable
         public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name,
             DeleteOptions? options, CancellationToken cancellationToken)
         {
-            if (resource.Resource == plural) throw ApiErrors.ServiceUnavailable("no answer");
+            if (resource.Resource == plural)
+            {
+                await timeout;
+                throw ApiErrors.ServiceUnavailable("no answer");
+            }
             await objects.DeleteAsync(cause, resource, ns, name, options, cancellationToken);
         }
     }

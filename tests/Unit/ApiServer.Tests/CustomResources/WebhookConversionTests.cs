@@ -1,8 +1,14 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
@@ -18,6 +24,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     private readonly InMemoryObjects _objects = new();
     private Func<JsonObject, string, JsonObject> _convert = Convert;
     private FakeWebhook _hook = null!;
+    private ResourceDescriptor _v1 = null!;
     private ResourceDescriptor _v2 = null!;
 
     public async Task InitializeAsync()
@@ -33,7 +40,8 @@ public sealed class WebhookConversionTests : IAsyncLifetime
                 "schema":{"openAPIV3Schema":{"type":"object","properties":{
                 "host":{"type":"string"},"port":{"type":"string"},"mode":{"type":"string","default":"tcp"}}}}}]}}
             """.Replace("CLIENT", _hook.Client, StringComparison.Ordinal)));
-        _v2 = CustomResourceDescriptors.Of(definition, FakeWebhook.Clients(_objects)).Single(r => r.Version == "v2");
+        var versions = CustomResourceDescriptors.Of(definition, FakeWebhook.Clients(_objects)).ToDictionary(r => r.Version);
+        (_v1, _v2) = (versions["v1"], versions["v2"]);
     }
 
     public async Task DisposeAsync() => await _hook.DisposeAsync();
@@ -92,6 +100,90 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         Assert.Equal("x", (string)(await _v2.ToServedAsync(stored, default)).Parse()["host"]!);
     }
 
+    [Theory]
+    [InlineData("labels", "a b", "c")]
+    [InlineData("labels", "a", "b/c")]
+    [InlineData("annotations", "a b", "c")]
+    public async Task A_webhook_cannot_add_invalid_labels_or_annotations(string member, string key, string value)
+    {
+        _convert = (obj, version) =>
+        {
+            var converted = Convert(obj, version);
+            converted["metadata"]![member] = new JsonObject { [key] = value };
+            return converted;
+        };
+        var document = Requests.Json("""{"apiVersion":"example.com/v2","kind":"Peer","metadata":{"name":"a"},"host":"x","port":"1"}""");
+        var failure = await Assert.ThrowsAsync<StatusException>(() => _v2.ToStoredAsync(document, default).AsTask());
+        Assert.Contains($"metadata.{member}: Invalid value", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("x:1", "x:2", "MODIFIED x:2")]
+    [InlineData("y:1", "x:2", "ADDED x:2")]
+    [InlineData("x:1", "y:2", "DELETED x:1")]
+    [InlineData("y:1", "z:2", "")]
+    public async Task A_watch_sees_an_object_enter_and_leave_its_selection(string before, string now, string expected)
+    {
+        var filter = new ObjectFilter(_v2, "", Selector.Everything, FieldSelector.Parse("host=x"));
+        var change = new CachedEvent(ChangeType.Modified, Stored("a", "example.com/v1", $"\"hostPort\":\"{now}\""),
+            Stored("a", "example.com/v1", $"\"hostPort\":\"{before}\""));
+        using var body = new MemoryStream();
+        var http = new DefaultHttpContext { Response = { Body = body }, RequestServices = Context(_v2).Services };
+        var watch = new WatchStream(new ApiRequest(http, default, Context(_v2), []), default, filter);
+
+        await watch.WriteAsync(CacheWatcher.Translate(change, filter)!.Value);
+
+        await http.Response.BodyWriter.FlushAsync();
+        var sent = body.Length == 0 ? null : JsonNode.Parse(body.ToArray());
+        Assert.Equal(expected, sent is null ? "" : $"{sent["type"]} {sent["object"]!["host"]}:{sent["object"]!["port"]}");
+    }
+
+    [Fact]
+    public async Task A_policy_mutates_an_object_in_its_own_version_with_the_defaults_of_that() =>
+        Assert.Equal("x:tcp", await MutateAsync("Fail"));
+
+    [Fact]
+    public async Task The_failure_policy_applies_to_a_failed_conversion()
+    {
+        _convert = (_, _) => throw new InvalidOperationException("cannot");
+        Assert.Equal("x:1", await MutateAsync("Ignore"));
+        await Assert.ThrowsAsync<StatusException>(() => MutateAsync("Fail"));
+    }
+
+    /// <summary>Creates an object in v1. A policy for v2 removes its mode, and then copies the default of that to its port.</summary>
+    private async Task<string> MutateAsync(string failurePolicy)
+    {
+        const string Group = "admissionregistration.k8s.io";
+        _objects.With("", "namespaces", """{"metadata":{"name":"default"}}""");
+        _objects.With(Group, "mutatingadmissionpolicybindings", """{"metadata":{"name":"b"},"spec":{"policyName":"p"}}""");
+        _objects.With(Group, "mutatingadmissionpolicies", $$"""
+            {"metadata":{"name":"p"},"spec":{"failurePolicy":"{{failurePolicy}}","reinvocationPolicy":"Never",
+             "matchConstraints":{"resourceRules":[{"apiGroups":["example.com"],"apiVersions":["v2"],"operations":["*"],"resources":["*"]}]},
+             "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'remove', path: '/mode'}]"} },
+              {"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'add', path: '/port', value: object.mode}]"} }]} }
+            """);
+        var write = new AdmissionAttributes
+        {
+            Context = Context(_v1),
+            Operation = AdmissionOperation.Create,
+            Object = new ApiObject(Stored("a", "example.com/v1", "\"hostPort\":\"x:1\"").Parse()),
+        };
+        await new MutatingPolicies(_objects, new Nobody(), () => new ResourceMap([_v1, _v2])).AdmitAsync(write, default);
+        return (string)write.Object!.Document["hostPort"]!;
+    }
+
+    private RequestContext Context(ResourceDescriptor resource) => new()
+    {
+        User = Requests.User("alice"),
+        Verb = "create",
+        Resource = resource,
+        Namespace = "default",
+        Time = TimeProvider.System,
+        Objects = _objects,
+        Writer = _objects,
+        Services = new ServiceCollection().AddSingleton(TimeProvider.System).BuildServiceProvider(),
+    };
+
     private StoredObject Stored(string name, string version, string members) => ObjectCodec.Decode(_v2, $"default/{name}",
         Encoding.UTF8.GetBytes($$$"""{"apiVersion":"{{{version}}}","kind":"Peer","metadata":{"name":"{{{name}}}"},{{{members}}}}"""), 7);
 
@@ -134,5 +226,11 @@ public sealed class WebhookConversionTests : IAsyncLifetime
             ["apiVersion"] = "apiextensions.k8s.io/v1",
             ["response"] = response,
         }.ToJsonString());
+    }
+
+    private sealed class Nobody : IAuthorizer
+    {
+        public ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken) =>
+            ValueTask.FromResult(AuthorizationDecision.NoOpinion());
     }
 }

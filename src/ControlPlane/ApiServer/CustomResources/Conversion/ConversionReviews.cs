@@ -5,6 +5,8 @@ using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
@@ -73,20 +75,26 @@ internal static class ConversionReviews
         Same("namespace", was.Metadata.Namespace, now.Metadata.Namespace);
         Same("UID", was.Metadata.Uid, now.Metadata.Uid);
         var metadata = (JsonObject)(original["metadata"]?.DeepClone() ?? new JsonObject());
-        foreach (string member in (ReadOnlySpan<string>)["labels", "annotations"])
-        {
-            metadata.Remove(member);
-            if (now.Document["metadata"]?[member] is { } texts)
-                metadata[member] = IsTextMap(texts)
-                    ? texts.DeepClone()
-                    : throw new WebhookException($"metadata.{member} must map strings to strings");
-        }
+        Take("labels", now.Document["metadata"] as JsonObject, metadata, ObjectMetaValidator.Labels);
+        Take("annotations", now.Document["metadata"] as JsonObject, metadata, ObjectMetaValidator.Annotations);
         now.Document["metadata"] = metadata;
         return now.Document;
     }
 
-    private static bool IsTextMap(JsonNode node) =>
-        node is JsonObject map && map.All(m => m.Value?.GetValueKind() == JsonValueKind.String);
+    /// <summary>Copies labels or annotations. They are validated only if the webhook has changed them.</summary>
+    private static void Take(string member, JsonObject? from, JsonObject to, Func<JsonObject?, FieldPath, IEnumerable<FieldError>> validate)
+    {
+        if (from?[member] is not { } texts)
+        {
+            to.Remove(member);
+            return;
+        }
+        if (texts is not JsonObject map || map.Any(m => m.Value?.GetValueKind() != JsonValueKind.String))
+            throw new WebhookException($"metadata.{member} must map strings to strings");
+        if (!JsonNode.DeepEquals(map, to[member]) && validate(map, FieldPath.Of("metadata", member)).FirstOrDefault() is { } error)
+            throw new WebhookException(error.ToString());
+        to[member] = map.DeepClone();
+    }
 
     private static void Same(string what, string expected, string got)
     {

@@ -93,7 +93,7 @@ public static class ObjectMetaValidator
             yield return FieldError.Invalid(path.Child("namespace"), ns, badNs);
     }
 
-    private static IEnumerable<FieldError> Annotations(JsonObject? annotations, FieldPath path)
+    public static IEnumerable<FieldError> Annotations(JsonObject? annotations, FieldPath path)
     {
         var size = 0L;
         foreach (var (key, node) in annotations ?? [])
