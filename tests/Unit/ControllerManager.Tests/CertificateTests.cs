@@ -73,6 +73,8 @@ public sealed class CertificateTests
         var denied = new CertificateSigningRequestCondition { Type = "Denied", Status = "True", LastUpdateTime = new Time(Now) };
         request = request with { Status = new CertificateSigningRequestStatus { Conditions = [denied] } };
         Assert.Equal(Now.AddHours(1), CleanerController.ExpiryOf(request)!.Value, TimeSpan.FromSeconds(1));
+        var late = denied with { LastUpdateTime = DateTimeOffset.MaxValue };
+        Assert.Equal(DateTimeOffset.MaxValue, CleanerController.ExpiryOf(request with { Status = new() { Conditions = [late] } }));
         request = request with { Status = new CertificateSigningRequestStatus { Conditions = [denied with { Type = "Approved" }] } };
         Assert.Null(CleanerController.ExpiryOf(request));
     }

@@ -73,6 +73,19 @@ public sealed class JobPlanTests
     }
 
     [Fact]
+    public void APodThatEndsWithTheCalendarIsCounted()
+    {
+        var world = new JobWorld(new JobSpec { Completions = 1, Parallelism = 1, BackoffLimit = 1 });
+        world.Step();
+        var now = world.Clock;
+        world.Clock = DateTimeOffset.MaxValue;
+        world.End("Failed");
+        world.Clock = now;
+        world.Settle();
+        Assert.Equal(1, world.Job.Status!.Failed);
+    }
+
+    [Fact]
     public void FailuresBackOffAndExceedTheLimit()
     {
         var world = new JobWorld(new JobSpec { Completions = 1, Parallelism = 1, BackoffLimit = 1 });

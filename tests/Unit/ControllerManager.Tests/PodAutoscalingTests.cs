@@ -79,6 +79,15 @@ public sealed class PodAutoscalingTests
     private static HorizontalPodAutoscalerSpec Spec(HorizontalPodAutoscalerBehavior? behavior) =>
         new() { MinReplicas = 1, MaxReplicas = 10, Behavior = behavior };
 
+    [Fact]
+    public void A_pod_that_starts_with_the_end_of_the_calendar_is_starting()
+    {
+        var (pods, measures) = Pods("100");
+        var status = new PodStatus { StartTime = DateTimeOffset.MaxValue, Conditions = [new() { Type = "Ready", Status = "True" }] };
+        var rules = new ReadinessRules(TimeSpan.FromMinutes(5), TimeSpan.FromSeconds(30));
+        Assert.Equal(["p0"], MeasuredPods.Of([pods[0] with { Status = status }], measures, isCpu: true, rules, Now).Unready);
+    }
+
     private static (Pod[] Pods, Dictionary<string, PodMeasure> Measures) Pods(string used)
     {
         var words = used.Split(' ');

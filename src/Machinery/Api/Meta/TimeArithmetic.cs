@@ -13,6 +13,14 @@ public static class TimeArithmetic
 
     extension(DateTimeOffset at)
     {
+        /// <summary>The instant so much later, or earlier if negative; the last or first of the calendar where that lies beyond it.
+        /// Use it instead of <c>+</c> for times of objects, which can be in the year 9999.</summary>
+        public DateTimeOffset Plus(TimeSpan duration)
+        {
+            if (duration >= DateTimeOffset.MaxValue - at) return DateTimeOffset.MaxValue;
+            return duration <= DateTimeOffset.MinValue - at ? DateTimeOffset.MinValue : at.ToUniversalTime() + duration;
+        }
+
         /// <summary>
         /// The instant so many seconds later, or earlier if negative; the last or first of the calendar where that lies beyond it.
         /// </summary>

@@ -28,7 +28,7 @@ public sealed class CleanerController : KeyedController
         var decision = request.Find(SigningRequestState.Denied) ?? request.Find(SigningRequestState.Failed)
             ?? (request.IsIssued ? request.Find(SigningRequestState.Approved) : null);
         if (decision is not null)
-            return decision.LastUpdateTime?.Value + Decided;
+            return decision.LastUpdateTime?.Value.Plus(Decided);
         return request.Status?.Conditions is { Count: > 0 } ? null : request.Metadata?.CreationTimestamp?.Value + Pending;
     }
 

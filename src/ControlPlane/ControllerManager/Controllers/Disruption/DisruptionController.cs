@@ -40,7 +40,8 @@ public sealed class DisruptionController : KeyedController
         var status = DisruptionPlan.Status(budget, pods, Expected(pods), Now);
         if (!ApiJson.Serialize(budget.Status ?? new PodDisruptionBudgetStatus()).AsSpan().SequenceEqual(ApiJson.Serialize(status)))
             await Client.Resource<PodDisruptionBudget>().UpdateStatusAsync(budget with { Status = status }, cancellationToken);
-        if (status.DisruptedPods is { Count: > 0 } waiting) EnqueueAt(key, waiting.Values.Min().Value + DisruptionPlan.EvictionTimeout);
+        if (status.DisruptedPods is { Count: > 0 } waiting)
+            EnqueueAt(key, waiting.Values.Min().Value.Plus(DisruptionPlan.EvictionTimeout));
     }
 
     /// <summary>The total number of pods that the controllers of these pods want, or null if one of them is unknown.</summary>

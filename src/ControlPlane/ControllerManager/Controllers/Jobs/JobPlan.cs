@@ -108,7 +108,7 @@ public sealed record JobPlan
             .Select(EndOf)
             .Where(at => at > success)];
         if (failures.Length == 0) return null;
-        return failures.Max() + Pause(failures.Length);
+        return failures.Max().Plus(Pause(failures.Length));
     }
 
     private static TimeSpan Pause(int failures)

@@ -38,8 +38,8 @@ public sealed record MeasuredPods(IReadOnlyDictionary<string, long> Values, IRea
     {
         if (pod.Condition("Ready") is not { } ready || pod.Status?.StartTime is not { } start) return true;
         var changed = ready.LastTransitionTime?.Value ?? start.Value;
-        return start.Value + rules.CpuInitializationPeriod > now
-            ? ready.Status == "False" || measure.Time < changed + measure.Window
-            : ready.Status == "False" && start.Value + rules.InitialReadinessDelay > changed;
+        return start.Value.Plus(rules.CpuInitializationPeriod) > now
+            ? ready.Status == "False" || measure.Time < changed.Plus(measure.Window)
+            : ready.Status == "False" && start.Value.Plus(rules.InitialReadinessDelay) > changed;
     }
 }
