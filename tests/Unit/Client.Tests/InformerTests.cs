@@ -55,6 +55,21 @@ public sealed class InformerTests
     }
 
     [Fact]
+    public async Task A_server_cannot_make_an_informer_wait_for_years()
+    {
+        await using var api = await FakeApi.StartAsync();
+        api.Handler = (http, _) => FakeApi.JsonAsync(http,
+            """{"kind":"Status","apiVersion":"v1","status":"Failure","code":403,"details":{"retryAfterSeconds":2000000000}}""", 403);
+        var time = new FakeTimeProvider();
+        await using var run = new Running(api, Track, time);
+        await Eventually.TrueAsync(() =>
+        {
+            time.Advance(TimeSpan.FromSeconds(30));
+            return api.Requests.Count >= 2;
+        }, "listed again");
+    }
+
+    [Fact]
     public async Task An_expired_version_is_listed_again_and_only_differences_are_told()
     {
         await using var api = await FakeApi.StartAsync();
@@ -200,10 +215,10 @@ public sealed class InformerTests
         private readonly Machinery.Client.Rest.KubeClient _client;
         private readonly Task _run;
 
-        public Running(FakeApi api, Action<SharedInformer<Pod>> prepare)
+        public Running(FakeApi api, Action<SharedInformer<Pod>> prepare, TimeProvider? time = null)
         {
             _client = api.Client();
-            Informers = new InformerFactory(_client, NullLoggerFactory.Instance, TimeProvider.System);
+            Informers = new InformerFactory(_client, NullLoggerFactory.Instance, time ?? TimeProvider.System);
             Pods = Informers.For<Pod>();
             Pods.AddIndex("node", p => p.Spec?.NodeName is { } n ? [n] : []);
             prepare(Pods);

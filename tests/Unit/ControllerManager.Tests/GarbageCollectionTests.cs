@@ -38,13 +38,24 @@ public sealed class GarbageCollectionTests
             });
 
     [Fact]
+    public void AnAggregatedServerCannotSpeakForTheUidOfAnotherResource()
+    {
+        var (graph, owner, foreign) = (new OwnershipGraph(), Item("owner"), Kind with { Group = "example.com" });
+        graph.Upsert(owner);
+        graph.Upsert(Item("a", ["owner"]));
+        Assert.Empty(graph.Upsert(Item("owner", finalizers: ["foregroundDeletion"], deleting: true) with { Resource = foreign }).Check);
+        Assert.Empty(graph.Remove(foreign.GroupResource, "owner").Check);
+        Assert.Same(owner, graph.Find("owner")!.Object);
+    }
+
+    [Fact]
     public void DeletedOwnerBringsItsDependentsUp()
     {
         var graph = new OwnershipGraph();
         graph.Upsert(Item("owner"));
         graph.Upsert(Item("a", ["owner"]));
         graph.Upsert(Item("b", ["owner"]));
-        Assert.Equal(["a", "b"], graph.Remove("owner").Check.Order(StringComparer.Ordinal));
+        Assert.Equal(["a", "b"], graph.Remove(Kind.GroupResource, "owner").Check.Order(StringComparer.Ordinal));
     }
 
     [Fact]
@@ -66,7 +77,7 @@ public sealed class GarbageCollectionTests
         graph.Upsert(Item("owner"));
         graph.Upsert(Item("a", ["owner"]));
         graph.Upsert(Item("b", ["owner", .. Enumerable.Range(0, 100).Select(i => $"made-up-{i}")]));
-        Assert.Equal(["b"], graph.Remove("owner").Check.Where(uid => graph.Find(uid)!.IsSlow));
+        Assert.Equal(["b"], graph.Remove(Kind.GroupResource, "owner").Check.Where(uid => graph.Find(uid)!.IsSlow));
         Assert.True(graph.Find("made-up-5")!.IsSlow);
     }
 
@@ -81,7 +92,7 @@ public sealed class GarbageCollectionTests
         Assert.Equal(["a", "b", "owner"], graph.Upsert(deleting).Check.Order(StringComparer.Ordinal));
         Assert.Empty(graph.Upsert(deleting).Check);
         Assert.Equal(["a"], graph.Blocking("owner").Select(n => n.Uid));
-        Assert.Equal(["owner"], graph.Remove("a").Check);
+        Assert.Equal(["owner"], graph.Remove(Kind.GroupResource, "a").Check);
         Assert.Empty(graph.Blocking("owner"));
     }
 
@@ -144,7 +155,7 @@ public sealed class GarbageCollectionTests
         Assert.Equal(["a"], graph.RemoveVirtual("owner").Check);
         Assert.Null(graph.Find("owner"));
         graph.Upsert(Item("owner"));
-        Assert.Equal(["a"], graph.Remove("owner").Check);
+        Assert.Equal(["a"], graph.Remove(Kind.GroupResource, "owner").Check);
     }
 
     [Fact]
@@ -220,6 +231,7 @@ public sealed class GarbageCollectionTests
     [Theory]
     [InlineData("""{"metadata":{"uid":"u","name":5,"finalizers":["a",null,{}],"ownerReferences":[{"uid":"o","controller":"yes"}]}}""", "u")]
     [InlineData("""{"metadata":{"uid":"u","finalizers":["a"],"ownerReferences":{}}}""", "u")]
+    [InlineData("""{"metadata":{"uid":"u","finalizers":["a"],"ownerReferences":[null]}}""", "u")]
     [InlineData("""{"metadata":[]}""", "")]
     [InlineData("{}", "")]
     public void MalformedMetadataStopsNobodyAndLosesNobody(string json, string uid)

@@ -49,6 +49,22 @@ public sealed class WebhookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Only_so_many_warnings_and_annotations_are_used()
+    {
+        var numbers = Enumerable.Range(0, 150).ToList();
+        _answer = (_, _) => new JsonObject
+        {
+            ["allowed"] = true,
+            ["warnings"] = new JsonArray([.. numbers.Select(n => (JsonNode)$"w{n}")]),
+            ["auditAnnotations"] = new JsonObject(numbers.Select(n => KeyValuePair.Create($"a{n}", (JsonNode?)"x"))),
+        };
+        Register("validating", "a");
+        var write = Write();
+        await ValidateAsync(write);
+        Assert.Equal((100, 100), (write.Context.Warnings.Count, write.Context.Audit!.Annotations.Count(a => a.Value == "x")));
+    }
+
+    [Fact]
     public async Task A_long_annotation_is_logged_in_part()
     {
         _answer = (_, _) => Requests.Json($$$"""{"allowed":true,"auditAnnotations":{"a":"{{{new string('x', 999)}}}\ud83d\ude00"}}""");

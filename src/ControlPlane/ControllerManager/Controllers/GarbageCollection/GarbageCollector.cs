@@ -142,10 +142,7 @@ public sealed class GarbageCollector : KeyedController
             : OwnerState.Solid;
     }
 
-    private void Seen(PartialObject now)
-    {
-        if (!IsOfAnother(now.Resource.GroupResource, now.Uid)) Enqueue(_graph.Upsert(now));
-    }
+    private void Seen(PartialObject now) => Enqueue(_graph.Upsert(now));
 
     private void Gone(GroupResource resource, string uid)
     {
@@ -153,14 +150,7 @@ public sealed class GarbageCollector : KeyedController
         Lost(resource, uid);
     }
 
-    private void Lost(GroupResource resource, string uid)
-    {
-        if (!IsOfAnother(resource, uid)) Enqueue(_graph.Remove(uid));
-    }
-
-    /// <summary>An aggregated API server can report any uid, including that of an object in another group.</summary>
-    private bool IsOfAnother(GroupResource resource, string uid) =>
-        _graph.Find(uid)?.Object is { } known && known.Resource.GroupResource != resource;
+    private void Lost(GroupResource resource, string uid) => Enqueue(_graph.Remove(resource, uid));
 
     private WorkQueue<string> QueueOf(string uid) => _graph.Find(uid) is { IsSlow: true } ? _slow : Queue;
 

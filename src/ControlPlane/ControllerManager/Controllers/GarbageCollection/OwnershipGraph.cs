@@ -88,6 +88,7 @@ public sealed class OwnershipGraph
         var work = new GraphWork();
         lock (_gate)
         {
+            if (IsOfAnother(now.Resource.GroupResource, now.Uid)) return work;
             var before = _nodes.GetValueOrDefault(now.Uid);
             var node = new GraphNode { Uid = now.Uid, Object = now };
             _nodes[now.Uid] = node;
@@ -117,18 +118,22 @@ public sealed class OwnershipGraph
     }
 
     /// <summary>Removes an object that was deleted.</summary>
-    public GraphWork Remove(string uid)
+    public GraphWork Remove(GroupResource resource, string uid)
     {
         var work = new GraphWork();
         lock (_gate)
         {
-            if (!_nodes.Remove(uid, out var node)) return work;
+            if (IsOfAnother(resource, uid) || !_nodes.Remove(uid, out var node)) return work;
             foreach (var owner in node.Object?.Owners ?? []) Unlink(owner.Uid, uid, work);
             // The dependents still refer to the object and remain linked to it until each of them is processed.
             work.Check.AddRange(_dependents.GetValueOrDefault(uid) ?? []);
         }
         return work;
     }
+
+    /// <summary>An aggregated API server can report any uid, including that of an object in another group.</summary>
+    private bool IsOfAnother(GroupResource resource, string uid) =>
+        _nodes.GetValueOrDefault(uid)?.Object is { } known && known.Resource.GroupResource != resource;
 
     /// <summary>The dependents whose references have the uid of this owner but name another object, which may not exist.</summary>
     private IEnumerable<string> NamingAnother(PartialObject owner)
