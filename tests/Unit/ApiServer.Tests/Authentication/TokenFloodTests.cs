@@ -26,7 +26,8 @@ public sealed class TokenFloodTests : ILogger
 
     [Fact]
     public async Task A_huge_token_is_not_looked_at() => Assert.StartsWith("the token is longer than",
-        (await new TokenAuthenticatorChain([]).AuthenticateTokenAsync(new string('a', 70_000), [], default)).Error, StringComparison.Ordinal);
+        (await new TokenAuthenticatorChain([]).AuthenticateTokenAsync(new string('a', 70_000), [], default)).Error,
+        StringComparison.Ordinal);
 
     [Fact]
     public async Task Few_large_questions_wait_for_a_webhook()

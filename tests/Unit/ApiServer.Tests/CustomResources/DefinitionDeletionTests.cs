@@ -41,10 +41,8 @@ public sealed class DefinitionDeletionTests : IDisposable
     {
         _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
         _objects.With(await ServeAsync("good", 1, "alive"), """{"metadata":{"name":"x"}}""");
-        var cleanup = new DefinitionCleanup(_serving, _objects, new FailingDeletes(_objects, "bad", Task.CompletedTask), TimeProvider.System)
-        {
-            Patience = Timeout.InfiniteTimeSpan,
-        };
+        var writer = new FailingDeletes(_objects, "bad", Task.CompletedTask);
+        var cleanup = new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { Patience = Timeout.InfiniteTimeSpan };
 
         Assert.False(await cleanup.RunAsync(await SnapshotAsync(), default));
 

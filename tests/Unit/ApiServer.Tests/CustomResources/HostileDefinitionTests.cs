@@ -16,7 +16,9 @@ public sealed class HostileDefinitionTests
     public async Task The_defaults_of_all_versions_share_a_budget(int versions, string expected)
     {
         string text = $$"""{"type":"string","default":"{{new string('x', 1000)}}"}""";
-        string list = $$"""{"type":"array","default":[{{Repeat(1000, _ => "{}")}}],"items":{"type":"object","properties":{"a":{{text}} } } }""";
+        string list = $$"""
+            {"type":"array","default":[{{Repeat(1000, _ => "{}")}}],"items":{"type":"object","properties":{"a":{{text}} } } }
+            """;
         AssertError(expected, await ErrorsAsync(versions, _ => $"\"list\":{list}"));
     }
 

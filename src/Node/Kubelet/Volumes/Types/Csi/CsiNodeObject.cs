@@ -88,8 +88,8 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
         {
             if (!labels.TryGetValue(key, out var existing)) added[key] = value;
             else if (existing != value)
-                throw new VolumeException(
-                    $"detected topology value collision: driver reported \"{key}\":\"{value}\" but existing label is \"{key}\":\"{existing}\"");
+                throw new VolumeException("detected topology value collision: "
+                    + $"driver reported \"{key}\":\"{value}\" but existing label is \"{key}\":\"{existing}\"");
         }
         return added;
     }
