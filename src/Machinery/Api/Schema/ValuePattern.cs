@@ -236,6 +236,7 @@ public sealed class ValuePattern(string text)
         'd' => inClass ? "0-9" : "[0-9]",
         'w' => inClass ? "0-9A-Za-z_" : "[0-9A-Za-z_]",
         's' => inClass ? @"\t\n\f\r " : @"[\t\n\f\r ]",
+        '_' => "_",
         'D' when !inClass => "[^0-9]",
         'W' when !inClass => "[^0-9A-Za-z_]",
         'S' when !inClass => @"[^\t\n\f\r ]",

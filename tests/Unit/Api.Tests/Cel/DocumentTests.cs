@@ -75,4 +75,13 @@ public sealed class DocumentTests
         if (most > 1) Assert.Equal(most, (long)cost.Max);
         else Assert.True(cost.Max > 1_000_000);
     }
+
+    [Theory]
+    [InlineData("self.split('@')[1].matches('^a+$')")]
+    [InlineData("string(bytes(self)).matches('^a+$')")]
+    public void What_is_made_of_a_short_text_is_short(string expression)
+    {
+        var environment = CelEnvironment.Kubernetes.With(new CelVariable("self", CelType.String.WithMaxSize(100)));
+        Assert.InRange((long)environment.Compile(expression).Program!.EstimatedCost.Max, 1, 1000);
+    }
 }

@@ -42,6 +42,9 @@ public sealed class HostileSchemaTests
     }
 
     [Fact]
+    public void An_underscore_can_be_escaped() => Assert.True(new ValuePattern(@"^[a\_-]\_$").Matches("__"));
+
+    [Fact]
     public void A_pattern_is_prepared_once_for_all_places()
     {
         var parts = SchemaOf("{\"allOf\":[{\"pattern\":\"a\"},{\"pattern\":\"a\"}]}").Find("l")!.Node.Element!.Rules!.AllOf;

@@ -141,6 +141,7 @@ internal sealed class CostEstimator
         // Parts of lists are in what is made of the lists.
         var values = operands.FirstOrDefault().Values;
         foreach (var operand in operands.Skip(1)) values = operand.Values is { } more ? values?.Or(more) : values;
+        if (call.Function == "split") values = operands[0].SizeOrUnknown with { Min = 0 };
         return new(arguments + (cost ?? One), size, Values: values)
         {
             ElementSize = operands.Length == 0 || call.Type.Kind != CelKind.List ? CelRange.Unknown : values ?? CelRange.Unknown,

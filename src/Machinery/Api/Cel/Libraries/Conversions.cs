@@ -25,7 +25,7 @@ internal static class Conversions
         .. From("bool", CelType.Bool, ToBool, CelType.Bool, CelType.String),
         .. From("string", CelType.String, v => v.ToString(),
             CelType.Bool, CelType.Int, CelType.Uint, CelType.Double, CelType.String, CelType.Timestamp, CelType.Duration),
-        Global("string", [CelType.Bytes], CelType.String, c => ToText(c[0])) with { Cost = CelCosts.ReadFirst },
+        Global("string", [CelType.Bytes], CelType.String, c => ToText(c[0])) with { Cost = CelCosts.Transform },
         Global("bytes", [CelType.Bytes], CelType.Bytes, c => c[0]),
         Global("bytes", [CelType.String], CelType.Bytes, c => Encoding.UTF8.GetBytes(c[0].AsString)) with { Cost = CelCosts.Transform },
         .. From("duration", CelType.Duration, ToDuration, CelType.Duration, CelType.String, CelType.Int),
