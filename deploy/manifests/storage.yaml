@@ -90,7 +90,7 @@ spec:
       || variables.oldStatus.?phase.orValue('') == 'Bound'
       && variables.oldAnnotations[?'volume.kubernetes.io/storage-provisioner'].orValue('mk.dev/local') == 'mk.dev/local'
       && [variables.status, variables.oldStatus].all(s, s.all(k, k == 'capacity' || variables.status[?k] == variables.oldStatus[?k]))
-      && variables.status.?capacity.orValue({}) == dyn({'storage': object.spec.resources.requests.storage})
+      && variables.status.?capacity.orValue({}) == dyn({'storage': dyn(object).spec.resources.requests.storage})
       && quantity(variables.status.capacity.storage).isGreaterThan(quantity(variables.oldStatus.?capacity.?storage.orValue('0')))
     message: the provisioner of a node can only report that a bound claim has grown to the size that it requests
 ---

@@ -80,7 +80,7 @@ public sealed class CelEnvironment
         var expression = Parser.Parse(text, compilation.Report);
         if (expression is null || compilation.Issues.Count > 0) return compilation;
         patterns ??= new PatternSet();
-        var checker = new Checker(this, patterns, compilation.Report);
+        var checker = new Checker(this, text.Length, patterns, compilation.Report);
         var type = checker.Check(expression);
         if (compilation.Issues.Count > 0) return compilation;
         compilation.Program =

@@ -6,9 +6,11 @@ public static class CelLimits
     /// <summary>The code points of an expression.</summary>
     public const int ExpressionLength = 100_000;
 
-    /// <summary>The characters of all expressions of a policy, of all match conditions of a webhook, or of all rules of a
-    /// CustomResourceDefinition. Kubernetes has no limit.</summary>
+    /// <summary>The characters of all expressions of a policy, or of all match conditions of a webhook. Kubernetes has no limit.</summary>
     public const int PolicyLength = 200_000;
+
+    /// <summary>The characters of all rules of a CustomResourceDefinition. Large ones have 20,000. Kubernetes has no limit.</summary>
+    public const int DefinitionLength = 100_000;
 
     /// <summary>How deep expressions nest, brackets and chains of operators counted.</summary>
     public const int ExpressionDepth = 250;
@@ -45,5 +47,5 @@ public static class CelLimits
     internal const int TypeParts = 1000;
 
     /// <summary>The steps of type inference for one expression. Types beyond them are taken as dynamic.</summary>
-    internal const int InferenceSteps = 1_000_000;
+    internal static int InferenceSteps(int length) => Math.Min(2000 + (40 * length), 1_000_000);
 }

@@ -9,16 +9,16 @@ internal static class PatternCache
     private const long MostCost = 30_000_000;
 
     private static readonly ConcurrentDictionary<string, ValuePattern> Patterns = new(StringComparer.Ordinal);
-    private static long s_cost;
+    private static long _cost;
 
     public static ValuePattern Get(string text)
     {
         if (Patterns.TryGetValue(text, out var known)) return known;
         var pattern = new ValuePattern(text);
         if (pattern.Cost > ValuePattern.MostCost) return pattern;
-        if (Interlocked.Add(ref s_cost, pattern.Cost) > MostCost)
+        if (Interlocked.Add(ref _cost, pattern.Cost) > MostCost)
         {
-            Interlocked.Exchange(ref s_cost, pattern.Cost);
+            Interlocked.Exchange(ref _cost, pattern.Cost);
             Patterns.Clear();
         }
 

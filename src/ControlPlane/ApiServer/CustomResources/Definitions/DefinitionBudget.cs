@@ -22,6 +22,6 @@ internal sealed class DefinitionBudget
     public bool TryAdd(IReadOnlyList<ValidationRule> rules)
     {
         _ruleLength += rules.Sum(r => Math.Max(LeastRuleLength, r.Rule.Length + (r.MessageExpression?.Length ?? 0)));
-        return _ruleLength <= CelLimits.PolicyLength;
+        return _ruleLength <= CelLimits.DefinitionLength;
     }
 }

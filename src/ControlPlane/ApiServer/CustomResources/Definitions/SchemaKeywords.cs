@@ -32,7 +32,7 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         if (schema.Validations is { Count: > 0 } rules && !budget.TryAdd(rules))
         {
             errors.Forbidden(path.Child("x-kubernetes-validations"),
-                $"all rules of a definition together must have at most {CelLimits.PolicyLength} characters");
+                $"all rules of a definition together must have at most {CelLimits.DefinitionLength} characters");
         }
         CheckMapType(schema, path);
         CheckListType(schema, path);

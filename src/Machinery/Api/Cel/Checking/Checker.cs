@@ -4,9 +4,10 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Cel.Checking;
 
 /// <summary>Finds out what each name and call of an expression refers to, and which types there are.</summary>
-internal sealed partial class Checker(CelEnvironment environment, PatternSet patterns, Action<int, string> report)
+/// <param name="length">The characters of the expression.</param>
+internal sealed partial class Checker(CelEnvironment environment, int length, PatternSet patterns, Action<int, string> report)
 {
-    private readonly TypeInference _types = new();
+    private readonly TypeInference _types = new(CelLimits.InferenceSteps(length));
     private readonly List<LocalVariable> _scope = [];
 
     /// <summary>The arguments of <c>format</c> may be of different types.</summary>

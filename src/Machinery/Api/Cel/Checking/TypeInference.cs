@@ -2,7 +2,7 @@ namespace MiniKube.Machinery.Api.Cel.Checking;
 
 /// <summary>Finds types for the type variables of one expression. Everything fits what is dynamic; of two types that fit each other, the
 /// more general one holds.</summary>
-internal sealed class TypeInference
+internal sealed class TypeInference(int mostSteps)
 {
     private readonly Dictionary<CelType, CelType> _bindings = new(ReferenceEqualityComparer.Instance);
     private readonly Stack<(CelType Variable, CelType? Before)> _changes = new();
@@ -31,7 +31,7 @@ internal sealed class TypeInference
     /// <param name="isFinal">What is still unknown is dynamic.</param>
     public CelType Resolve(CelType type, bool isFinal = false)
     {
-        if (++_steps > CelLimits.InferenceSteps) return CelType.Dyn;
+        if (++_steps > mostSteps) return CelType.Dyn;
         if (type.Kind == CelKind.Parameter)
             return _bindings.TryGetValue(type, out var bound) ? Resolve(bound, isFinal) : isFinal ? CelType.Dyn : type;
         if (type.Parameters.Count == 0) return type;
@@ -73,7 +73,7 @@ internal sealed class TypeInference
 
     private bool FitOne(CelType a, CelType b)
     {
-        if (ReferenceEquals(a, b) || ++_steps > CelLimits.InferenceSteps) return true;
+        if (ReferenceEquals(a, b) || ++_steps > mostSteps) return true;
         if (b.Kind == CelKind.Parameter) return Bind(b, a);
         if (a.Kind == CelKind.Parameter) return Bind(a, b);
         if (a.IsDynamic || b.IsDynamic) return true;
@@ -107,7 +107,7 @@ internal sealed class TypeInference
     private bool Contains(CelType type, CelType variable)
     {
         if (ReferenceEquals(type, variable)) return true;
-        if (++_steps > CelLimits.InferenceSteps) return false;
+        if (++_steps > mostSteps) return false;
         if (type.Kind == CelKind.Parameter) return _bindings.TryGetValue(type, out var bound) && Contains(bound, variable);
         foreach (var parameter in type.Parameters)
         {
@@ -119,7 +119,7 @@ internal sealed class TypeInference
 
     private bool IsAtLeastAsGeneral(CelType a, CelType b)
     {
-        if (a.Kind is CelKind.Dyn or CelKind.Parameter || ++_steps > CelLimits.InferenceSteps) return true;
+        if (a.Kind is CelKind.Dyn or CelKind.Parameter || ++_steps > mostSteps) return true;
         if (b.Kind is CelKind.Dyn or CelKind.Parameter || a.Kind != b.Kind || a.Name != b.Name) return false;
         if (a.Kind == CelKind.Type) return true;
         if (a.Parameters.Count != b.Parameters.Count) return false;
