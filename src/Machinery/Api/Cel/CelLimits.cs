@@ -9,6 +9,9 @@ public static class CelLimits
     /// <summary>The characters of all expressions of a policy, or of all match conditions of a webhook. Kubernetes has no limit.</summary>
     public const int PolicyLength = 200_000;
 
+    /// <summary>The characters of all rules of a CustomResourceDefinition. Large ones have 20,000. Kubernetes has no limit.</summary>
+    public const int DefinitionLength = 100_000;
+
     /// <summary>How deep expressions nest, brackets and chains of operators counted.</summary>
     public const int ExpressionDepth = 250;
 
@@ -44,5 +47,5 @@ public static class CelLimits
     internal const int TypeParts = 1000;
 
     /// <summary>The steps of type inference for one expression. Types beyond them are taken as dynamic.</summary>
-    internal const int InferenceSteps = 1_000_000;
+    internal static int InferenceSteps(int length) => Math.Min(2000 + (40 * length), 1_000_000);
 }
