@@ -9,16 +9,12 @@ internal static class ApiBenchmark
 {
     private const int StorePort = 21960;
 
-    public static async Task<int> RunAsync(string[] args)
+    public static async Task<int> RunAsync(ApiBenchmarkOptions options)
     {
-        var values = args.Chunk(2).Where(a => a.Length == 2).ToDictionary(a => a[0], a => a[1]);
-        var bundle = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "bundle"));
-        var ours = values.GetValueOrDefault("--apiserver", $"{bundle}/mk-apiserver");
-        var duration = TimeSpan.FromSeconds(double.Parse(values.GetValueOrDefault("--seconds", "4"), CultureInfo.InvariantCulture));
         List<(string Title, List<ApiResult> Results)> columns = [];
-        if (values.TryGetValue("--peer", out var peer)) columns.Add(("peer on etcd", await MeasureAsync(peer, "etcd", duration)));
-        columns.Add(("ours on etcd", await MeasureAsync(ours, "etcd", duration)));
-        columns.Add(("ours on mk-store", await MeasureAsync(ours, $"{bundle}/mk-store", duration)));
+        if (options.Peer is { } peer) columns.Add(("peer on etcd", await MeasureAsync(peer, "etcd", options)));
+        foreach (var store in options.Stores)
+            columns.Add(($"ours on {store}", await MeasureAsync(options.Ours, store == "etcd" ? store : $"{options.Bundle}/{store}", options)));
 
         Line("", columns.Select(c => c.Title).Append("last to first"));
         foreach (var (row, first) in columns[0].Results.Index())
@@ -26,20 +22,31 @@ internal static class ApiBenchmark
             var ratio = columns[^1].Results[row].Value / first.Value;
             var better = string.Create(CultureInfo.InvariantCulture, $"{(first.Unit == "/s" ? ratio : 1 / ratio):F1}x");
             Line(first.Name, columns.Select(c => Text(c.Results[row])).Append(better));
+            if (first.Cost is not null) Line("  CPU µs: server, store, client", columns.Select(c => $"{c.Results[row].Cost}"));
         }
 
         return 0;
     }
 
-    private static async Task<List<ApiResult>> MeasureAsync(string program, string storeProgram, TimeSpan duration)
+    /// <summary>The definitions get a store of their own, because a faster server has created more pods by then.</summary>
+    private static async Task<List<ApiResult>> MeasureAsync(string program, string storeProgram, ApiBenchmarkOptions options)
     {
         await Console.Error.WriteLineAsync($"measuring {Path.GetFileName(program)} on {Path.GetFileName(storeProgram)}");
+        List<ApiResult> results = [];
+        if (options.Rows is not ["crds"]) results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfPodsAsync()));
+        if (options.Rows.Contains("crds")) results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfDefinitionsAsync()));
+        return results;
+    }
+
+    private static async Task<List<ApiResult>> OnNewStoreAsync(
+        string program, string storeProgram, ApiBenchmarkOptions options, Func<ApiWorkloads, IAsyncEnumerable<ApiResult>> rows)
+    {
         var folder = Directory.CreateTempSubdirectory("mk-bench-");
         try
         {
             await using var store = await BenchmarkCluster.StartAsync(storeProgram, folder.FullName, StorePort, members: 1);
             await using var server = new MeasuredServer(program, folder.FullName, store.Urls);
-            return await new ApiWorkloads(server, duration).RunAsync().ToListAsync();
+            return await rows(new ApiWorkloads(server, store, options)).ToListAsync();
         }
         finally
         {
@@ -51,5 +58,5 @@ internal static class ApiBenchmark
         $"{result.Value.ToString(result.Value < 100 ? "F1" : "F0", CultureInfo.InvariantCulture)} {result.Unit}";
 
     private static void Line(string name, IEnumerable<string> cells) =>
-        Console.WriteLine(name.PadRight(36) + string.Concat(cells.Select(c => c.PadLeft(18))));
+        Console.WriteLine(name.PadRight(36) + string.Concat(cells.Select(c => c.PadLeft(22))));
 }

@@ -2,16 +2,28 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Globalization;
 using System.Text.RegularExpressions;
+using MiniKube.Benchmarks.Store;
 using MiniKube.Benchmarks.Store.Load;
 
 namespace MiniKube.Benchmarks.Api;
 
 /// <summary>One number of the table.</summary>
 /// <param name="Unit">Rates end in <c>/s</c>, and more is better. Of the others, less is.</param>
-internal sealed record ApiResult(string Name, double Value, string Unit);
+/// <param name="Cost">Of one request or event.</param>
+internal sealed record ApiResult(string Name, double Value, string Unit, CpuTimes? Cost = null);
+
+/// <summary>The CPU time of the three processes that share the machine. Unlike a rate, it is reliable even if the machine is busy.</summary>
+internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client)
+{
+    public CpuTimes Since(CpuTimes start, int count) =>
+        new((Server - start.Server) / count, (Store - start.Store) / count, (Client - start.Client) / count);
+
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture,
+        $"{Server.TotalMicroseconds:F0}, {Store.TotalMicroseconds:F0}, {Client.TotalMicroseconds:F0}");
+}
 
 /// <summary>The rows of <c>mk bench apiserver</c>, for one server.</summary>
-internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan duration)
+internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkCluster store, ApiBenchmarkOptions options)
 {
     private const int Clients = 50;
     private const int ListedPods = 5000;
@@ -22,25 +34,47 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan durat
     private const string Created = "/api/v1/namespaces/created/pods";
     private int _next;
 
-    public async IAsyncEnumerable<ApiResult> RunAsync()
+    private CpuTimes Cpu => new(server.ProcessorTime, store.ProcessorTime(), Environment.CpuUsage.TotalTime);
+
+    public async IAsyncEnumerable<ApiResult> OfPodsAsync()
     {
         await server.StartAsync();
         yield return new("ready after a restart", await server.StartAsync(), "s");
         foreach (var ns in (string[])["listed", "created"]) await CreateNamespaceAsync(ns);
         await EachAsync(ListedPods, i => server.SendAsync(HttpMethod.Post, Listed, Pod(i)));
-        yield return await RateAsync("get", Clients, i => server.SendAsync(HttpMethod.Get, $"{Listed}/p{i % ListedPods}"));
-        yield return await RateAsync($"list of {ListedPods}", 2, _ => server.SendAsync(HttpMethod.Get, Listed));
-        yield return await RateAsync("list by selector", 4, _ => server.SendAsync(HttpMethod.Get, Listed + "?labelSelector=group%3Dg7"));
-        yield return await RateAsync("list in pages of 500", 2, _ => PagesAsync());
-        yield return await RateAsync("patch", Clients, i => StampAsync(i % ListedPods, i));
-        var events = await WatchAsync();
-        yield return new($"events to {Watchers} watchers", events.Rate, "/s");
-        yield return new("  p99", events.P99, "ms");
+        (string Row, string Name, int Clients, Func<int, Task> Request)[] rates =
+        [
+            ("get", "get", Clients, i => server.SendAsync(HttpMethod.Get, $"{Listed}/p{i % ListedPods}")),
+            ("list", $"list of {ListedPods}", 2, _ => server.SendAsync(HttpMethod.Get, Listed)),
+            ("selector", "list by selector", 4, _ => server.SendAsync(HttpMethod.Get, Listed + "?labelSelector=group%3Dg7")),
+            ("pages", "list in pages of 500", 2, _ => PagesAsync()),
+            ("patch", "patch", Clients, i => StampAsync(i % ListedPods, i)),
+        ];
+        foreach (var rate in rates.Where(r => options.Rows.Contains(r.Row))) yield return await RateAsync(rate.Name, rate.Clients, rate.Request);
+        if (options.Rows.Contains("watch"))
+        {
+            var (events, cost) = await WatchAsync();
+            yield return new($"events to {Watchers} watchers", events.Rate, "/s", cost);
+            yield return new("  p99", events.P99, "ms");
+        }
+
         yield return new("memory after these", server.ResidentMegabytes, "MB");
-        var (megabytes, seconds) = await DefineAsync();
-        yield return new($"memory of {Definitions} CRDs", megabytes, "MB");
+        if (options.Rows.Contains("create"))
+            yield return await RateAsync("create", Clients, i => server.SendAsync(HttpMethod.Post, Created, Pod(i)));
+    }
+
+    /// <summary>Compares two processes that have just started, so that no garbage counts.</summary>
+    public async IAsyncEnumerable<ApiResult> OfDefinitionsAsync()
+    {
+        await server.StartAsync();
+        await server.StartAsync();
+        var without = server.ResidentMegabytes;
+        const string Path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+        await EachAsync(Definitions, i => server.SendAsync(HttpMethod.Post, Path, Definition(i)));
+        await EachAsync(Definitions, i => server.WaitAsync($"/apis/g{i}.example.com/v1"));
+        var seconds = await server.StartAsync($"/apis/g{Definitions - 1}.example.com/v1/things");
+        yield return new($"memory of {Definitions} CRDs", server.ResidentMegabytes - without, "MB");
         yield return new("  ready after a restart", seconds, "s");
-        yield return await RateAsync("create", Clients, i => server.SendAsync(HttpMethod.Post, Created, Pod(i)));
     }
 
     private static string Pod(int number) => $$$"""
@@ -75,19 +109,24 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan durat
     private Task<string> StampAsync(int pod, long stamp) =>
         server.SendAsync(HttpMethod.Patch, $"{Listed}/p{pod}", $$"""{"metadata":{"annotations":{"stamp":"{{stamp}}"} } }""");
 
-    /// <summary>Each client sends one request after another. The first half of the time is not counted.</summary>
     private async Task<ApiResult> RateAsync(string name, int clients, Func<int, Task> request)
     {
-        var (clock, done) = (Stopwatch.StartNew(), 0);
+        await RepeatAsync(options.WarmUp, clients, request);
+        var (clock, start) = (Stopwatch.StartNew(), Cpu);
+        var done = await RepeatAsync(options.Duration, clients, request);
+        return new($"{name}, {clients} clients", done / clock.Elapsed.TotalSeconds, "/s", Cpu.Since(start, done));
+    }
+
+    /// <summary>Each client sends one request after another.</summary>
+    /// <returns>The number of requests.</returns>
+    private async Task<int> RepeatAsync(TimeSpan duration, int clients, Func<int, Task> request)
+    {
+        var (clock, first) = (Stopwatch.StartNew(), _next);
         await Task.WhenAll(Enumerable.Range(0, clients).Select(async _ =>
         {
-            while (clock.Elapsed < 2 * duration)
-            {
-                await request(Interlocked.Increment(ref _next));
-                if (clock.Elapsed > duration) Interlocked.Increment(ref done);
-            }
+            while (clock.Elapsed < duration) await request(Interlocked.Increment(ref _next));
         }));
-        return new($"{name}, {clients} clients", done / (clock.Elapsed - duration).TotalSeconds, "/s");
+        return _next - first;
     }
 
     private async Task PagesAsync()
@@ -98,7 +137,7 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan durat
     }
 
     /// <summary>One client changes a pod again and again. The latency is from the request to the arrival of its event.</summary>
-    private async Task<Measurement> WatchAsync()
+    private async Task<(Measurement Events, CpuTimes Cost)> WatchAsync()
     {
         var (latencies, open) = (new ConcurrentQueue<double>(), new List<Task>());
         for (var i = 0; i < Watchers; i++)
@@ -108,10 +147,10 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan durat
             open.Add(ReadEventsAsync(response, latencies));
         }
 
-        var clock = Stopwatch.StartNew();
+        var (clock, start) = (Stopwatch.StartNew(), Cpu);
         for (var i = 0; i < WatchedWrites; i++) await StampAsync(0, Stopwatch.GetTimestamp());
         await Task.WhenAll(open).WaitAsync(TimeSpan.FromMinutes(5));
-        return Measurement.Of([.. latencies], clock.Elapsed, TimeSpan.Zero);
+        return (Measurement.Of([.. latencies], clock.Elapsed, TimeSpan.Zero), Cpu.Since(start, latencies.Count));
     }
 
     private static async Task ReadEventsAsync(HttpResponseMessage response, ConcurrentQueue<double> latencies)
@@ -126,18 +165,5 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, TimeSpan durat
             latencies.Enqueue(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
             left--;
         }
-    }
-
-    /// <summary>Compares two processes that have just started, so that no garbage counts.</summary>
-    private async Task<(double Megabytes, double Seconds)> DefineAsync()
-    {
-        await server.StartAsync(Listed + "?limit=1");
-        var without = server.ResidentMegabytes;
-        const string Path = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
-        await EachAsync(Definitions, i => server.SendAsync(HttpMethod.Post, Path, Definition(i)));
-        await EachAsync(Definitions, i => server.WaitAsync($"/apis/g{i}.example.com/v1"));
-        var seconds = await server.StartAsync($"/apis/g{Definitions - 1}.example.com/v1/things");
-        await server.WaitAsync(Listed + "?limit=1");
-        return (server.ResidentMegabytes - without, seconds);
     }
 }

@@ -35,6 +35,15 @@ internal sealed class MeasuredServer(string program, string folder, IEnumerable<
         }
     }
 
+    public TimeSpan ProcessorTime
+    {
+        get
+        {
+            _process!.Refresh();
+            return _process.TotalProcessorTime;
+        }
+    }
+
     /// <summary>Ends the process if it runs, and starts another one.</summary>
     /// <param name="paths">They must be served, too.</param>
     /// <returns>The seconds until it is ready.</returns>
