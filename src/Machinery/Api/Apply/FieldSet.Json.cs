@@ -24,7 +24,7 @@ public sealed partial class FieldSet
     {
         var result = new JsonObject();
         if (IsMember && _children.Count > 0) result["."] = new JsonObject();
-        foreach (var (step, child) in _children) result[step] = child.ToJson();
+        foreach (var step in SortedSteps()) result[step] = _children[step].ToJson();
         return result;
     }
 

@@ -6,15 +6,18 @@ namespace MiniKube.Machinery.Api.Apply;
 /// is never changed.</summary>
 public sealed partial class FieldSet
 {
-    private readonly SortedDictionary<string, FieldSet> _children = new(StringComparer.Ordinal);
+    /// <summary>Shared by all leaves, which most nodes are. Never changed.</summary>
+    private static readonly Dictionary<string, FieldSet> NoChildren = [];
+
+    private Dictionary<string, FieldSet> _children = NoChildren;
 
     public FieldSet(bool isMember = false) => IsMember = isMember;
 
     public bool IsMember { get; private set; }
 
-    public IReadOnlyDictionary<string, FieldSet> Children => _children;
-
     public bool IsEmpty => !IsMember && _children.Count == 0;
+
+    private Dictionary<string, FieldSet> OwnChildren => _children == NoChildren ? _children = [] : _children;
 
     /// <summary>Adds a path. Only while the set is being built.</summary>
     public FieldSet Add(params ReadOnlySpan<string> path)
@@ -43,8 +46,8 @@ public sealed partial class FieldSet
     {
         var result = new FieldSet(IsMember || other.IsMember);
         foreach (var (step, child) in _children)
-            result._children[step] = other._children.TryGetValue(step, out var its) ? child.Union(its) : child;
-        foreach (var (step, child) in other._children) result._children.TryAdd(step, child);
+            result.OwnChildren[step] = other._children.TryGetValue(step, out var its) ? child.Union(its) : child;
+        foreach (var (step, child) in other._children) result.OwnChildren.TryAdd(step, child);
         return result;
     }
 
@@ -111,23 +114,31 @@ public sealed partial class FieldSet
     public IEnumerable<string> Paths(string prefix = "")
     {
         if (IsMember) yield return prefix;
-        foreach (var (step, child) in _children)
+        foreach (var step in SortedSteps())
         {
-            foreach (var path in child.Paths(prefix + PathSteps.Print(step))) yield return path;
+            foreach (var path in _children[step].Paths(prefix + PathSteps.Print(step))) yield return path;
         }
     }
 
     /// <summary>The node at a step, made if need be. Only while the set is being built.</summary>
     internal FieldSet Below(string step)
     {
-        if (!_children.TryGetValue(step, out var child)) _children[step] = child = new FieldSet();
+        if (!_children.TryGetValue(step, out var child)) OwnChildren[step] = child = new FieldSet();
         return child;
     }
 
     internal void Mark() => IsMember = true;
 
+    private string[] SortedSteps()
+    {
+        if (_children.Count == 0) return [];
+        string[] steps = [.. _children.Keys];
+        Array.Sort(steps, StringComparer.Ordinal);
+        return steps;
+    }
+
     private void Put(string step, FieldSet child)
     {
-        if (!child.IsEmpty) _children[step] = child;
+        if (!child.IsEmpty) OwnChildren[step] = child;
     }
 }

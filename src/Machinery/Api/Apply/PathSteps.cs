@@ -26,15 +26,13 @@ internal static class PathSteps
     public static string? Key(JsonNode? element, SchemaNode list)
     {
         if (element is not JsonObject obj) return null;
-        var parts = new List<string>(list.ListKeys.Count);
-        foreach (var key in list.ListKeys.Order(StringComparer.Ordinal))
+        var members = new List<KeyValuePair<string, JsonNode?>>(list.ListKeys.Count);
+        foreach (var key in list.ListKeys)
         {
-            var value = obj[key] ?? list.Element?.Find(key)?.Default;
-            if (value is null) continue;
-            parts.Add($"{JsonSerializer.Serialize(key, Plain)}:{Text(value)}");
+            if ((obj[key] ?? list.Element?.Find(key)?.Default) is { } value) members.Add(new(key, value));
         }
 
-        return parts.Count == 0 ? null : $"k:{{{string.Join(',', parts)}}}";
+        return members.Count == 0 ? null : Key(members);
     }
 
     /// <summary>Keys written with blanks or in another order become the form <see cref="Key"/> gives.</summary>
@@ -45,9 +43,7 @@ internal static class PathSteps
         {
             var value = JsonTree.Parse(Encoding.UTF8.GetBytes(step, 2, step.Length - 2));
             if (step[0] == 'v') return Value(value);
-            return value is JsonObject key
-                ? $"k:{{{string.Join(',', key.OrderBy(p => p.Key, StringComparer.Ordinal).Select(p => $"{JsonSerializer.Serialize(p.Key, Plain)}:{Text(p.Value)}"))}}}"
-                : throw new FormatException($"\"{step}\" is not a key");
+            return value is JsonObject key ? Key([.. key]) : throw new FormatException($"\"{step}\" is not a key");
         }
         catch (JsonException e)
         {
@@ -65,6 +61,15 @@ internal static class PathSteps
         return JsonNode.Parse(step[2..]) is JsonObject key
             ? $"[{string.Join(',', key.Select(p => $"{p.Key}={Text(p.Value)}"))}]"
             : $"[{step[2..]}]";
+    }
+
+    private static string Key(List<KeyValuePair<string, JsonNode?>> members)
+    {
+        members.Sort((a, b) => string.CompareOrdinal(a.Key, b.Key));
+        var step = new StringBuilder("k:{");
+        foreach (var (name, value) in members) step.Append($"\"{JsonEncodedText.Encode(name, Plain.Encoder)}\":{Text(value)},");
+        if (members.Count > 0) step.Length--;
+        return step.Append('}').ToString();
     }
 
     private static string Text(JsonNode? value) => value?.ToJsonString(Plain) ?? "null";

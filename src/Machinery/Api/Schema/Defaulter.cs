@@ -45,7 +45,7 @@ public sealed class Defaulter
 
     private void FillObject(JsonObject obj, SchemaNode schema)
     {
-        foreach (var field in schema.Fields)
+        foreach (var field in schema.DefaultedFields)
         {
             if (_bytes < 0 || --_steps < 0) return;
             if (field.Default is { } value && IsAbsent(obj, field))
@@ -61,6 +61,5 @@ public sealed class Defaulter
 
     private static bool IsAbsent(JsonObject obj, SchemaField field) => field.Node.IsStructural
         ? !obj.ContainsKey(field.Name)
-        : obj[field.Name] is not { } value
-            || (field.Zero != Zero.Kept && value is JsonValue v && v.TryGetValue<string>(out var text) && text.Length == 0);
+        : obj[field.Name] is not { } value || (field.Zero != Zero.Kept && ZeroValues.IsEmptyString(value));
 }

@@ -100,6 +100,9 @@ public sealed class SchemaNode
     /// <summary>The members that are <see cref="Zero.Implied"/>.</summary>
     internal SchemaField[] ImpliedFields => _content?.Implied ?? [];
 
+    /// <summary>The members that have a default, or contain one that has.</summary>
+    internal SchemaField[] DefaultedFields => _content?.Defaulted ?? [];
+
     /// <summary>Of a list's elements or a map's values; null for other types.</summary>
     public SchemaNode? Element => _content?.Element;
 
@@ -139,6 +142,8 @@ public sealed class SchemaNode
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 
         public SchemaField[] Implied => field ??= [.. Fields.Where(f => f.Zero == Zero.Implied)];
+
+        public SchemaField[] Defaulted => field ??= [.. Fields.Where(f => f.Default is not null || f.Node.HasDefaults)];
 
         public SchemaNode? Element => _element ??= element?.Invoke();
 

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 
@@ -110,6 +109,5 @@ public static class SchemaValidator
 
     // In a record an empty string is the same as none, unless the member says otherwise.
     private static bool IsEmptyText(JsonNode? value, SchemaNode schema) =>
-        schema is { Type: SchemaType.String, IsStructural: false } && value is JsonValue v && v.GetValueKind() == JsonValueKind.String
-            && v.TryGetValue<string>(out var text) && text.Length == 0;
+        schema is { Type: SchemaType.String, IsStructural: false } && ZeroValues.IsEmptyString(value);
 }

@@ -18,12 +18,17 @@ public static class ZeroValues
         JsonArray list => list.Count == 0,
         JsonValue scalar => scalar.GetValueKind() switch
         {
-            JsonValueKind.String => scalar.TryGetValue(out string? text) && text.Length == 0,
+            JsonValueKind.String => IsEmptyString(scalar),
             JsonValueKind.Number => (scalar.TryGetValue(out long wide) && wide == 0) || (scalar.TryGetValue(out int narrow) && narrow == 0),
             var kind => kind == JsonValueKind.False,
         },
         _ => false,
     };
+
+    /// <summary>Does not decode the text of a parsed value, which would allocate a string each time.</summary>
+    internal static bool IsEmptyString(JsonNode? value) => value is JsonValue scalar && (scalar.TryGetValue(out JsonElement parsed)
+        ? parsed.ValueKind == JsonValueKind.String && parsed.ValueEquals(""u8)
+        : scalar.TryGetValue(out string? text) && text.Length == 0);
 
     private static bool Members(JsonObject obj, SchemaNode schema, string? skipped = null)
     {
