@@ -37,15 +37,16 @@ public static class WebServer
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
         builder.WebHost.UseKestrelCore()
             .UseKestrelHttpsConfiguration()
-            .ConfigureKestrel(kestrel => Configure(kestrel, options, new BodySender(time), logs.CreateLogger("http")));
+            .ConfigureKestrel(kestrel => Configure(kestrel, options, time, logs.CreateLogger("http")));
         WebApplication app = builder.Build();
         app.Run(pipeline.InvokeAsync);
         await app.StartAsync(cancellationToken);
         return app;
     }
 
-    private static void Configure(KestrelServerOptions kestrel, ApiServerOptions options, BodySender sender, ILogger log)
+    private static void Configure(KestrelServerOptions kestrel, ApiServerOptions options, TimeProvider time, ILogger log)
     {
+        var sender = new BodySender(time);
         kestrel.AddServerHeader = false;
         KestrelServerLimits limits = kestrel.Limits;
         limits.MaxRequestBodySize = null; // bodies are read up to the API's own limit; streams have none
@@ -69,6 +70,7 @@ public static class WebServer
             });
             listen.UseTls(certificate, null, ClientCertificates.Requested);
             listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
+            listen.Use(new GatheredOutput(time).Gather);
         });
     }
 

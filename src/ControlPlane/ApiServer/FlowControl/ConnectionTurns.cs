@@ -1,6 +1,6 @@
-using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.ControlPlane.ApiServer.Http;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
@@ -29,7 +29,7 @@ public sealed class ConnectionTurns(Func<bool> isCongested) : IDisposable
             return next(connection);
         var input = new PacedInput(connection.Transport.Input, this);
         connection.Features.Set(input);
-        connection.Transport = new Transport(input, connection.Transport.Output);
+        connection.Transport = new DuplexPipe(input, connection.Transport.Output);
         return next(connection);
     };
 
@@ -42,6 +42,4 @@ public sealed class ConnectionTurns(Func<bool> isCongested) : IDisposable
         await Task.Yield();
         _turns.Release();
     }
-
-    private sealed record Transport(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

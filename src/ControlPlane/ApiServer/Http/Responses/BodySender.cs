@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
@@ -28,7 +27,8 @@ public sealed class BodySender(TimeProvider time)
         while (part.Length > 0)
         {
             int length = Math.Min(part.Length, PieceBytes);
-            output.Write(part.Span[..length]);
+            part.Span[..length].CopyTo(output.GetSpan(length)); // one buffer; Write would use many of 4 KiB
+            output.Advance(length);
             part = part[length..];
             if (output.UnflushedBytes >= PieceBytes)
                 await FlushAsync(http);

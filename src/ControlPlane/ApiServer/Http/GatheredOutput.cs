@@ -1,0 +1,62 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.Machinery.Api;
+
+namespace MiniKube.ControlPlane.ApiServer.Http;
+
+/// <summary>A buffer between HTTP/2 and TLS. Kestrel encrypts and sends each response or watch event by itself, and a large response in
+/// parts of 4 KiB. With the buffer, everything that is written while the sender waits for a thread is sent together, in full TLS records.
+/// The buffer of an idle connection takes no memory.</summary>
+public sealed class GatheredOutput(TimeProvider time)
+{
+    /// <summary>The writer waits while this much is unsent.</summary>
+    internal const int BufferBytes = 64 * 1024;
+
+    private static readonly PipeOptions Options = new(MemoryPool<byte>.Shared, PipeScheduler.ThreadPool, PipeScheduler.ThreadPool,
+        BufferBytes, BufferBytes / 2, BufferBytes, useSynchronizationContext: false);
+
+    /// <summary>Connection middleware, to be used after TLS. An HTTP/1.1 connection has one response at a time.</summary>
+    public ConnectionDelegate Gather(ConnectionDelegate next) => connection =>
+        connection.Features.Get<ITlsApplicationProtocolFeature>() is { ApplicationProtocol.Span: [(byte)'h', (byte)'2'] }
+            ? ServeAsync(connection, next, connection.Features.Get<ISslStreamFeature>()!.SslStream)
+            : next(connection);
+
+    /// <summary>Returns when everything has been written to <paramref name="tls"/>, or the connection is broken.</summary>
+    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Stream tls)
+    {
+        var buffer = new Pipe(Options);
+        connection.Transport = new DuplexPipe(connection.Transport.Input, buffer.Writer);
+        Task sending = SendAsync(buffer.Reader, tls, connection);
+        try
+        {
+            await next(connection);
+        }
+        finally
+        {
+            await buffer.Writer.CompleteAsync();
+            await using ITimer deadline = time.CreateTimer(_ => connection.Abort(new("The client does not read its answer.")), null,
+                ApiLimits.AnswerGrace, Timeout.InfiniteTimeSpan);
+            await sending;
+        }
+    }
+
+    private static async Task SendAsync(PipeReader buffer, Stream tls, ConnectionContext connection)
+    {
+        try
+        {
+            await buffer.CopyToAsync(tls, CancellationToken.None);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
+        {
+            connection.Abort(new ConnectionAbortedException(e.Message, e));
+        }
+        finally
+        {
+            await buffer.CompleteAsync();
+        }
+    }
+}
+
+internal sealed record DuplexPipe(PipeReader Input, PipeWriter Output) : IDuplexPipe;
