@@ -14,7 +14,10 @@ internal static class ApiBenchmark
         List<(string Title, List<ApiResult> Results)> columns = [];
         if (options.Peer is { } peer) columns.Add(("peer on etcd", await MeasureAsync(peer, "etcd", options)));
         foreach (var store in options.Stores)
-            columns.Add(($"ours on {store}", await MeasureAsync(options.Ours, store == "etcd" ? store : $"{options.Bundle}/{store}", options)));
+        {
+            var storeProgram = store == "etcd" ? store : $"{options.Bundle}/{store}";
+            columns.Add(($"ours on {store}", await MeasureAsync(options.Ours, storeProgram, options)));
+        }
 
         Line("", columns.Select(c => c.Title).Append("last to first"));
         foreach (var (row, first) in columns[0].Results.Index())
@@ -34,7 +37,8 @@ internal static class ApiBenchmark
         await Console.Error.WriteLineAsync($"measuring {Path.GetFileName(program)} on {Path.GetFileName(storeProgram)}");
         List<ApiResult> results = [];
         if (options.Rows is not ["crds"]) results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfPodsAsync()));
-        if (options.Rows.Contains("crds")) results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfDefinitionsAsync()));
+        if (options.Rows.Contains("crds"))
+            results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfDefinitionsAsync()));
         return results;
     }
 

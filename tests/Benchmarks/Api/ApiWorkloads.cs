@@ -12,7 +12,7 @@ namespace MiniKube.Benchmarks.Api;
 /// <param name="Cost">Of one request or event.</param>
 internal sealed record ApiResult(string Name, double Value, string Unit, CpuTimes? Cost = null);
 
-/// <summary>The CPU time of the three processes that share the machine. Unlike a rate, it is reliable even if the machine is busy.</summary>
+/// <summary>The CPU time of the three processes that share the machine. A busy machine changes it less than a rate.</summary>
 internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client)
 {
     public CpuTimes Since(CpuTimes start, int count) =>
@@ -50,7 +50,8 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
             ("pages", "list in pages of 500", 2, _ => PagesAsync()),
             ("patch", "patch", Clients, i => StampAsync(i % ListedPods, i)),
         ];
-        foreach (var rate in rates.Where(r => options.Rows.Contains(r.Row))) yield return await RateAsync(rate.Name, rate.Clients, rate.Request);
+        foreach (var rate in rates.Where(r => options.Rows.Contains(r.Row)))
+            yield return await RateAsync(rate.Name, rate.Clients, rate.Request);
         if (options.Rows.Contains("watch"))
         {
             var (events, cost) = await WatchAsync();
