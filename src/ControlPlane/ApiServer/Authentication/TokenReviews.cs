@@ -21,7 +21,6 @@ public sealed class TokenReviews : VirtualResource
             cancellationToken);
         return ApiObject.Of(review with
         {
-            Metadata = (review.Metadata ?? new ObjectMeta()) with { ManagedFields = null },
             Status = result.User is { } user
                 ? new TokenReviewStatus
                 {
@@ -31,7 +30,6 @@ public sealed class TokenReviews : VirtualResource
                 }
                 : new TokenReviewStatus
                 {
-                    Authenticated = false,
                     Error = result.Error ?? "invalid bearer token",
                     User = new Machinery.Api.Types.Authentication.UserInfo(),
                 },

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Authorization;
@@ -9,17 +10,17 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization;
 internal static class AccessReviews
 {
     /// <exception cref="StatusException">422: not exactly one of resource and non-resource attributes.</exception>
-    public static AuthorizationAttributes Question(string kind, UserInfo user, ResourceAttributes? resource, NonResourceAttributes? path)
+    public static AuthorizationAttributes Question(UserInfo user, ResourceAttributes? resource, NonResourceAttributes? path)
     {
         if (resource is null == path is null)
         {
             var error = FieldError.Invalid(
                 FieldPath.Of("spec").Child(resource is null ? "resourceAttributes" : "nonResourceAttributes"),
-                resource is null ? "null" : "",
+                InternalValue.Of(path),
                 resource is null
                     ? "exactly one of nonResourceAttributes or resourceAttributes must be specified"
                     : "cannot be specified in combination with resourceAttributes");
-            throw ApiErrors.Invalid(new GroupKind("authorization.k8s.io", kind), "", [error]);
+            throw ApiErrors.Invalid(new GroupKind("authorization.k8s.io", ""), "", [error]);
         }
 
         if (path is not null) return new AuthorizationAttributes { User = user, Verb = path.Verb ?? "", Path = path.Path ?? "" };

@@ -13,18 +13,18 @@ public sealed class SubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<SubjectAccessReview>();
-        Demand("SubjectAccessReview", review.Spec);
-        var question = AccessReviews.Question("SubjectAccessReview", AccessReviews.Subject(review.Spec), review.Spec?.ResourceAttributes,
+        Demand(review.Spec);
+        var question = AccessReviews.Question(AccessReviews.Subject(review.Spec), review.Spec?.ResourceAttributes,
             review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);
         return ApiObject.Of(review with { Status = AccessReviews.Answer(decision) });
     }
 
-    internal static void Demand(string kind, SubjectAccessReviewSpec? spec)
+    internal static void Demand(SubjectAccessReviewSpec? spec)
     {
         if (!string.IsNullOrEmpty(spec?.User) || spec?.Groups is { Count: > 0 }) return;
         throw ApiErrors.Invalid(
-            new GroupKind("authorization.k8s.io", kind), "",
+            new GroupKind("authorization.k8s.io", ""), "",
             [FieldError.Invalid(FieldPath.Of("spec", "user"), spec?.User ?? "", "at least one of user or group must be specified")]);
     }
 }
@@ -35,14 +35,14 @@ public sealed class LocalSubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<LocalSubjectAccessReview>();
-        SubjectAccessReviews.Demand("LocalSubjectAccessReview", review.Spec);
+        SubjectAccessReviews.Demand(review.Spec);
         if ((review.Spec?.ResourceAttributes?.Namespace ?? "") != context.Namespace)
         {
             throw ApiErrors.BadRequest(
                 $"spec.resourceAttributes.namespace must match namespace: {context.Namespace}");
         }
 
-        var question = AccessReviews.Question("LocalSubjectAccessReview", AccessReviews.Subject(review.Spec),
+        var question = AccessReviews.Question(AccessReviews.Subject(review.Spec),
             review.Spec?.ResourceAttributes, review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);
         return ApiObject.Of(review with { Status = AccessReviews.Answer(decision) });
@@ -55,7 +55,7 @@ public sealed class SelfSubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<SelfSubjectAccessReview>();
-        var question = AccessReviews.Question("SelfSubjectAccessReview", context.User, review.Spec?.ResourceAttributes,
+        var question = AccessReviews.Question(context.User, review.Spec?.ResourceAttributes,
             review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);
         return ApiObject.Of(review with { Status = AccessReviews.Answer(decision) });

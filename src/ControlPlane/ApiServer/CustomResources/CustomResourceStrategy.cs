@@ -68,7 +68,8 @@ public sealed class CustomResourceStrategy(
         IReadOnlyList<FieldError> errors = old is null
             ? SchemaValidator.Validate(obj.Document, schema)
             : SchemaValidator.ValidateUpdate(obj.Document, old.Document, schema);
-        return errors.Count > 0
+        // Rules rely on the types, sizes and required members of the schema, but not on its other checks.
+        return errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
             ? [Unchecked]
             : RuleEvaluation.Check(rules, obj.Document, old?.Document);
     }

@@ -14,6 +14,8 @@ public static class Names
 
     public static string? PathSegment(string name, bool prefix) => Check(name, prefix, NameRules.PathSegment);
 
+    public static string? CsiDriver(string name) => NameRules.Dns1123Subdomain(name.ToLowerInvariant());
+
     private static string? Check(string name, bool prefix, Func<string, string?> rule) =>
         prefix ? NameRules.AsPrefix(name, rule) : rule(name);
 }

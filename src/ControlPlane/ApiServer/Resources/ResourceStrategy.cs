@@ -27,6 +27,12 @@ public class ResourceStrategy
     /// <summary>metadata.generation starts at 1 and rises with each change outside metadata and status.</summary>
     public virtual bool TracksGeneration => false;
 
+    /// <summary>Kubernetes validates an update of some kinds as a new object first, so that the causes of its answer repeat.</summary>
+    public virtual bool ValidatesUpdateAsNew => false;
+
+    /// <summary>False if updates leave the spec as it is: then nobody owns its fields.</summary>
+    public virtual bool SpecHasOwners => true;
+
     /// <summary>Deleting without a propagationPolicy orphans dependents (false: they are collected in the background).</summary>
     public virtual bool OrphansByDefault => false;
 
@@ -40,8 +46,7 @@ public class ResourceStrategy
     public virtual string? CheckName(string name, bool prefix) => Names.DnsSubdomain(name, prefix);
 
     /// <summary>The status that a new object is given in place of what the client sent; null keeps that.</summary>
-    public virtual JsonObject? CreateStatus(RequestContext c) =>
-        c.Resource.Subresource("status") is null ? null : InitialStatus.Of(c.Resource);
+    public virtual JsonObject? CreateStatus(RequestContext c) => c.Resource.Subresource("status") is null ? null : [];
 
     /// <summary>Fills in what follows from the complete object.</summary>
     public virtual void PrepareForCreate(RequestContext c, ApiObject obj)

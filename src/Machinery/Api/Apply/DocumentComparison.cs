@@ -36,13 +36,21 @@ internal sealed class DocumentComparison
     {
         foreach (var (name, value) in before ?? [])
         {
-            if (!IsSkipped(name, level)) Member(name, value, after?[name], shape, level);
+            if (IsSkipped(name, level)) continue;
+            // A member that is written as null is there, too.
+            var isEmptied = value is not null && after is not null && after.TryGetPropertyValue(name, out var now) && now is null;
+            if (value is null && after?.ContainsKey(name) != true && shape.Node is { IsStructural: false }) Record(Removed, name);
+            else if (isEmptied && shape.Member(name) is { MergesElements: false, IsMapping: false }) Record(Modified, name);
+            else Member(name, value, after?[name], shape, level, wasThere: true);
         }
 
         foreach (var (name, value) in after ?? [])
         {
             if (before?.ContainsKey(name) == true || IsSkipped(name, level)) continue;
-            Member(name, before is not null && value is JsonObject && IsImplied(name, shape, level) ? Empty : null, value, shape, level);
+            var isImplied = before is not null && IsImplied(name, shape, level);
+            var wasThere = before is not null && shape.Member(name).IsRequired;
+            if (value is null && before is null) Record(Added, name);
+            else Member(name, isImplied && value is JsonObject ? Empty : null, value, shape, level, wasThere);
         }
     }
 
@@ -57,16 +65,19 @@ internal sealed class DocumentComparison
         _ => false,
     };
 
-    private void Member(string name, JsonNode? before, JsonNode? after, Shape shape, Level level)
+    private void Record(FieldSet set, string name) => set.Add([.. _path, PathSteps.Field(name)]);
+
+    /// <param name="wasThere">The member existed before, if only as null.</param>
+    private void Member(string name, JsonNode? before, JsonNode? after, Shape shape, Level level, bool wasThere)
     {
         _path.Add(PathSteps.Field(name));
         var member = shape.Member(name);
         if (level == Level.Root && name == "metadata") Members(before as JsonObject, after as JsonObject, member, Level.Metadata);
-        else Compare(before, after, member);
+        else Compare(before, after, member, wasThere);
         _path.RemoveAt(_path.Count - 1);
     }
 
-    private void Compare(JsonNode? before, JsonNode? after, Shape shape)
+    private void Compare(JsonNode? before, JsonNode? after, Shape shape, bool wasThere = false)
     {
         if (before is null && after is null) return;
         var hollow = IsHollow(before) && IsHollow(after);
@@ -78,7 +89,7 @@ internal sealed class DocumentComparison
         else if (!hollow && shape.MergesElements && before is (null or JsonArray) && after is (null or JsonArray))
         {
             Elements(before as JsonArray, after as JsonArray, shape);
-            Itself(before, after, isAlwaysThere: shape.IsRequired);
+            Itself(before, after, isAlwaysThere: wasThere);
         }
         else
         {

@@ -42,12 +42,15 @@ public static class FieldManager
     public static JsonArray AfterUpdate(JsonObject live, JsonObject updated, FieldWrite write)
     {
         var managed = Managed(live, updated);
+        // Fields of an existing object that has no managers are tracked from the first apply on.
+        if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
         var comparison = DocumentComparison.Of(live, updated, write.Schema);
         var (changed, removed) = (WithoutReset(comparison.Changed, write), WithoutReset(comparison.Removed, write));
         managed.ForOthers(self, set => set.Except(changed).Except(removed));
         var own = (managed[self] ?? new FieldSet()).Except(removed).Union(changed);
-        managed.Put(self, own, changed.IsEmpty ? null : Stamp(write));
+        // As in Kubernetes, a change of the scale has no time.
+        managed.Put(self, own, changed.IsEmpty || write.Subresource == "scale" ? null : Stamp(write));
         return managed.ToJson();
     }
 
@@ -88,7 +91,7 @@ public static class FieldManager
         Settle(live ?? [], merged, managed, self, write, force);
         if (write.Manager == ClientSideApply.Manager) ClientSideApply.Record(merged, config);
         if (live is not null && managed.SameAs(before) && SameDocument(live, merged)) return (JsonObject)live.DeepClone();
-        managed.Put(self, wanted, Stamp(write));
+        managed.Put(self, wanted, live is not null && SameDocument(live, merged) ? before.TimeOf(self) : Stamp(write));
         Store(merged, managed.ToJson());
         return merged;
     }
@@ -141,7 +144,7 @@ public static class FieldManager
         var conflicts = managed.Managers.Where(m => m != self)
             .Select(m => (Manager: m, Set: managed[m]!.Intersect(disputed))).Where(c => !c.Set.IsEmpty).ToList();
         if (conflicts.Count > 0 && !force) throw ApplyConflicts.Error(conflicts);
-        managed.ForOthers(self, set => set.Except(changed).Except(comparison.Removed));
+        managed.ForOthers(self, set => set.Except(changed));
     }
 
     private static bool SameDocument(JsonObject live, JsonObject merged) => SameExcept("metadata", live, merged)

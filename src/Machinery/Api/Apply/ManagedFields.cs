@@ -41,6 +41,8 @@ internal sealed class ManagedFields
         else _rows[manager] = new Row(manager, set, time ?? _rows.GetValueOrDefault(manager)?.Time);
     }
 
+    public string? TimeOf(Manager manager) => _rows.GetValueOrDefault(manager)?.Time;
+
     public void Remove(Manager manager) => _rows.Remove(manager);
 
     /// <summary>Replaces every manager's set but one's.</summary>

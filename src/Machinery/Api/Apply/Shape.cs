@@ -24,7 +24,7 @@ internal readonly record struct Shape(SchemaNode? Node, bool IsRequired = false)
     {
         if (IsOpen) return this;
         if (Node?.Type == SchemaType.Map) return new Shape(Node.Element);
-        if (Node?.Find(name) is { } field) return new Shape(field.Node, field.Required);
+        if (Node?.Find(name) is { } field) return new Shape(field.Node, field.Required && field.Zero != Zero.Omitted);
         return Node?.PreservesUnknown == true ? new Shape(SchemaNode.Open) : default;
     }
 

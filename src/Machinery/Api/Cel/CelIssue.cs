@@ -24,6 +24,7 @@ public sealed record CelIssue(string Message, int Line, int Column, string Sourc
     /// <summary>The form in which errors of the language are known everywhere, with the line of the source and a mark below it.</summary>
     public override string ToString()
     {
+        if (Line == 1 && SourceLine.Length == 0) return $"ERROR: <input>:1:0: {Message}";
         var text = new StringBuilder(string.Create(CultureInfo.InvariantCulture, $"ERROR: <input>:{Line}:{Column + 1}: {Message}"));
         if (Line < 0 || SourceLine.Length > LongestSourceLine) return text.ToString();
         text.Append("\n | ").Append(SourceLine.Replace('\t', ' ')).Append("\n | ");

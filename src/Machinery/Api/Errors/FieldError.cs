@@ -3,6 +3,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Errors;
 
@@ -12,6 +13,9 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
     private const int LongestValue = 10_000;
 
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>Stands for a value that the message does not show.</summary>
+    public static object NoValue { get; } = new();
 
     public string Detail { get; init; } = Shorten(Detail);
 
@@ -25,12 +29,16 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
         }
     }
 
-    private bool ShowsValue =>
-        Type is not (FieldErrorType.Required or FieldErrorType.Forbidden or FieldErrorType.TooLong or FieldErrorType.InternalError);
+    private bool ShowsValue => !ReferenceEquals(Value, NoValue)
+        && Type is not (FieldErrorType.Required or FieldErrorType.Forbidden or FieldErrorType.TooLong or FieldErrorType.InternalError);
 
     public static FieldError Required(FieldPath path, string detail = "") => new(FieldErrorType.Required, path, "", detail);
 
     public static FieldError Invalid(FieldPath path, object? value, string detail) => new(FieldErrorType.Invalid, path, value, detail);
+
+    /// <summary>One error for each complaint that a rule of <see cref="NameRules"/> has returned.</summary>
+    public static IEnumerable<FieldError> OfRule(FieldPath path, object? value, string? complaints) =>
+        complaints?.Split(NameRules.Separator).Select(complaint => Invalid(path, value, complaint)) ?? [];
 
     public static FieldError TypeInvalid(FieldPath path, object? value, string detail) =>
         new(FieldErrorType.TypeInvalid, path, value, detail);
@@ -73,6 +81,8 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
         string s => Quote(Shorten(s)),
         bool b => b ? "true" : "false",
         JsonNode node => Shorten(node.ToJsonString(Plain)),
+        IntOrString { Text: null } number => Format(number.Int),
+        IEnumerable<string> texts => Shorten($"[{string.Join(',', texts.Select(Quote))}]"),
         Quantities.Quantity or IntOrString or Time or MicroTime => Quote(value.ToString() ?? ""),
         IFormattable number => number.ToString(null, CultureInfo.InvariantCulture),
         _ => Quote(value.ToString() ?? ""),

@@ -64,7 +64,8 @@ public sealed class FieldAttribute(int number = 0) : Attribute
 /// read and write objects in these terms, so an object has to mean the same after it has passed through one.</summary>
 public enum Zero
 {
-    /// <summary><see cref="Omitted"/> for optional strings, lists and maps; <see cref="Kept"/> for all other members.</summary>
+    /// <summary><see cref="Omitted"/> for optional strings, lists and maps; <see cref="Implied"/> for required integers and booleans, and
+    /// for the status of a kind; <see cref="Kept"/> for other members. A required string is written, but must not be empty.</summary>
     ByType,
 
     /// <summary>Zero and absence are the same, and the member is left out.</summary>
@@ -73,8 +74,11 @@ public enum Zero
     /// <summary>Zero and absence differ.</summary>
     Kept,
 
-    /// <summary>Zero and absence are the same, and the member is written. For objects, lists and integers.</summary>
+    /// <summary>Zero and absence are the same, and the member is written.</summary>
     Implied,
+
+    /// <summary>Zero and absence are the same, and the member is written as null. For times and lists.</summary>
+    Null,
 }
 
 /// <summary>The value that defaulting writes where the member is absent, as JSON (<c>"\"Always\""</c>, <c>"1"</c>).</summary>

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema.Yaml;
@@ -21,7 +22,7 @@ public static class BodyDecoder
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
         if (isYaml) body = FromYaml(body, kind);
         var (dataVersion, dataKind) = Peek(body);
-        CheckKind(dataVersion, dataKind, kind);
+        CheckKind(dataVersion, dataKind, kind, schema);
         return Finish(Read(body, schema, kind, dataVersion, dataKind), kind, validation, warn);
     }
 
@@ -105,10 +106,14 @@ public static class BodyDecoder
         return decoded.Object;
     }
 
-    private static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind)
+    private static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
     {
         var expected = kind.ApiVersion;
-        if (dataVersion.Length > 0 && dataVersion != expected)
+        var isOther = dataVersion.Length > 0 && dataVersion != expected;
+        if (isOther && !schema.IsStructural && BuiltInResources.ForKind(dataVersion, kind.Kind) is null)
+            throw ApiErrors.BadRequest(CannotHandle(kind.Kind, dataVersion[(dataVersion.IndexOf('/') + 1)..], kind.Kind,
+                $"no kind \"{kind.Kind}\" is registered for version \"{dataVersion}\" in scheme \"pkg/api/legacyscheme/scheme.go:30\""));
+        if (isOther)
             throw ApiErrors.BadRequest($"the API version in the data ({dataVersion}) does not match the expected API version ({expected})");
         if (dataKind.Length > 0 && dataKind != kind.Kind)
             throw ApiErrors.BadRequest(

@@ -97,7 +97,7 @@ public sealed class SchemaNode
     /// <summary>In the order of the declaration; empty unless <see cref="SchemaType.Object"/>.</summary>
     public IReadOnlyList<SchemaField> Fields => _content?.Fields ?? [];
 
-    /// <summary>The members that are <see cref="Zero.Implied"/>.</summary>
+    /// <summary>The members of a record that are written even if they have no value.</summary>
     internal SchemaField[] ImpliedFields => _content?.Implied ?? [];
 
     /// <summary>Of a list's elements or a map's values; null for other types.</summary>
@@ -138,7 +138,7 @@ public sealed class SchemaNode
 
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 
-        public SchemaField[] Implied => field ??= [.. Fields.Where(f => f.Zero == Zero.Implied)];
+        public SchemaField[] Implied => field ??= [.. Fields.Where(f => f.Zero is Zero.Implied or Zero.Null or Zero.ByType)];
 
         public SchemaNode? Element => _element ??= element?.Invoke();
 

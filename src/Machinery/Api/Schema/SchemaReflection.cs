@@ -68,7 +68,7 @@ internal static class SchemaReflection
             Number = field.Number,
             Inside = field.Inside,
             Required = field.Required,
-            Zero = field.Zero == Zero.ByType ? ZeroOf(node.Type, field.Required) : field.Zero,
+            Zero = field.Zero == Zero.ByType ? ZeroOf(property, node.Type, field.Required) : field.Zero,
             MergeKey = field.MergeKey,
             PatchMerges = strategy.Contains("merge"),
             PatchReplaces = strategy.Contains("replace"),
@@ -78,10 +78,13 @@ internal static class SchemaReflection
         };
     }
 
-    private static Zero ZeroOf(SchemaType type, bool required) => (type, required) switch
+    private static Zero ZeroOf(PropertyInfo property, SchemaType type, bool required) => (type, required) switch
     {
         (SchemaType.String or SchemaType.List or SchemaType.Map, false) => Zero.Omitted,
         (SchemaType.String, true) => Zero.ByType,
+        (SchemaType.Integer or SchemaType.Boolean, true) when !property.IsDefined(typeof(DefaultAttribute)) => Zero.Implied,
+        (SchemaType.Object, _) when property.Name == "Status" && property.DeclaringType!.IsDefined(typeof(ApiKindAttribute)) =>
+            Zero.Implied,
         _ => Zero.Kept,
     };
 

@@ -93,11 +93,12 @@ public static class SchemaValidator
         var value = obj[field.Name];
         if (value is null && !(field.Node.IsNullable && obj.ContainsKey(field.Name)))
         {
-            if (field.Required) errors.Add(FieldError.Required(path.Child(field.Name)));
+            if (field.Required && (field.Zero != Zero.Null || field.Node.Type != SchemaType.List))
+                errors.Add(FieldError.Required(path.Child(field.Name)));
             return;
         }
 
-        if (field.Zero != Zero.Kept && IsEmptyText(value, field.Node))
+        if (field.Zero is not (Zero.Kept or Zero.Implied) && IsEmptyText(value, field.Node))
         {
             // A required string must say something, except where it is free text beside a name ("value").
             if (field.Required && field.Name != "value") errors.Add(FieldError.Required(path.Child(field.Name)));

@@ -7,9 +7,18 @@ namespace MiniKube.Machinery.Api.Schema;
 /// a client that reads an object and writes it back would change it, which starts a rollout or is refused.</summary>
 public static class ZeroValues
 {
-    /// <summary>Removes omitted members and adds implied ones. The status is left as its writer sent it.</summary>
+    /// <summary>Removes omitted members and adds implied ones. Nothing is removed from the status, so that its writer finds
+    /// the counts that it has sent.</summary>
     /// <returns>Whether anything was changed.</returns>
-    public static bool Normalize(JsonObject document, SchemaNode schema) => !schema.IsStructural && Members(document, schema, "status");
+    public static bool Normalize(JsonObject document, SchemaNode schema) => !schema.IsStructural && Members(document, schema, omits: true);
+
+    /// <summary>A new document in which nothing is set.</summary>
+    public static JsonObject Empty(SchemaNode schema)
+    {
+        JsonObject document = [];
+        Normalize(document, schema);
+        return document;
+    }
 
     /// <summary>Whether the member is to be left out if it has this value.</summary>
     public static bool IsOmitted(JsonNode? value, SchemaField field) => field.Zero == Zero.Omitted && value switch
@@ -25,34 +34,36 @@ public static class ZeroValues
         _ => false,
     };
 
-    private static bool Members(JsonObject obj, SchemaNode schema, string? skipped = null)
+    private static bool Members(JsonObject obj, SchemaNode schema, bool omits)
     {
         var changed = false;
         foreach (var field in schema.ImpliedFields)
         {
-            if (obj[field.Name] is not null) continue;
-            obj[field.Name] = DecodeScalars.Zero(field.Node);
+            var isThere = obj.TryGetPropertyValue(field.Name, out var value);
+            if (field.Zero == Zero.Null ? isThere && value is not JsonArray { Count: 0 } : value is not null) continue;
+            obj[field.Name] = field.Zero == Zero.Null ? null : DecodeScalars.Zero(field.Node);
             changed = true;
         }
 
         for (var i = obj.Count - 1; i >= 0; i--)
         {
             var (name, value) = obj.GetAt(i);
-            if (name == skipped || schema.Find(name) is not { } field) continue;
-            var omitted = IsOmitted(value, field);
+            if (schema.Find(name) is not { } field) continue;
+            var omitted = omits && IsOmitted(value, field);
             if (omitted) obj.RemoveAt(i);
-            changed |= omitted || Below(value, field.Node);
+            changed |= omitted || Below(value, field.Node, omits && (schema.Kind is null || name != "status"));
         }
 
         return changed;
     }
 
-    private static bool Below(JsonNode? value, SchemaNode schema)
+    private static bool Below(JsonNode? value, SchemaNode schema, bool omits)
     {
-        if (value is JsonObject obj && schema.Type == SchemaType.Object) return Members(obj, schema);
+        if (value is JsonObject obj && schema.Type == SchemaType.Object) return Members(obj, schema, omits);
         if (schema.Element is not { IsContainer: true } element) return false;
         var changed = false;
-        foreach (var item in value as JsonArray ?? (value as JsonObject)?.Select(m => m.Value) ?? []) changed |= Below(item, element);
+        foreach (var item in value as JsonArray ?? (value as JsonObject)?.Select(m => m.Value) ?? [])
+            changed |= Below(item, element, omits);
         return changed;
     }
 }

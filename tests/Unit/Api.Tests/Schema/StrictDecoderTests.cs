@@ -81,8 +81,11 @@ public class StrictDecoderTests
     public void A_body_of_another_version_or_kind_is_refused()
     {
         Assert.Equal(
-            "the API version in the data (v1) does not match the expected API version (apps/v1)",
-            Refused("""{"apiVersion":"v1","kind":"Deployment"}""", Deployments));
+            "the API version in the data (events.k8s.io/v1) does not match the expected API version (v1)",
+            Refused("""{"apiVersion":"events.k8s.io/v1","kind":"Event"}""", SchemaRegistry.For<Machinery.Api.Types.Core.Event>()));
+        Assert.StartsWith(
+            "Deployment in version \"v1\" cannot be handled as a Deployment: no kind \"Deployment\" is registered for version \"v1\"",
+            Refused("""{"apiVersion":"v1","kind":"Deployment"}""", Deployments), StringComparison.Ordinal);
         Assert.StartsWith("Service in version \"v1\" cannot be handled as a Pod: ",
             Refused("""{"apiVersion":"v1","kind":"Service"}""", Pods), StringComparison.Ordinal);
     }

@@ -60,7 +60,7 @@ public sealed class DefinitionRulesTests
 
         string errors = await Strategies.CreateErrorsAsync(Context, definition);
 
-        Assert.Equal(scenario.Expected, errors.Replace("spec.versions[0].schema.openAPIV3Schema.properties[spec]", "~", StringComparison.Ordinal));
+        Assert.Equal(scenario.Expected, errors.Replace("spec.validation.openAPIV3Schema.properties[spec]", "~", StringComparison.Ordinal));
     }
 
     [Theory]

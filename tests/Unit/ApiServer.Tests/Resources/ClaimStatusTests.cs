@@ -17,7 +17,7 @@ public sealed class ClaimStatusTests
     [InlineData($"{Allocation},{Report}", Report, "")]
     [InlineData("", Report, "status.devices[0]: Invalid value: \"example.com/p/gpu-0\": must be an allocated device in the claim")]
     [InlineData("", Reserved, "status.reservedFor: Forbidden: may not be specified when `allocated` is not set")]
-    [InlineData(Allocation, """ "allocation":{} """, "status.allocation: Invalid value: {}: field is immutable")]
+    [InlineData(Allocation, """ "allocation":{} """, "status.allocation: Invalid value: {\"devices\":{}}: field is immutable")]
     [InlineData(Allocation, $$"""{{Allocation}},"reservedFor":[{"resource":"pods","name":"p"}]""",
         "status.reservedFor[0].uid: Required value")]
     [InlineData("", $$""" "allocation":{"devices":{"results":[{"request":"r","adminAccess":true,{{Gpu}}}]} } """,

@@ -26,7 +26,8 @@ public sealed class DefaultsTests
 
         JsonObject stored = await Strategies.CreateAsync(Strategies.Context(scenario.Resource), scenario.Decode());
 
-        Assert.Equal(Text(expected), Text(stored));
+        // Decoding drops members that are null, so both are decoded.
+        Assert.Equal(Text(expected), Text(BodyDecoder.Decode(stored, scenario.Resource.Schema, FieldValidation.Strict)));
     }
 
     [Theory]

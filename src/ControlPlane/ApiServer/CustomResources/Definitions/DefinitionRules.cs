@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -20,7 +22,7 @@ internal static class DefinitionRules
         if (definition.Spec is not { Names: { } names } spec)
             return; // missing members are reported by the schema
         string name = $"{names.Plural}.{spec.Group}";
-        if (definition.Metadata?.Name != name)
+        if (definition.Name.Length > 0 && definition.Name != name)
             errors.Invalid(FieldPath.Of("metadata", "name"), definition.Metadata?.Name, "must be spec.names.plural+\".\"+spec.group");
         CheckGroup(definition, spec.Group, errors);
         if (spec.Scope is not ("" or "Cluster" or "Namespaced"))
@@ -66,8 +68,10 @@ internal static class DefinitionRules
     private static void CheckNames(CustomResourceDefinitionNames names, FieldErrors errors)
     {
         Label(Names.Child("plural"), names.Plural, errors);
+        errors.RequireText(Names.Child("singular"), names.Singular);
         Label(Names.Child("singular"), names.Singular, errors);
         MixedCase(Names.Child("kind"), names.Kind, errors);
+        errors.RequireText(Names.Child("listKind"), names.ListKind);
         MixedCase(Names.Child("listKind"), names.ListKind, errors);
         if (names.Kind.Length > 0 && names.Kind == names.ListKind)
             errors.Invalid(Names.Child("listKind"), names.ListKind, "kind and listKind may not be the same");
@@ -86,8 +90,14 @@ internal static class DefinitionRules
             errors.Invalid(Versions, Text(spec), "must contain unique version names");
         if (spec.Versions.Count(v => v.Storage) != 1)
             errors.Invalid(Versions, Text(spec), "must have exactly one version marked as storage version");
+        JsonNode?[] documents = spec.Versions.Count > 1 ? [.. spec.Versions.Select(JsonEquality.ToNode)] : [];
+        Dictionary<string, bool> same = new(StringComparer.Ordinal);
         for (int i = 0; i < spec.Versions.Count; i++)
-            VersionRules.Check(spec.Versions[i], Versions.Index(i), errors);
+            VersionRules.Check(spec.Versions[i], Versions.Index(i), IsSame, errors);
+
+        bool IsSame(string member) => same.TryGetValue(member, out bool known)
+            ? known
+            : same[member] = documents.All(version => JsonNode.DeepEquals(version![member], documents[0]![member]));
     }
 
     private static void CheckStoredVersions(CustomResourceDefinition definition, FieldErrors errors)

@@ -38,8 +38,8 @@ internal sealed class SchemaRules(FieldErrors errors)
 
     private void Check(JSONSchemaProps schema, FieldPath path, Place place)
     {
-        _keywords.Check(schema, path);
         CheckType(schema, path, place);
+        _keywords.Check(schema, path);
         CheckEmbedded(schema, path);
         if (place == Place.Root || schema.EmbeddedResource == true)
             CheckObjectMembers(schema, path, place);

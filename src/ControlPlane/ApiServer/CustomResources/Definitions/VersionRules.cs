@@ -24,23 +24,25 @@ internal static class VersionRules
     private static readonly string[] ColumnTypes = ["boolean", "date", "integer", "number", "string"];
     private static readonly string[] ColumnFormats = ["byte", "date", "date-time", "double", "float", "int32", "int64", "password"];
 
-    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)
+    /// <param name="isSame">Whether all versions agree on a member. Kubernetes then reports it as a member of the spec.</param>
+    public static void Check(CustomResourceDefinitionVersion version, FieldPath path, Func<string, bool> isSame, FieldErrors errors)
     {
-        if (version.Name.Length > 0)
-            errors.Rule(path.Child("name"), version.Name, NameRules.Dns1035Label(version.Name));
+        errors.Rule(path.Child("name"), version.Name, NameRules.Dns1035Label(version.Name));
         CheckWarning(version, path.Child("deprecationWarning"), errors);
-        CheckScale(version.Subresources?.Scale, path.Child("subresources").Child("scale"), errors);
+        CheckScale(version.Subresources?.Scale, At("subresources").Child("scale"), errors);
         IReadOnlyList<CustomResourceColumnDefinition> columns = version.AdditionalPrinterColumns ?? [];
         if (columns.Count > MostColumns)
-            errors.Add(FieldError.TooMany(path.Child("additionalPrinterColumns"), columns.Count, MostColumns));
+            errors.Add(FieldError.TooMany(At("additionalPrinterColumns"), columns.Count, MostColumns));
         for (int i = 0; i < columns.Count; i++)
-            CheckColumn(columns[i], path.Child("additionalPrinterColumns").Index(i), errors);
-        FieldPath schema = path.Child("schema").Child("openAPIV3Schema");
+            CheckColumn(columns[i], At("additionalPrinterColumns").Index(i), errors);
+        FieldPath schema = (isSame("schema") ? FieldPath.Of("spec", "validation") : path.Child("schema")).Child("openAPIV3Schema");
         if (version.Schema?.OpenAPIV3Schema is not { } root)
-            errors.Required(schema, "schemas are required");
+            errors.Required(path.Child("schema").Child("openAPIV3Schema"));
         else
             CheckSchema(root, schema, hasStatus: version.Subresources?.Status is not null, errors);
-        CheckSelectable(version, path.Child("selectableFields"), errors);
+        CheckSelectable(version, At("selectableFields"), errors);
+
+        FieldPath At(string member) => (isSame(member) ? FieldPath.Of("spec") : path).Child(member);
     }
 
     private static void CheckSchema(JSONSchemaProps schema, FieldPath path, bool hasStatus, FieldErrors errors)
@@ -85,8 +87,8 @@ internal static class VersionRules
     private static void CheckScalePath(string text, FieldPath path, string complaint, FieldErrors errors, params string[] under)
     {
         if (text.Length == 0)
-            return; // reported by the schema
-        if (SimplePathComplaint(text) is { } malformed)
+            errors.Required(path);
+        else if (SimplePathComplaint(text) is { } malformed)
             errors.Invalid(path, text, malformed);
         else if (!Array.Exists(under, u => text.StartsWith(u, StringComparison.Ordinal)))
             errors.Invalid(path, text, complaint);
@@ -94,12 +96,14 @@ internal static class VersionRules
 
     private static void CheckColumn(CustomResourceColumnDefinition column, FieldPath path, FieldErrors errors)
     {
+        errors.RequireText(path.Child("name"), column.Name);
+        errors.RequireText(path.Child("type"), column.Type, $"must be one of {string.Join(',', ColumnTypes)}");
         if (column.Type.Length > 0 && !ColumnTypes.Contains(column.Type))
             errors.Invalid(path.Child("type"), column.Type, $"must be one of {string.Join(',', ColumnTypes)}");
         if (column.Format is { Length: > 0 } format && !ColumnFormats.Contains(format))
             errors.Invalid(path.Child("format"), format, $"must be one of {string.Join(',', ColumnFormats)}");
-        if (column.JsonPath.Length > 0)
-            errors.Rule(path.Child("jsonPath"), column.JsonPath, PathComplaint(column.JsonPath));
+        errors.RequireText(path.Child("JSONPath"), column.JsonPath);
+        errors.IfSet(path.Child("JSONPath"), column.JsonPath, PathComplaint);
     }
 
     private static void CheckSelectable(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)
@@ -113,8 +117,8 @@ internal static class VersionRules
             FieldPath at = path.Index(i).Child("jsonPath");
             string text = fields[i].JsonPath;
             if (text.Length == 0)
-                continue; // reported by the schema
-            if (SimplePathComplaint(text) is { } malformed)
+                errors.Required(at);
+            else if (SimplePathComplaint(text) is { } malformed)
                 errors.Invalid(at, text, malformed);
             else if (text.StartsWith(".metadata.", StringComparison.Ordinal) || text == ".metadata")
                 errors.Invalid(at, text, "must not point to fields in metadata");

@@ -29,6 +29,8 @@ internal sealed class RuleCompiler(CelType self)
     {
         int before = errors.Count;
         CheckTexts(rule, path, errors);
+        if (string.IsNullOrWhiteSpace(rule.Rule))
+            return null;
         var (environment, compilation) = (_plain, _plain.Compile(rule.Rule));
         if (!compilation.IsSuccess)
         {
@@ -68,7 +70,7 @@ internal sealed class RuleCompiler(CelType self)
             errors.Add(FieldError.NotSupported(path.Child("reason"), reason, Reasons));
         if (rule.FieldPath is { } field
             && !(field.Length > 1 && field[0] is '.' or '[' && RulePath.Parse(FieldPath.Root, field) is not null))
-            errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "fieldPath must be a valid path"));
+            errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "must be a valid path"));
     }
 
     private static CelProgram? Check(CelCompilation compilation, CelType wanted, string name, FieldPath path, string text,

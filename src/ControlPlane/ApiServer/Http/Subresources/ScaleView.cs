@@ -67,7 +67,7 @@ public static class ScaleView
             terms.Add($"{key}={(string?)value}");
         foreach (JsonNode? e in selector["matchExpressions"] as JsonArray ?? [])
             terms.Add(Expression(e!));
-        return string.Join(',', terms.Order(StringComparer.Ordinal));
+        return string.Join(',', terms.OrderBy(term => term.TrimStart('!').Split('=', ' ')[0], StringComparer.Ordinal));
     }
 
     private static string Expression(JsonNode expression)

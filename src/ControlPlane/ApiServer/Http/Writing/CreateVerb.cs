@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -25,6 +26,7 @@ public sealed class CreateVerb(ObjectRegistry registry, IAdmissionGate admission
     private async ValueTask<ApiObject> AnswerAsync(ApiRequest request, ApiObject obj)
     {
         DocumentRules.Default(request.Resource, obj);
+        FieldManager.Store(obj.Edit(), registry.Fields.Owners(request.Context, obj, null));
         IReadOnlyList<FieldError> errors = SchemaValidator.Validate(obj.Document, request.Resource.Schema);
         if (errors.Count > 0)
             throw ApiErrors.Invalid(new(request.Resource.Group, request.Resource.Kind), "", errors);

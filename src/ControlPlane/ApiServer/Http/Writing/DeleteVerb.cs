@@ -21,10 +21,11 @@ public sealed class DeleteVerb(ObjectRegistry registry, IAdmissionGate admission
 
     private static bool AnswersWithObject(ApiRequest request) =>
         request.Resource is
-        {
-            Group: "", Resource: "pods" or "services" or "serviceaccounts" or "persistentvolumeclaims"
+    {
+        Group: "", Resource: "pods" or "services" or "serviceaccounts" or "persistentvolumeclaims"
             or "persistentvolumes" or "resourcequotas" or "podtemplates"
-        };
+    }
+                or { Group: "resource.k8s.io" } or { Group: "storage.k8s.io", Resource: not "csistoragecapacities" };
 
     private static ApiObject Success(ApiRequest request, ApiObject obj)
     {

@@ -53,6 +53,8 @@ public static class ObjectBody
                 : "the namespace of the provided object does not match the namespace sent on the request");
         if (request.Resource.Namespaced)
             metadata.Namespace = request.Context.Namespace;
+        else if (ns.Length > 0)
+            metadata.Remove("namespace");
         if (!named)
             return;
         string name = metadata.Name;

@@ -29,12 +29,13 @@ internal static class MatchRules
     }
 
     /// <summary>Names in a list have to be there, valid and different.</summary>
-    public static void CheckNames(IEnumerable<string>? names, FieldPath at, string member, Func<string, string?> rule, FieldErrors errors)
+    public static void CheckNames(IEnumerable<string>? names, FieldPath at, string member, Func<string, string?> rule, FieldErrors errors,
+        string missing = "")
     {
         var known = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (name, i) in (names ?? []).Select((n, i) => (n, i)))
         {
-            if (name.Length == 0) errors.Required(at.Index(i).Child(member));
+            if (name.Length == 0) errors.Required(at.Index(i).Child(member), missing);
             else errors.Rule(at.Index(i).Child(member), name, rule(name));
             if (!known.Add(name)) errors.Duplicate(at.Index(i).Child(member), name);
         }
@@ -57,9 +58,6 @@ internal static class MatchRules
             if (rule.ResourceNames.Take(i).Contains(name)) errors.Duplicate(at.Child("resourceNames").Index(i), name);
         }
 
-        Wildcard(rule.ApiGroups, at.Child("apiGroups"), errors);
-        Wildcard(rule.ApiVersions, at.Child("apiVersions"), errors);
-        for (var i = 0; i < rule.ApiVersions?.Count; i++) errors.RequireText(at.Child("apiVersions").Index(i), rule.ApiVersions[i]);
         Wildcard(rule.Operations, at.Child("operations"), errors);
         for (var i = 0; i < rule.Operations?.Count; i++)
         {
@@ -67,6 +65,9 @@ internal static class MatchRules
                 errors.NotSupported(at.Child("operations").Index(i), rule.Operations[i], Operations);
         }
 
+        Wildcard(rule.ApiGroups, at.Child("apiGroups"), errors);
+        Wildcard(rule.ApiVersions, at.Child("apiVersions"), errors);
+        for (var i = 0; i < rule.ApiVersions?.Count; i++) errors.RequireText(at.Child("apiVersions").Index(i), rule.ApiVersions[i]);
         if (rule.Resources is not { Count: > 0 }) errors.Required(at.Child("resources"));
         for (var i = 0; i < rule.Resources?.Count; i++) errors.RequireText(at.Child("resources").Index(i), rule.Resources[i]);
         if (rule.Scope is { } scope && !Scopes.Contains(scope)) errors.NotSupported(at.Child("scope"), scope, Scopes);

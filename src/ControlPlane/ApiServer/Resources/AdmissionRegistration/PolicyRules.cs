@@ -28,7 +28,7 @@ internal static class PolicyRules
         if (spec.MatchConstraints is { ResourceRules: not { Count: > 0 } }) errors.Required(matches.Child("resourceRules"));
         MatchRules.CheckConditionNames(spec.MatchConditions, Spec.Child("matchConditions"), errors);
         MatchRules.CheckNames(spec.Variables?.Select(v => v.Name), Spec.Child("variables"), "name",
-            name => FieldNames.Escape(name) == name ? null : "name is not a valid CEL identifier", errors);
+            name => FieldNames.Escape(name) == name ? null : "must be a valid CEL identifier", errors, "name is not specified");
     }
 
     /// <summary>Expressions have to be there, and to compile.</summary>
@@ -37,7 +37,7 @@ internal static class PolicyRules
         foreach (var expression in new CompiledPolicy(spec).All)
         {
             var at = PathOf(expression.Field);
-            if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at);
+            if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at, $"{expression.Field.Split('.')[^1]} is not specified");
             else if (expression.Error is { } error) errors.Invalid(at, expression.Text, error);
         }
     }

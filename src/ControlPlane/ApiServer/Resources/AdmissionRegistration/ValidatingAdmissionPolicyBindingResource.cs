@@ -24,6 +24,8 @@ public sealed class ValidatingAdmissionPolicyBindingStrategy : TypedStrategy<Val
 
     public override bool TracksGeneration => true;
 
+    public override bool AllowUnconditionalUpdate => false;
+
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
         c.Services.GetService<Auditor>() is null
         && obj.As<ValidatingAdmissionPolicyBinding>().Spec?.ValidationActions.Contains("Audit") == true

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
@@ -30,6 +31,8 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
 
     public override bool TracksGeneration => true;
 
+    public override bool AllowUnconditionalUpdate => false;
+
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         base.PrepareForUpdate(c, obj, old);
@@ -54,7 +57,8 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
             errors.Required(Spec.Child("auditAnnotations"), Neither);
         }
 
-        MatchRules.CheckNames(spec.AuditAnnotations?.Select(a => a.Key), Spec.Child("auditAnnotations"), "key", NameRules.QualifiedName, errors);
+        MatchRules.CheckNames(spec.AuditAnnotations?.Select(a => a.Key), Spec.Child("auditAnnotations"), "key",
+            key => obj.Name.Length == 0 ? "requires metadata.name be non-empty" : NameRules.QualifiedName(key), errors);
         if (spec.AuditAnnotations?.Count > MostAnnotations)
             errors.Invalid(Spec.Child("auditAnnotations"), spec.AuditAnnotations.Count,
                 $"must not have more than {MostAnnotations} auditAnnotations");

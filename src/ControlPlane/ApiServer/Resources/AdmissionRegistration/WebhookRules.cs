@@ -28,7 +28,7 @@ internal static class WebhookRules
     {
         CheckName(webhook.Name, at.Child("name"), errors);
         for (var i = 0; i < webhook.Rules?.Count; i++) MatchRules.Check(webhook.Rules[i], at.Child("rules").Index(i), errors);
-        if (webhook.SideEffects is not { Length: > 0 } effects)
+        if (webhook.SideEffects is not { } effects)
             errors.Required(at.Child("sideEffects"), $"must specify one of {string.Join(", ", SideEffects)}");
         else if (!SideEffects.Contains(effects)) errors.NotSupported(at.Child("sideEffects"), effects, SideEffects);
         if (webhook.TimeoutSeconds is < 1 or > LongestTimeoutSeconds)

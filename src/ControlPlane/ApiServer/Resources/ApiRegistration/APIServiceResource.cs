@@ -30,6 +30,8 @@ public sealed class APIServiceStrategy : TypedStrategy<APIService>
 
     private static FieldPath Service => Spec.Child("service");
 
+    public override bool AllowUnconditionalUpdate => false;
+
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
 
     protected override APIService PrepareForCreate(RequestContext c, APIService obj)
@@ -42,10 +44,10 @@ public sealed class APIServiceStrategy : TypedStrategy<APIService>
     {
         APIServiceSpec spec = obj.Spec ?? new APIServiceSpec();
         (string group, string version) = (spec.Group ?? "", spec.Version ?? "");
-        if (obj.Name != $"{version}.{group}")
+        if (obj.Name.Length > 0 && obj.Name != $"{version}.{group}")
             errors.Invalid(FieldPath.Of("metadata", "name"), obj.Name, $"must be `spec.version+\".\"+spec.group`: \"{version}.{group}\"");
         if (group.Length == 0 && version != "v1")
-            errors.Required(Spec.Child("group"), "only v1 may have an empty group");
+            errors.Required(Spec.Child("group"), "only v1 may have an empty group and it better be legacy kube");
         if (group.Length > 0)
             errors.Rule(Spec.Child("group"), group, NameRules.Dns1123Subdomain(group));
         errors.Rule(Spec.Child("version"), version, NameRules.Dns1035Label(version));

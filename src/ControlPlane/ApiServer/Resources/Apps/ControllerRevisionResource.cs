@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -23,12 +24,14 @@ public sealed class ControllerRevisionStrategy : TypedStrategy<ControllerRevisio
         errors.NonNegative(FieldPath.Of("revision"), obj.Revision);
         if (obj.Data is null)
             errors.Required(FieldPath.Of("data"), "data is mandatory");
+        else if (obj.Data.Value.ValueKind != JsonValueKind.Object)
+            errors.Required(FieldPath.Of("data"), "data must be a valid JSON object");
     }
 
     protected override void ValidateUpdate(RequestContext c, ControllerRevision obj, ControllerRevision old, FieldErrors errors)
     {
         Validate(c, obj, errors);
         if (!JsonEquality.Same(obj with { Metadata = null, Revision = 0 }, old with { Metadata = null, Revision = 0 }))
-            errors.Invalid(FieldPath.Of("data"), "", FieldErrors.Immutable);
+            errors.Invalid(FieldPath.Of("data"), JsonEquality.ToNode(obj)!["data"], FieldErrors.Immutable);
     }
 }

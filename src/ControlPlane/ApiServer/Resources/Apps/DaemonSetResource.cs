@@ -1,9 +1,11 @@
+using System.Globalization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -22,6 +24,9 @@ public static class DaemonSetResource
 /// <summary>Daemon sets update one node at a time by default. The selector is immutable.</summary>
 public sealed class DaemonSetStrategy : DefaultingStrategy<DaemonSet>
 {
+    /// <summary>Counts the changes of the template. Older clients read it.</summary>
+    private const string TemplateGeneration = "deprecated.daemonset.template.generation";
+
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
@@ -30,8 +35,19 @@ public sealed class DaemonSetStrategy : DefaultingStrategy<DaemonSet>
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         WorkloadRules.StatusCounts(obj);
 
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForUpdate(c, obj, old);
+        (DaemonSet now, DaemonSet was) = (obj.As<DaemonSet>(), old.As<DaemonSet>());
+        obj.Set(WithGeneration(now, GenerationOf(was) + (JsonEquality.Same(now.Spec?.Template, was.Spec?.Template) ? 0 : 1)));
+    }
+
+    protected override DaemonSet PrepareForCreate(RequestContext c, DaemonSet obj) => WithGeneration(obj, Math.Max(GenerationOf(obj), 1));
+
     protected override DaemonSet Default(DaemonSet obj)
     {
+        if (!obj.Annotations.ContainsKey(TemplateGeneration))
+            obj = WithGeneration(obj, 0);
         if (obj.Spec is not { } spec)
             return obj;
         PodTemplateSpec? template = PodDefaults.OfTemplate(spec.Template);
@@ -56,8 +72,20 @@ public sealed class DaemonSetStrategy : DefaultingStrategy<DaemonSet>
 
     protected override void ValidateUpdate(RequestContext c, DaemonSet obj, DaemonSet old, FieldErrors errors)
     {
-        Validate(c, obj, errors);
         errors.SameJson(Spec.Child("selector"), obj.Spec?.Selector, old.Spec?.Selector);
+        Validate(c, obj, errors);
+    }
+
+    private static long GenerationOf(DaemonSet set) =>
+        long.TryParse(set.Annotations.GetValueOrDefault(TemplateGeneration), CultureInfo.InvariantCulture, out long number) ? number : 0;
+
+    private static DaemonSet WithGeneration(DaemonSet set, long generation)
+    {
+        var annotations = new Dictionary<string, string>(set.Annotations, StringComparer.Ordinal)
+        {
+            [TemplateGeneration] = generation.ToString(CultureInfo.InvariantCulture),
+        };
+        return set with { Metadata = (set.Metadata ?? new ObjectMeta()) with { Annotations = annotations } };
     }
 
     private static void CheckRolling(RollingUpdateDaemonSet rolling, FieldPath path, FieldErrors errors)

@@ -28,10 +28,10 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.As<Deployment>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.Metadata.Name, obj.As<Deployment>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        WorkloadRules.ReplicaCounts(obj, "updatedReplicas", "readyReplicas", "availableReplicas");
 
     /// <summary>Annotations are copied to the replica set, so a change of them is a new generation too.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)

@@ -26,10 +26,10 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.As<ReplicaSet>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.Metadata.Name, obj.As<ReplicaSet>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        WorkloadRules.ReplicaCounts(obj, "fullyLabeledReplicas", "readyReplicas", "availableReplicas");
 
     public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
 
@@ -47,7 +47,8 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
             return;
         }
         WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, null, errors);
-        WorkloadRules.SelectorAndTemplate(spec.Selector, spec.Template, "replicaset", errors);
+        // Kubernetes says "deployment" here, too.
+        WorkloadRules.SelectorAndTemplate(spec.Selector, spec.Template, "deployment", errors);
         WorkloadRules.RunsForever(spec.Template, "ReplicaSet", errors);
         if (spec.Template is null && spec.Replicas > 0)
             errors.Required(Spec.Child("template"));

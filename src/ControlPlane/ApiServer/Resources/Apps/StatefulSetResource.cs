@@ -40,7 +40,10 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         PodWarnings.Of(obj.As<StatefulSet>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        WorkloadRules.ReplicaCounts(obj, "readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas");
+
+    /// <summary>The name becomes part of host names.</summary>
+    public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
 
     protected override StatefulSet Default(StatefulSet obj)
     {
@@ -79,11 +82,17 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         for (int i = 0; i < (spec.VolumeClaimTemplates?.Count ?? 0); i++)
             ClaimRules.Check(spec.VolumeClaimTemplates![i].Spec ?? new PersistentVolumeClaimSpec(),
                 Spec.Child("volumeClaimTemplates").Index(i).Child("spec"), errors);
-        errors.Each(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates, MaxClaimTemplates,
-            (at, claim) => errors.RequireText(at.Child("metadata").Child("name"), claim.Name));
+        if (spec.VolumeClaimTemplates?.Count > MaxClaimTemplates)
+            errors.Add(FieldError.TooMany(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates.Count, MaxClaimTemplates));
+        if (spec.VolumeClaimTemplates?.Any(claim => claim.Name.Length == 0) == true)
+        {
+            FieldPath volume = FieldPath.Of("spec", "template", "spec", "volumes").Index(0);
+            errors.Required(volume.Child("persistentVolumeClaim").Child("claimName"));
+            errors.Required(volume.Child("name"));
+        }
         FieldPath rolling = Spec.Child("updateStrategy").Child("rollingUpdate");
         if (spec.UpdateStrategy is { Type: "OnDelete", RollingUpdate: not null } strategy)
-            errors.Invalid(rolling, JsonEquality.ToNode(strategy.RollingUpdate), "only allowed for updateStrategy 'RollingUpdate'");
+            errors.Invalid(rolling, InternalValue.Of(strategy.RollingUpdate), "only allowed for updateStrategy 'RollingUpdate'");
         errors.NonNegative(rolling.Child("partition"), spec.UpdateStrategy?.RollingUpdate?.Partition);
         WorkloadRules.NumberOrPercent(spec.UpdateStrategy?.RollingUpdate?.MaxUnavailable, rolling.Child("maxUnavailable"), errors);
         WorkloadRules.AtMostAll(spec.UpdateStrategy?.RollingUpdate?.MaxUnavailable, rolling.Child("maxUnavailable"), errors);

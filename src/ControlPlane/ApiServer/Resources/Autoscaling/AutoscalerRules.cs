@@ -39,7 +39,9 @@ internal static class AutoscalerRules
     {
         if (rules is null)
             return;
-        errors.NonNegative(path.Child("stabilizationWindowSeconds"), rules.StabilizationWindowSeconds);
+        if (rules.StabilizationWindowSeconds < 0)
+            errors.Invalid(path.Child("stabilizationWindowSeconds"), rules.StabilizationWindowSeconds,
+                "must be greater than or equal to zero");
         if (rules.StabilizationWindowSeconds > LongestWindow)
             errors.Invalid(path.Child("stabilizationWindowSeconds"), rules.StabilizationWindowSeconds,
                 $"must be less than or equal to {LongestWindow}");

@@ -1,4 +1,6 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
@@ -34,8 +36,6 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
     /// </summary>
     private const int MostMetrics = 100;
 
-    public override bool TracksGeneration => true;
-
     protected override HorizontalPodAutoscaler Default(HorizontalPodAutoscaler obj)
     {
         if (obj.Spec is not { } spec)
@@ -49,6 +49,9 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
         };
         return obj with { Spec = spec with { Metrics = metrics, Behavior = behavior } };
     }
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
 
     protected override void Validate(RequestContext c, HorizontalPodAutoscaler obj, FieldErrors errors) => Check(obj, errors);
 
@@ -92,8 +95,6 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
 
 public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<HorizontalPodAutoscalerV1>
 {
-    public override bool TracksGeneration => true;
-
     /// <summary>Annotations contain what v1 has no members for, so the rules are those of v2.</summary>
     protected override void Validate(RequestContext c, HorizontalPodAutoscalerV1 obj, FieldErrors errors)
     {

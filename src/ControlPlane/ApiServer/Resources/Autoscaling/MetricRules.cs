@@ -12,91 +12,87 @@ internal static class MetricRules
     public static void Check(MetricSpec metric, FieldPath path, FieldErrors errors)
     {
         errors.RequireText(path.Child("type"), metric.Type, "must specify a metric source type");
-        if (metric.Type.Length > 0 && !Types.Contains(metric.Type))
+        if (!Types.Contains(metric.Type))
             errors.NotSupported(path.Child("type"), metric.Type, Types);
         (string Type, string Member, object? Value)[] sources =
         [
             ("Object", "object", metric.Object), ("External", "external", metric.External), ("Pods", "pods", metric.Pods),
             ("Resource", "resource", metric.Resource), ("ContainerResource", "containerResource", metric.ContainerResource),
         ];
-        foreach ((string type, string member, object? value) in sources)
-        {
-            if (type == metric.Type && value is null)
-                errors.Required(path.Child(member), "must populate information for the given metric source");
-            if (type != metric.Type && value is not null)
-                errors.Forbidden(path.Child(member), "must populate the given metric source only");
-        }
-        CheckSources(metric, path, errors);
+        var given = sources.Where(s => s.Value is not null).ToList();
+        if (given.Count > 0)
+            CheckSource(given[0].Value, path.Child(given[0].Member), errors);
+        foreach ((_, string member, _) in sources.Where(s => s.Type == metric.Type && s.Value is null))
+            errors.Required(path.Child(member), "must populate information for the given metric source");
+        foreach ((_, string member, _) in given.Where(s => given.Count > 1 && s.Type != metric.Type))
+            errors.Forbidden(path.Child(member), "must populate the given metric source only");
     }
 
-    private static void CheckSources(MetricSpec metric, FieldPath path, FieldErrors errors)
+    private static void CheckSource(object? source, FieldPath path, FieldErrors errors)
     {
-        if (metric.Resource is { } resource)
+        FieldPath target = path.Child("target");
+        switch (source)
         {
-            errors.RequireText(path.Child("resource").Child("name"), resource.Name, "must specify a resource name");
-            CheckTarget(resource.Target, path.Child("resource").Child("target"), errors, "AverageValue", "Utilization");
-        }
-        if (metric.ContainerResource is { } container)
-        {
-            errors.RequireText(path.Child("containerResource").Child("name"), container.Name, "must specify a resource name");
-            errors.RequireText(path.Child("containerResource").Child("container"), container.Container, "must specify a container");
-            CheckTarget(container.Target, path.Child("containerResource").Child("target"), errors, "AverageValue", "Utilization");
-        }
-        if (metric.Pods is { } pods)
-        {
-            CheckIdentifier(pods.Metric, path.Child("pods").Child("metric"), errors);
-            CheckTarget(pods.Target, path.Child("pods").Child("target"), errors, "AverageValue");
-        }
-        if (metric.Object is { } of)
-        {
-            // Any object can have a metric, also one of the core group.
-            AutoscalerRules.CheckTarget(of.DescribedObject is { } described ? described with { ApiVersion = "any/v1" } : null,
-                path.Child("object").Child("describedObject"), errors);
-            CheckIdentifier(of.Metric, path.Child("object").Child("metric"), errors);
-            CheckTarget(of.Target, path.Child("object").Child("target"), errors, "AverageValue", "Value");
-        }
-        if (metric.External is { } external)
-        {
-            CheckIdentifier(external.Metric, path.Child("external").Child("metric"), errors);
-            CheckTarget(external.Target, path.Child("external").Child("target"), errors, "AverageValue", "Value");
+            case ResourceMetricSource resource:
+                errors.RequireText(path.Child("name"), resource.Name, "must specify a resource name");
+                CheckResourceTarget(resource.Target, target, errors);
+                break;
+            case ContainerResourceMetricSource container:
+                errors.RequireText(path.Child("name"), container.Name, "must specify a resource name");
+                errors.RequireText(path.Child("container"), container.Container, "must specify a container");
+                CheckResourceTarget(container.Target, target, errors);
+                break;
+            case PodsMetricSource pods:
+                CheckMetric(pods.Metric, pods.Target, path, errors);
+                if (pods.Target?.AverageValue is null)
+                    errors.Required(target.Child("averageValue"), "must specify a positive target averageValue");
+                break;
+            case ObjectMetricSource of:
+                // Any object can have a metric, also one of the core group.
+                AutoscalerRules.CheckTarget(of.DescribedObject is { } described ? described with { ApiVersion = "any/v1" } : null,
+                    path.Child("describedObject"), errors);
+                CheckMetric(of.Metric, of.Target, path, errors);
+                if (of.Target is null or { Value: null, AverageValue: null })
+                    errors.Required(target.Child("averageValue"), "must set either a target value or averageValue");
+                break;
+            case ExternalMetricSource external:
+                CheckMetric(external.Metric, external.Target, path, errors);
+                if (external.Target is null or { Value: null, AverageValue: null })
+                    errors.Required(target.Child("averageValue"), "must set either a target value for metric or a per-pod target");
+                if (external.Target is { Value: not null, AverageValue: not null })
+                    errors.Forbidden(target.Child("value"), "may not set both a target value for metric and a per-pod target");
+                break;
         }
     }
 
-    private static void CheckIdentifier(MetricIdentifier? metric, FieldPath path, FieldErrors errors)
+    private static void CheckMetric(MetricIdentifier? metric, MetricTarget? target, FieldPath path, FieldErrors errors)
     {
-        errors.RequireText(path.Child("name"), metric?.Name);
-        SelectorRules.Check(metric?.Selector, path.Child("selector"), errors);
-        if (metric is { Name.Length: > 0 })
-            errors.Rule(path.Child("name"), metric.Name, Names.PathSegment(metric.Name, prefix: false));
+        FieldPath at = path.Child("metric");
+        errors.RequireText(at.Child("name"), metric?.Name, "must specify a metric name");
+        errors.IfSet(at.Child("name"), metric?.Name, name => Names.PathSegment(name, prefix: false));
+        SelectorRules.Check(metric?.Selector, at.Child("selector"), errors);
+        CheckTarget(target ?? new MetricTarget(), path.Child("target"), errors);
     }
 
-    /// <summary>Exactly the value of the type must be set, and positive.</summary>
-    private static void CheckTarget(MetricTarget? target, FieldPath path, FieldErrors errors, params string[] types)
+    private static void CheckResourceTarget(MetricTarget? target, FieldPath path, FieldErrors errors)
     {
-        if (target is null)
-        {
-            errors.Required(path);
-            return;
-        }
-        if (!types.Contains(target.Type))
-        {
-            errors.NotSupported(path.Child("type"), target.Type, types);
-            return;
-        }
-        (string Type, string Member, bool IsSet, bool IsPositive)[] values =
-        [
-            ("Utilization", "averageUtilization", target.AverageUtilization is not null, target.AverageUtilization > 0),
-            ("Value", "value", target.Value is not null, target.Value is { Sign: > 0 }),
-            ("AverageValue", "averageValue", target.AverageValue is not null, target.AverageValue is { Sign: > 0 }),
-        ];
-        foreach ((string type, string member, bool isSet, bool isPositive) in values)
-        {
-            if (type == target.Type && !isSet)
-                errors.Required(path.Child(member), $"must set {member} for a target of type {type}");
-            else if (type != target.Type && isSet)
-                errors.Forbidden(path.Child(member), $"may not be set for a target of type {target.Type}");
-            else if (isSet && !isPositive)
-                errors.Invalid(path.Child(member), null, "must be positive");
-        }
+        CheckTarget(target ??= new MetricTarget(), path, errors);
+        if (target is { AverageUtilization: null, AverageValue: null })
+            errors.Required(path.Child("averageUtilization"), "must set either a target raw value or a target utilization");
+        if (target is { AverageUtilization: not null, AverageValue: not null })
+            errors.Forbidden(path.Child("averageValue"), "may not set both a target raw value and a target utilization");
+    }
+
+    private static void CheckTarget(MetricTarget target, FieldPath path, FieldErrors errors)
+    {
+        errors.RequireText(path.Child("type"), target.Type, "must specify a metric target type");
+        if (target.Type is not ("Utilization" or "Value" or "AverageValue"))
+            errors.Invalid(path.Child("type"), target.Type, "must be either Utilization, Value, or AverageValue");
+        if (target.Value is { Sign: <= 0 })
+            errors.Invalid(path.Child("value"), target.Value, "must be positive");
+        if (target.AverageValue is { Sign: <= 0 })
+            errors.Invalid(path.Child("averageValue"), target.AverageValue, "must be positive");
+        if (target.AverageUtilization < 1)
+            errors.Invalid(path.Child("averageUtilization"), target.AverageUtilization, "must be greater than 0");
     }
 }

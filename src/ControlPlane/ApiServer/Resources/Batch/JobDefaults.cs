@@ -21,7 +21,7 @@ internal static class JobDefaults
             spec = spec with { Parallelism = 1 };
         if (spec.BackoffLimit is null)
             spec = spec with { BackoffLimit = spec.BackoffLimitPerIndex is null ? Backoff : int.MaxValue };
-        if (string.IsNullOrEmpty(spec.CompletionMode))
+        if (spec.CompletionMode is null)
             spec = spec with { CompletionMode = "NonIndexed" };
         if (spec.ManualSelector is null)
             spec = spec with { ManualSelector = false };

@@ -23,7 +23,7 @@ internal static class JobPolicyRules
             return;
         FieldPath success = path.Child("successPolicy");
         if (spec.CompletionMode != "Indexed")
-            errors.Invalid(success, JsonEquality.ToNode(policy), "requires indexed completion mode");
+            errors.Invalid(success, InternalValue.Of(policy), "requires indexed completion mode");
         else if (policy.Rules.Count == 0)
             errors.Required(success.Child("rules"), "at least one rules must be specified when the successPolicy is specified");
         else
@@ -39,19 +39,20 @@ internal static class JobPolicyRules
             ExitCodes(spec, codes, path.Child("onExitCodes"), errors);
         errors.Each(path.Child("onPodConditions"), rule.OnPodConditions, MostRules, (at, condition) =>
         {
-            errors.IfSet(at.Child("type"), condition.Type, NameRules.QualifiedName);
+            errors.IfPresent(at.Child("type"), condition.Type, NameRules.QualifiedName);
             if (condition.Status is { Length: > 0 } and not ("True" or "False" or "Unknown"))
                 errors.NotSupported(at.Child("status"), condition.Status, "False", "True", "Unknown");
         });
         bool conditions = rule.OnPodConditions is { Count: > 0 };
         if (rule.OnExitCodes is null && !conditions)
-            errors.Invalid(path, "", "specifying one of OnExitCodes and OnPodConditions is required");
+            errors.Invalid(path, FieldError.NoValue, "specifying one of OnExitCodes and OnPodConditions is required");
         if (rule.OnExitCodes is not null && conditions)
-            errors.Invalid(path, "", "specifying both OnExitCodes and OnPodConditions is not supported");
+            errors.Invalid(path, FieldError.NoValue, "specifying both OnExitCodes and OnPodConditions is not supported");
     }
 
     private static void ExitCodes(JobSpec spec, PodFailurePolicyOnExitCodesRequirement codes, FieldPath path, FieldErrors errors)
     {
+        errors.RequireText(path.Child("operator"), codes.Operator, "valid values: [\"In\" \"NotIn\"]");
         var pod = spec.Template?.Spec;
         if (codes.ContainerName is { } name && !(pod?.Containers ?? []).Concat(pod?.InitContainers ?? []).Any(c => c.Name == name))
             errors.Invalid(path.Child("containerName"), name, "must be one of the container or initContainer names in the pod template");

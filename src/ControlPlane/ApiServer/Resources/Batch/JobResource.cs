@@ -2,8 +2,11 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Batch;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Batch;
@@ -21,6 +24,8 @@ public static class JobResource
 /// <summary>The server generates the selector of a job. The number of completions is immutable unless it is indexed.</summary>
 public sealed class JobStrategy : DefaultingStrategy<Job>
 {
+    public override bool ValidatesUpdateAsNew => true;
+
     public override bool TracksGeneration => true;
 
     public override bool OrphansByDefault => true;
@@ -34,6 +39,9 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
         obj.As<Job>().Spec is { CompletionMode: "Indexed", Completions: > 100_000, Parallelism: > 10_000 }
             ? ["In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail"]
             : PodWarnings.Of(obj.As<Job>().Spec?.Template, Spec);
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
 
     protected override Job PrepareForCreate(RequestContext c, Job obj) =>
         obj.Spec is { ManualSelector: not true } ? Default(JobSelector.Generate(obj)) : obj;
@@ -58,6 +66,9 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
         }
         JobRules.Check(spec, Spec, errors);
         JobRules.CheckSelector(obj, Spec, errors);
+        if (spec is { CompletionMode: "Indexed", Completions: > 0 } && $"{obj.Name}-{spec.Completions - 1}" is var last
+            && NameRules.Dns1123Label(last) is not null)
+            errors.Invalid(FieldPath.Of("metadata", "name"), obj.Name, $"will not able to create pod with invalid DNS label: {last}");
     }
 
     protected override void ValidateUpdate(RequestContext c, Job obj, Job old, FieldErrors errors)
@@ -66,7 +77,8 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             return;
         JobRules.Check(now, Spec, errors);
         if (!(now.CompletionMode == "Indexed" && now.Completions == now.Parallelism) && now.Completions != was.Completions)
-            errors.Invalid(Spec.Child("completions"), now.Completions, FieldErrors.Immutable);
+            errors.Invalid(Spec.Child("completions"), now.Completions,
+                now.CompletionMode == "Indexed" ? "can only be modified in tandem with spec.parallelism" : FieldErrors.Immutable);
         errors.SameJson(Spec.Child("selector"), now.Selector, was.Selector);
         errors.Same(Spec.Child("completionMode"), now.CompletionMode, was.CompletionMode);
         errors.SameJson(Spec.Child("podFailurePolicy"), now.PodFailurePolicy, was.PodFailurePolicy);

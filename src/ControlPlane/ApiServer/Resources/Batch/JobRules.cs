@@ -1,7 +1,9 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
@@ -26,6 +28,7 @@ internal static class JobRules
         errors.NonNegative(path.Child("ttlSecondsAfterFinished"), spec.TtlSecondsAfterFinished);
         errors.NonNegative(path.Child("backoffLimitPerIndex"), spec.BackoffLimitPerIndex);
         errors.NonNegative(path.Child("maxFailedIndexes"), spec.MaxFailedIndexes);
+        errors.IfPresent(path.Child("managedBy"), spec.ManagedBy, NameRules.DomainPrefixedPath);
         Indexed(spec, path, errors);
         Template(spec, path.Child("template"), errors);
         JobPolicyRules.Check(spec, path, errors);
@@ -38,9 +41,8 @@ internal static class JobRules
             errors.Required(path.Child("selector"));
         else
             SelectorRules.Check(spec.Selector, path.Child("selector"), errors);
-        if (spec.Selector is not null && errors.Count == 0 && !Selector.From(spec.Selector).Matches(spec.Template?.Metadata?.Labels))
-            errors.Invalid(path.Child("template").Child("metadata").Child("labels"), JsonEquality.ToNode(spec.Template?.Metadata),
-                "`selector` does not match template `labels`");
+        if (spec.Selector is null || (errors.Count == 0 && !Selector.From(spec.Selector).Matches(spec.Template?.Metadata?.Labels)))
+            WorkloadRules.Mismatch(spec.Template, errors);
     }
 
     /// <summary>The old template with the scheduling directives of the new one.</summary>
@@ -98,6 +100,8 @@ internal static class JobRules
         PodSpecRules.Template(spec.Template, path, errors);
         if (spec.Template?.Spec?.RestartPolicy == "Always")
             errors.Required(path.Child("spec").Child("restartPolicy"), "valid values: \"OnFailure\", \"Never\"");
+        else if (spec.Template?.Spec?.RestartPolicy is not (null or "OnFailure" or "Never") and var other)
+            errors.NotSupported(path.Child("spec").Child("restartPolicy"), other, "OnFailure", "Never");
         if (spec.PodFailurePolicy is not null && spec.Template?.Spec?.RestartPolicy is "OnFailure" and var policy)
             errors.Invalid(path.Child("spec").Child("restartPolicy"), policy,
                 "only \"Never\" is supported when podFailurePolicy is specified");

@@ -25,6 +25,9 @@ internal static class JobSelector
         var match = new Dictionary<string, string>(spec.Selector?.MatchLabels ?? new Dictionary<string, string>(),
             StringComparer.Ordinal)
         { [Uid] = job.Uid };
+        // A job that has taken its labels from the template gets the generated ones, too.
+        if (job.Metadata?.Labels is { } own && ReferenceEquals(own, spec.Template?.Metadata?.Labels))
+            job = job with { Metadata = job.Metadata with { Labels = labels } };
         return job with
         {
             Spec = spec with

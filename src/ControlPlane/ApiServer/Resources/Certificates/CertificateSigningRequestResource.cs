@@ -22,6 +22,8 @@ public static class CertificateSigningRequestResource
 /// certificate through <c>status</c>.</summary>
 public sealed class CertificateSigningRequestStrategy : TypedStrategy<CertificateSigningRequest>
 {
+    public override bool SpecHasOwners => false;
+
     public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("spec.signerName");
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);

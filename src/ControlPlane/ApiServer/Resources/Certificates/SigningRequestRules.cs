@@ -22,7 +22,7 @@ internal static class SigningRequestRules
         }
         catch (FormatException e)
         {
-            errors.Invalid(at.Child("request"), spec.Request is null ? "" : Convert.ToBase64String(spec.Request), e.Message);
+            errors.Invalid(at.Child("request"), spec.Request is null ? null : Convert.ToBase64String(spec.Request), e.Message);
         }
         CheckUsages(spec.Usages ?? [], at.Child("usages"), errors);
         CheckSigner(spec.SignerName, at.Child("signerName"), errors);

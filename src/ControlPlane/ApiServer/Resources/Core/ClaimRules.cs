@@ -30,6 +30,7 @@ public static class ClaimRules
             Size(size, storage, errors);
         else
             errors.Required(storage);
+        errors.IfSet(path.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
         if (!string.IsNullOrEmpty(spec.StorageClassName))
             errors.Rule(path.Child("storageClassName"), spec.StorageClassName, NameRules.Dns1123Subdomain(spec.StorageClassName));
     }

@@ -14,11 +14,14 @@ public static class EndpointsResource
         Strategy = new EndpointsStrategy(),
         Printer = new EndpointsTable(),
         StoragePrefix = "services/endpoints",
+        Warning = "v1 Endpoints is deprecated in v1.33+; use discovery.k8s.io/v1 EndpointSlice",
     };
 }
 
 public sealed class EndpointsStrategy : TypedStrategy<Endpoints>
 {
+    public override bool AllowCreateOnUpdate => true;
+
     protected override void Validate(RequestContext c, Endpoints obj, FieldErrors errors)
     {
         for (int i = 0; i < (obj.Subsets?.Count ?? 0); i++)
@@ -29,21 +32,27 @@ public sealed class EndpointsStrategy : TypedStrategy<Endpoints>
     {
         if (subset.Addresses is null or { Count: 0 } && subset.NotReadyAddresses is null or { Count: 0 })
             errors.Required(path, "must specify `addresses` or `notReadyAddresses`");
-        for (int i = 0; i < (subset.Addresses?.Count ?? 0); i++)
-            AddressRules.Endpoint(subset.Addresses![i].Ip, path.Child("addresses").Index(i).Child("ip"), errors);
-        for (int i = 0; i < (subset.NotReadyAddresses?.Count ?? 0); i++)
-            AddressRules.Endpoint(subset.NotReadyAddresses![i].Ip, path.Child("notReadyAddresses").Index(i).Child("ip"), errors);
-        errors.Each(path.Child("addresses"), subset.Addresses,
-            (at, address) => errors.IfSet(at.Child("nodeName"), address.NodeName, NameRules.Dns1123Subdomain));
+        errors.Each(path.Child("addresses"), subset.Addresses, (at, address) => Address(address, at, errors));
+        errors.Each(path.Child("notReadyAddresses"), subset.NotReadyAddresses, (at, address) => Address(address, at, errors));
         IReadOnlyList<EndpointPort> ports = subset.Ports ?? [];
         for (int i = 0; i < ports.Count; i++)
         {
             FieldPath at = path.Child("ports").Index(i);
             errors.Port(at.Child("port"), ports[i].Port);
+            errors.IfPresent(at.Child("appProtocol"), ports[i].AppProtocol, NameRules.QualifiedName);
             if (!string.IsNullOrEmpty(ports[i].Name))
                 errors.Rule(at.Child("name"), ports[i].Name, NameRules.Dns1123Label(ports[i].Name!));
             else if (ports.Count > 1)
                 errors.Required(at.Child("name"));
         }
+    }
+
+    private static void Address(EndpointAddress address, FieldPath path, FieldErrors errors)
+    {
+        AddressRules.Endpoint(address.Ip, path.Child("ip"), errors);
+        if (NameRules.IpAddress(address.Ip) is not null) // Kubernetes reports it twice
+            errors.Invalid(path.Child("ip"), address.Ip, "must be a valid IP address");
+        errors.IfSet(path.Child("hostname"), address.Hostname, NameRules.Dns1123Label);
+        errors.IfSet(path.Child("nodeName"), address.NodeName, NameRules.Dns1123Subdomain);
     }
 }

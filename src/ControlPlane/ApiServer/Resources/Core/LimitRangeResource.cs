@@ -22,6 +22,8 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
 {
     private static readonly IReadOnlyDictionary<string, Quantity> None = new Dictionary<string, Quantity>(StringComparer.Ordinal);
 
+    public override bool AllowCreateOnUpdate => true;
+
     protected override LimitRange Default(LimitRange obj)
     {
         IReadOnlyList<LimitRangeItem>? limits = obj.Spec?.Limits.Map(Default);
@@ -35,7 +37,7 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
         {
             LimitRangeItem item = obj.Spec!.Limits[i];
             FieldPath at = Spec.Child("limits").Index(i);
-            errors.IfSet(at.Child("type"), item.Type, NameRules.QualifiedName);
+            errors.IfPresent(at.Child("type"), item.Type, CheckType);
             if (!types.Add(item.Type))
                 errors.Duplicate(at.Child("type"), item.Type);
             if (item.Type == "Pod" && item.Default is { Count: > 0 })
@@ -46,6 +48,11 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
                 Bounds(item, name, at, errors);
         }
     }
+
+    private static string? CheckType(string type) => NameRules.QualifiedName(type)
+        ?? (type is "Pod" or "Container" or "PersistentVolumeClaim" || type.Contains('/', StringComparison.Ordinal)
+            ? null
+            : "must be a standard limit type or fully qualified");
 
     private static LimitRangeItem Default(LimitRangeItem item)
     {
@@ -67,17 +74,18 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
 
     private static void Bounds(LimitRangeItem item, string name, FieldPath path, FieldErrors errors)
     {
-        Quantity? max = Amount(item.Max, name, path.Child("max"), errors);
-        Quantity? min = Amount(item.Min, name, path.Child("min"), errors);
-        Quantity? limit = Amount(item.Default, name, path.Child("default"), errors);
-        Quantity? request = Amount(item.DefaultRequest, name, path.Child("defaultRequest"), errors);
-        Quantity? ratio = Amount(item.MaxLimitRequestRatio, name, path.Child("maxLimitRequestRatio"), errors);
+        bool ofContainer = item.Type is "Pod" or "Container";
+        Quantity? max = Amount(item.Max, name, ofContainer, path.Child("max"), errors);
+        Quantity? min = Amount(item.Min, name, ofContainer, path.Child("min"), errors);
+        Quantity? limit = Amount(item.Default, name, ofContainer, path.Child("default"), errors);
+        Quantity? request = Amount(item.DefaultRequest, name, ofContainer, path.Child("defaultRequest"), errors);
+        Quantity? ratio = Amount(item.MaxLimitRequestRatio, name, ofContainer, path.Child("maxLimitRequestRatio"), errors);
         Ordered(min, max, "min value", "max value", min, path.Child("min").Key(name), errors);
         Ordered(min, request, "min value", "default request value", request, path.Child("defaultRequest").Key(name), errors);
         Ordered(request, max, "default request value", "max value", request, path.Child("defaultRequest").Key(name), errors);
         Ordered(request, limit, "default request value", "default limit value", request, path.Child("defaultRequest").Key(name), errors);
         Ordered(min, limit, "min value", "default value", min, path.Child("default").Key(name), errors);
-        Ordered(limit, max, "default value", "max value", limit, path.Child("default").Key(name), errors);
+        Ordered(limit, max, "default value", "max value", max, path.Child("default").Key(name), errors);
         if (ratio is { } r && r < new Quantity("1"))
             errors.Invalid(path.Child("maxLimitRequestRatio").Key(name), r, $"ratio {r} is less than 1");
         if (ratio is { } most && min is { MilliValue: > 0 } low && max is { } high
@@ -86,10 +94,13 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
                 FormattableString.Invariant($"ratio {most} is greater than max/min = {widest:F6}"));
     }
 
-    private static Quantity? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name, FieldPath path, FieldErrors errors)
+    private static Quantity? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name, bool isOfContainer, FieldPath path,
+        FieldErrors errors)
     {
         if (amounts is null || !amounts.TryGetValue(name, out Quantity amount))
             return null;
+        if (isOfContainer)
+            ResourceRules.ContainerName(name, path.Key(name), errors);
         int before = errors.Count;
         ResourceRules.Amount(name, amount, path.Key(name), errors);
         return errors.Count == before ? amount : null;

@@ -21,7 +21,7 @@ public static class NamespaceResource
 
 /// <summary>Namespaces are deleted in two steps. A delete marks them Terminating; once the namespace controller has emptied
 /// <c>spec.finalizers</c> through the finalize subresource, the object itself is removed.</summary>
-public sealed class NamespaceStrategy : TypedStrategy<Namespace>
+public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
 {
     private const string Finalizer = "kubernetes";
     private const string NameLabel = "kubernetes.io/metadata.name";
@@ -36,7 +36,6 @@ public sealed class NamespaceStrategy : TypedStrategy<Namespace>
     {
         obj.KeepSpec(old);
         obj.KeepStatus(old);
-        obj.Metadata.SetLabel(NameLabel, obj.Metadata.Name);
     }
 
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
@@ -45,7 +44,6 @@ public sealed class NamespaceStrategy : TypedStrategy<Namespace>
             obj.KeepStatus(old);
         else
             obj.KeepSpec(old);
-        obj.Metadata.SetLabel(NameLabel, obj.Metadata.Name);
     }
 
     public override bool HasPendingFinalizers(ApiObject obj) =>
@@ -57,20 +55,29 @@ public sealed class NamespaceStrategy : TypedStrategy<Namespace>
         obj.Set(ns with { Status = (ns.Status ?? new NamespaceStatus()) with { Phase = "Terminating" } });
     }
 
+    protected override Namespace Default(Namespace obj)
+    {
+        if (string.IsNullOrEmpty(obj.Status?.Phase))
+            obj = obj with { Status = (obj.Status ?? new NamespaceStatus()) with { Phase = "Active" } };
+        if (obj.Name.Length == 0 || obj.Labels.GetValueOrDefault(NameLabel) == obj.Name)
+            return obj;
+        var labels = new Dictionary<string, string>(obj.Labels, StringComparer.Ordinal) { [NameLabel] = obj.Name };
+        return obj with { Metadata = obj.Metadata! with { Labels = labels } };
+    }
+
     protected override Namespace PrepareForCreate(RequestContext c, Namespace obj)
     {
         IReadOnlyList<string> finalizers = obj.Spec?.Finalizers ?? [];
-        var labels = new Dictionary<string, string>(obj.Labels, StringComparer.Ordinal) { [NameLabel] = obj.Name };
-        return obj with
-        {
-            Metadata = (obj.Metadata ?? new ObjectMeta()) with { Labels = labels },
-            Spec = new NamespaceSpec { Finalizers = finalizers.Contains(Finalizer) ? finalizers : [.. finalizers, Finalizer] },
-        };
+        return finalizers.Contains(Finalizer) ? obj : obj with { Spec = new NamespaceSpec { Finalizers = [.. finalizers, Finalizer] } };
     }
 
     protected override void Validate(RequestContext c, Namespace obj, FieldErrors errors)
     {
-        for (int i = 0; i < (obj.Spec?.Finalizers?.Count ?? 0); i++)
-            errors.Rule(Spec.Child("finalizers").Index(i), obj.Spec!.Finalizers![i], NameRules.QualifiedName(obj.Spec.Finalizers[i]));
+        foreach (string finalizer in obj.Spec?.Finalizers ?? [])
+        {
+            errors.Rule(Spec.Child("finalizers"), finalizer, NameRules.QualifiedName(finalizer));
+            if (!finalizer.Contains('/', StringComparison.Ordinal) && finalizer is not (Finalizer or "orphan" or "foregroundDeletion"))
+                errors.Invalid(Spec.Child("finalizers"), finalizer, "name is neither a standard finalizer name nor is it fully qualified");
+        }
     }
 }

@@ -45,10 +45,12 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
 
     protected override void Validate(RequestContext c, Node obj, FieldErrors errors)
     {
-        Taints(obj.Spec?.Taints ?? [], Spec.Child("taints"), errors);
+        Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
             errors.Rule(Spec.Child("podCIDRs").Index(i), ranges[i], NameRules.Cidr(ranges[i]));
+        if (AddressRules.RepeatFamily(ranges))
+            errors.Invalid(Spec.Child("podCIDRs"), ranges, "may specify no more than one CIDR for each IP family");
     }
 
     protected override void ValidateUpdate(RequestContext c, Node obj, Node old, FieldErrors errors)
@@ -66,11 +68,10 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         for (int i = 0; i < taints.Count; i++)
         {
             FieldPath at = path.Index(i);
-            if (taints[i].Key.Length > 0)
-                errors.Rule(at.Child("key"), taints[i].Key, NameRules.QualifiedName(taints[i].Key));
+            errors.Rule(at.Child("key"), taints[i].Key, NameRules.QualifiedName(taints[i].Key));
             errors.Rule(at.Child("value"), taints[i].Value ?? "", NameRules.LabelValue(taints[i].Value ?? ""));
             if (!seen.Add((taints[i].Key, taints[i].Effect)))
-                errors.Duplicate(at, JsonEquality.ToNode(taints[i]));
+                errors.Duplicate(at, InternalValue.Of(taints[i]));
         }
     }
 }

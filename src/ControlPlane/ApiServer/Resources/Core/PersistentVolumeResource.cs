@@ -25,6 +25,8 @@ public static class PersistentVolumeResource
 /// <summary>The source of a persistent volume is immutable.</summary>
 public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolume>
 {
+    public override bool ValidatesUpdateAsNew => true;
+
     public override JsonObject CreateStatus(RequestContext c) =>
         ApiJson.ToDocument(new PersistentVolumeStatus { Phase = "Pending", LastPhaseTransitionTime = new Time(c.Time.GetUtcNow()) });
 
@@ -51,11 +53,12 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
             ClaimRules.AccessMode(spec.AccessModes![i], Spec.Child("accessModes"), errors);
         if (spec.Capacity is null or { Count: 0 })
             errors.Required(Spec.Child("capacity"));
-        else if (!spec.Capacity.ContainsKey("storage") || spec.Capacity.Count > 1)
-            errors.NotSupported(Spec.Child("capacity"), string.Join(",", spec.Capacity.Keys), "storage");
+        if (spec.Capacity?.ContainsKey("storage") != true || spec.Capacity.Count > 1)
+            errors.NotSupported(Spec.Child("capacity"), JsonEquality.ToNode(spec)!["capacity"], "storage");
         foreach ((string name, Quantity size) in spec.Capacity ?? new Dictionary<string, Quantity>())
             ClaimRules.Size(size, Spec.Child("capacity").Key(name), errors);
         Source(spec, errors);
+        errors.IfSet(Spec.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
         if (!string.IsNullOrEmpty(spec.StorageClassName))
             errors.Rule(Spec.Child("storageClassName"), spec.StorageClassName, NameRules.Dns1123Subdomain(spec.StorageClassName));
     }
@@ -81,9 +84,29 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
             VolumeRules.HostPath(host, Spec.Child("hostPath"), errors);
         if (spec.Nfs is { } nfs)
             VolumeRules.Nfs(nfs, Spec.Child("nfs"), errors);
-        if (spec.Local is not null && spec.NodeAffinity?.Required is null)
+        if (spec.Csi is { } csi)
+            Csi(csi, Spec.Child("csi"), errors);
+        if (spec.NodeAffinity is { Required: null })
+            errors.Required(Spec.Child("nodeAffinity").Child("required"), "must specify required node constraints");
+        else if (spec.Local is not null && spec.NodeAffinity?.Required is null)
             errors.Required(Spec.Child("nodeAffinity"), "Local volume requires node affinity");
         if (spec.NodeAffinity?.Required is { } nodes)
             AffinityRules.Selector(nodes, Spec.Child("nodeAffinity").Child("required"), errors);
+    }
+
+    private static void Csi(CSIPersistentVolumeSource csi, FieldPath path, FieldErrors errors)
+    {
+        errors.Require(path.Child("driver"), csi.Driver, Names.CsiDriver);
+        errors.RequireText(path.Child("volumeHandle"), csi.VolumeHandle);
+        (string Name, SecretReference? Secret)[] secrets =
+        [
+            ("controllerPublishSecretRef", csi.ControllerPublishSecretRef), ("controllerExpandSecretRef", csi.ControllerExpandSecretRef),
+            ("nodePublishSecretRef", csi.NodePublishSecretRef), ("nodeExpandSecretRef", csi.NodeExpandSecretRef),
+        ];
+        foreach ((string name, SecretReference? secret) in secrets.Where(s => s.Secret is not null))
+        {
+            errors.RequireText(path.Child(name).Child("name"), secret!.Name);
+            errors.RequireText(path.Child(name).Child("namespace"), secret.Namespace);
+        }
     }
 }

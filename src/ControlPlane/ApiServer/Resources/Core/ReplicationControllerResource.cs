@@ -26,13 +26,15 @@ public static class ReplicationControllerResource
 /// </summary>
 public sealed class ReplicationControllerStrategy : DefaultingStrategy<ReplicationController>
 {
+    public override bool ValidatesUpdateAsNew => true;
+
     public override bool TracksGeneration => true;
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.As<ReplicationController>().Spec?.Template, Spec);
+        PodWarnings.Of(obj.Metadata.Name, obj.As<ReplicationController>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        WorkloadRules.ReplicaCounts(obj, "fullyLabeledReplicas", "readyReplicas", "availableReplicas");
 
     public override bool OrphansByDefault => true;
 
@@ -66,8 +68,9 @@ public sealed class ReplicationControllerStrategy : DefaultingStrategy<Replicati
             errors.Required(Spec.Child("selector"));
         if (spec.Template is null)
             errors.Required(Spec.Child("template"));
-        WorkloadRules.SelectorAndTemplate(spec.Selector is { Count: > 0 } labels ? new LabelSelector { MatchLabels = labels } : null,
-            spec.Template, "replicationcontroller", errors);
+        else if (spec.Selector?.Any(label => spec.Template.Metadata?.Labels?.GetValueOrDefault(label.Key) != label.Value) == true)
+            WorkloadRules.Mismatch(spec.Template, errors);
+        PodSpecRules.Template(spec.Template, Spec.Child("template"), errors);
         WorkloadRules.RunsForever(spec.Template, "ReplicationController", errors);
     }
 }

@@ -26,14 +26,9 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
 
     protected override void Validate(RequestContext c, ResourceQuota obj, FieldErrors errors)
     {
-        foreach ((string name, Quantity amount) in obj.Spec?.Hard ?? new Dictionary<string, Quantity>())
-        {
-            FieldPath at = Spec.Child("hard").Key(name);
-            errors.Rule(at, name, NameRules.QualifiedName(name));
-            ResourceRules.Amount(IsCount(name) ? name : "cpu", amount, at, errors);
-        }
+        Amounts(obj.Spec?.Hard, Spec.Child("hard"), errors);
         if (obj.Spec?.Scopes?.Except(Scopes, StringComparer.Ordinal).Any() == true)
-            errors.Invalid(Spec.Child("scopes"), string.Join(",", obj.Spec.Scopes), "unsupported scope");
+            errors.Invalid(Spec.Child("scopes"), obj.Spec.Scopes, "unsupported scope");
     }
 
     protected override void ValidateUpdate(RequestContext c, ResourceQuota obj, ResourceQuota old, FieldErrors errors)
@@ -41,8 +36,26 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
         Validate(c, obj, errors);
         if (!(obj.Spec?.Scopes ?? []).Order(StringComparer.Ordinal).SequenceEqual((old.Spec?.Scopes ?? []).Order(StringComparer.Ordinal),
             StringComparer.Ordinal))
-            errors.Invalid(Spec.Child("scopes"), string.Join(",", obj.Spec?.Scopes ?? []), FieldErrors.Immutable);
+            errors.Invalid(Spec.Child("scopes"), obj.Spec?.Scopes, FieldErrors.Immutable);
     }
+
+    private static void Amounts(IReadOnlyDictionary<string, Quantity>? amounts, FieldPath path, FieldErrors errors)
+    {
+        foreach ((string name, Quantity amount) in amounts ?? new Dictionary<string, Quantity>())
+        {
+            FieldPath at = path.Key(name);
+            bool isStandard = name.Contains('/', StringComparison.Ordinal) || IsCount(name) || IsCompute(name);
+            errors.Rule(at, name,
+                NameRules.QualifiedName(name) ?? (isStandard ? null : "must be a standard resource type or fully qualified"));
+            if (!isStandard)
+                errors.Invalid(at, name, "must be a standard resource for quota");
+            ResourceRules.Amount(IsCount(name) ? "pods" : "cpu", amount, at, errors);
+        }
+    }
+
+    private static bool IsCompute(string name) => name is "cpu" or "memory" or "ephemeral-storage" or "requests.cpu" or "requests.memory"
+        or "requests.storage" or "requests.ephemeral-storage" or "limits.cpu" or "limits.memory" or "limits.ephemeral-storage"
+        || name.StartsWith("hugepages-", StringComparison.Ordinal) || name.StartsWith("requests.hugepages-", StringComparison.Ordinal);
 
     private static bool IsCount(string name) =>
         name is "pods" or "services" or "replicationcontrollers" or "resourcequotas" or "secrets" or "configmaps"

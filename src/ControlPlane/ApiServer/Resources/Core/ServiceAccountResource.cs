@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -8,10 +9,21 @@ public static class ServiceAccountResource
     public static ResourceDescriptor Descriptor { get; } = new()
     {
         Type = BuiltInResources.Of<ServiceAccount>(),
+        Strategy = new ServiceAccountStrategy(),
         Printer = new ServiceAccountTable(),
         Handlers = new Dictionary<string, ISubresourceHandler>
         {
             ["token"] = new ApiServer.Authentication.ServiceAccounts.TokenRequestHandler(),
         },
     };
+}
+
+/// <summary>A service account refers to its secrets by name alone.</summary>
+public sealed class ServiceAccountStrategy : TypedStrategy<ServiceAccount>
+{
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old) => PrepareForCreate(c, obj);
+
+    protected override ServiceAccount PrepareForCreate(RequestContext c, ServiceAccount obj) => obj.Secrets is null
+        ? obj
+        : obj with { Secrets = [.. obj.Secrets.Select(secret => new ObjectReference { Name = secret.Name })] };
 }

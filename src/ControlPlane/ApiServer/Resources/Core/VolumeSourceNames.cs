@@ -12,7 +12,8 @@ internal static class VolumeSourceNames
             "nodeAffinity", "volumeAttributesClassName"];
 
     public static IReadOnlyList<string> Of(PersistentVolumeSpec spec) =>
-        [.. ((JsonObject)JsonEquality.ToNode(spec)!).Select(m => m.Key).Where(name => !Others.Contains(name, StringComparer.Ordinal))];
+        [.. ((JsonObject)JsonEquality.ToNode(spec)!).Select(m => m.Key).Where(name => !Others.Contains(name, StringComparer.Ordinal))
+            .OrderBy(name => name == "csi")];
 
     /// <summary>The spec with nothing but its source.</summary>
     public static PersistentVolumeSpec? Only(PersistentVolumeSpec? spec) => spec is null ? null : spec with

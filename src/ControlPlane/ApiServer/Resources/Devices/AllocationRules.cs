@@ -34,7 +34,8 @@ internal static class AllocationRules
         var allocated = Allocated(status);
         errors.Each(Status.Child("devices"), status.Devices, int.MaxValue, (at, device) => Report(at, device, allocated, errors), Id);
         if (status.Allocation is not { } allocation) return;
-        if (old?.Allocation is { } before) errors.SameJson(Status.Child("allocation"), allocation, before);
+        if (old?.Allocation is { } before && !JsonEquality.Same(allocation, before))
+            errors.Invalid(Status.Child("allocation"), JsonEquality.ToNode(allocation), FieldErrors.Immutable);
         else Allocation(allocation, DeviceClaimRules.RequestNames(claim.Spec?.Devices), errors);
     }
 

@@ -97,7 +97,7 @@ internal static class DeviceClaimRules
 
     private static void Request(FieldPath path, DeviceRequest request, FieldErrors errors)
     {
-        errors.IfSet(path.Child("name"), request.Name, NameRules.Dns1123Label);
+        errors.IfPresent(path.Child("name"), request.Name, NameRules.Dns1123Label);
         var hasAlternatives = request.FirstAvailable?.Count > 0;
         if (request.Exactly is null && !hasAlternatives) errors.Required(path, OneForm);
         else if (request.Exactly is not null && hasAlternatives) errors.Invalid(path, null, $"{OneForm}, but multiple fields are set");
@@ -106,7 +106,7 @@ internal static class DeviceClaimRules
 
         void Alternative(FieldPath at, DeviceSubRequest alternative)
         {
-            errors.IfSet(at.Child("name"), alternative.Name, NameRules.Dns1123Label);
+            errors.IfPresent(at.Child("name"), alternative.Name, NameRules.Dns1123Label);
             Demand(at, alternative, errors);
         }
     }

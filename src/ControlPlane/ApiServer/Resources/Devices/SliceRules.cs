@@ -91,7 +91,7 @@ internal static class SliceRules
 
     private static void Device(FieldPath path, Device device, FieldErrors errors)
     {
-        errors.IfSet(path.Child("name"), device.Name, NameRules.Dns1123Label);
+        errors.IfPresent(path.Child("name"), device.Name, NameRules.Dns1123Label);
         if ((device.Attributes?.Count ?? 0) + (device.Capacity?.Count ?? 0) is > DeviceRules.MostItems and var count)
             errors.Invalid(path, count, $"the total number of attributes and capacities must not exceed {DeviceRules.MostItems}");
         Named(path.Child("attributes"), device.Attributes, errors, (at, attribute) => Attribute(at, attribute, errors));

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -24,6 +26,14 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
     private const int MaxPorts = 20_000;
 
     public override bool TracksGeneration => true;
+
+    /// <summary>Labels say which Service the slice belongs to, so a change of them is a new generation too.</summary>
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForUpdate(c, obj, old);
+        if (!JsonNode.DeepEquals(obj.Document["metadata"]?["labels"], old.Document["metadata"]?["labels"]))
+            obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
+    }
 
     protected override void Validate(RequestContext c, EndpointSlice obj, FieldErrors errors)
     {
@@ -57,8 +67,8 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             else
                 AddressRules.Endpoint(address, addresses.Index(i), errors);
         }
-        errors.IfSet(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
-        errors.IfSet(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);
+        errors.IfPresent(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
+        errors.IfPresent(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);
         errors.Each(path.Child("hints").Child("forZones"), endpoint.Hints?.ForZones,
             (at, zone) => errors.IfSet(at.Child("name"), zone.Name, NameRules.LabelValue));
     }

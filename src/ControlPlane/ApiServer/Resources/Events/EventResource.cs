@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Events;
 
@@ -36,8 +37,10 @@ public sealed class EventStrategy : TypedStrategy<Event>
 
     protected override void Validate(RequestContext c, Event obj, FieldErrors errors)
     {
-        errors.RequireText(FieldPath.Of("reportingController"), obj.ReportingController);
-        errors.IfSet(FieldPath.Of("reportingController"), obj.ReportingController, NameRules.QualifiedName);
+        string about = obj.Regarding?.Namespace ?? "";
+        if (about.Length == 0 && obj.Namespace is not ("default" or "kube-system"))
+            errors.Invalid(FieldPath.Of("involvedObject", "namespace"), about, "does not match event.namespace");
+        errors.Require(FieldPath.Of("reportingController"), obj.ReportingController ?? "", NameRules.QualifiedName);
         ShortText("reportingInstance", obj.ReportingInstance, errors);
         ShortText("action", obj.Action, errors);
         ShortText("reason", obj.Reason, errors);
@@ -46,12 +49,17 @@ public sealed class EventStrategy : TypedStrategy<Event>
         if (obj.Note?.Length > MaxNote)
             errors.Invalid(FieldPath.Of("note"), "", $"can have at most {MaxNote} characters");
         if (obj.Type is not ("Normal" or "Warning"))
-            errors.Invalid(FieldPath.Of("type"), obj.Type ?? "", "has invalid value: ");
+            errors.Invalid(FieldPath.Of("type"), "", $"has invalid value: {obj.Type}");
+        (string Name, object? Value)[] deprecated =
+            [("firstTimestamp", obj.DeprecatedFirstTimestamp), ("lastTimestamp", obj.DeprecatedLastTimestamp),
+                ("count", obj.DeprecatedCount)];
+        foreach ((string name, _) in deprecated.Where(member => member.Value is not null))
+            errors.Invalid(FieldPath.Of(name), "", "needs to be unset");
     }
 
     protected override void ValidateUpdate(RequestContext c, Event obj, Event old, FieldErrors errors)
     {
-        errors.SameJson(FieldPath.Of("regarding"), obj.Regarding, old.Regarding);
+        errors.SameJson(FieldPath.Of("involvedObject"), obj.Regarding, old.Regarding);
         errors.Same(FieldPath.Of("reason"), obj.Reason, old.Reason);
         errors.Same(FieldPath.Of("reportingController"), obj.ReportingController, old.ReportingController);
         errors.Same(FieldPath.Of("type"), obj.Type, old.Type);

@@ -27,6 +27,8 @@ internal static class FlowRuleChecks
 
     private static void Check(Subject subject, FieldPath at, FieldErrors errors)
     {
+        if (subject.Kind is not ("User" or "Group" or "ServiceAccount"))
+            return; // reported by the schema
         Matches("User", "user", subject.User, subject.User?.Name);
         Matches("Group", "group", subject.Group, subject.Group?.Name);
         Matches("ServiceAccount", "serviceAccount", subject.ServiceAccount, subject.ServiceAccount?.Name);
@@ -84,8 +86,8 @@ internal static class FlowRuleChecks
     private static void CheckVerbs(IReadOnlyList<string> verbs, FieldPath at, FieldErrors errors)
     {
         CheckList(verbs, at.Child("verbs"), "verbs must contain at least one value", "verbs", errors);
-        if (verbs.FirstOrDefault(v => v != "*" && !Verbs.Contains(v)) is { } unknown)
-            errors.NotSupported(at.Child("verbs"), unknown, Verbs);
+        if (verbs.Any(v => v != "*" && !Verbs.Contains(v)))
+            errors.NotSupported(at.Child("verbs"), verbs, Verbs);
     }
 
     private static void CheckList(IReadOnlyList<string> list, FieldPath at, string missing, string others, FieldErrors errors)

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.FlowControl;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.FlowControl;
@@ -36,6 +37,8 @@ public sealed class FlowSchemaStrategy : TypedStrategy<FlowSchema>
             errors.Invalid(at, 1, "only the schema named 'exempt' may have matchingPrecedence 1");
         errors.RequireText(Spec.Child("priorityLevelConfiguration").Child("name"), spec.PriorityLevelConfiguration?.Name,
             "must reference a priority level");
+        errors.IfSet(Spec.Child("priorityLevelConfiguration").Child("name"), spec.PriorityLevelConfiguration?.Name,
+            NameRules.Dns1123Subdomain);
         for (int i = 0; i < spec.Rules?.Count; i++)
             FlowRuleChecks.Check(spec.Rules[i], Spec.Child("rules").Index(i), errors);
         if (DefaultSchemas.IsMandatory(obj.Name)

@@ -56,7 +56,7 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
     {
         PriorityLevelConfigurationSpec spec = obj.Spec ?? new PriorityLevelConfigurationSpec();
         if (obj.Name == DefaultLevels.Exempt != (spec.Type == "Exempt"))
-            errors.Invalid(Spec.Child("type"), spec.Type, "type must be 'Exempt' if and only if name is 'exempt'");
+            errors.Invalid(Spec.Child("type"), spec.Type, "must be 'Exempt' if and only if `name` is 'exempt'");
         if (spec is { Type: "Exempt", Limited: not null })
             errors.Forbidden(Spec.Child("limited"), "must be nil if the type is not Limited");
         if (spec is { Type: "Limited", Exempt: not null })
@@ -90,7 +90,6 @@ public sealed class PriorityLevelConfigurationStrategy : DefaultingStrategy<Prio
         FieldPath queuing = response.Child("queuing");
         switch (limited.LimitResponse)
         {
-            case null or { Type: "" }: errors.Required(response.Child("type")); break;
             case { Type: "Reject", Queuing: not null }:
                 errors.Forbidden(queuing, "must be nil if limited.limitResponse.type is not Limited");
                 break;

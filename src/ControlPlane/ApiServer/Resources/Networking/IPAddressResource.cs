@@ -29,6 +29,7 @@ public sealed class IPAddressStrategy : TypedStrategy<IPAddress>
             errors.Required(at);
             return;
         }
+        errors.IfSet(at.Child("group"), parent.Group, NameRules.Dns1123Subdomain);
         errors.RequireText(at.Child("resource"), parent.Resource);
         errors.RequireText(at.Child("name"), parent.Name);
     }

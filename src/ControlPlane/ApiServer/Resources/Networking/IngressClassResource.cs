@@ -24,10 +24,7 @@ public sealed class IngressClassStrategy : TypedStrategy<IngressClass>
     protected override void Validate(RequestContext c, IngressClass obj, FieldErrors errors)
     {
         errors.RequireText(Spec.Child("controller"), obj.Spec?.Controller);
-        errors.IfSet(Spec.Child("controller"), obj.Spec?.Controller,
-            name => name.Split('/', 2) is [{ Length: > 0 } domain, { Length: > 0 }]
-                ? NameRules.Dns1123Subdomain(domain)
-                : "must be a domain-prefixed path (such as \"acme.io/foo\")");
+        errors.IfSet(Spec.Child("controller"), obj.Spec?.Controller, NameRules.DomainPrefixedPath);
         FieldPath at = Spec.Child("parameters");
         errors.IfPresent(at.Child("apiGroup"), obj.Spec?.Parameters?.ApiGroup, NameRules.Dns1123Subdomain);
         if (obj.Spec?.Parameters is { Scope: "Namespace", Namespace: null or "" })
@@ -38,7 +35,7 @@ public sealed class IngressClassStrategy : TypedStrategy<IngressClass>
 
     protected override void ValidateUpdate(RequestContext c, IngressClass obj, IngressClass old, FieldErrors errors)
     {
-        Validate(c, obj, errors);
         errors.Same(Spec.Child("controller"), obj.Spec?.Controller, old.Spec?.Controller);
+        Validate(c, obj, errors);
     }
 }

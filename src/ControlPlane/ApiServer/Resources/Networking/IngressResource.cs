@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
@@ -23,8 +24,16 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
 {
     public override bool TracksGeneration => true;
 
-    public override JsonObject CreateStatus(RequestContext c) =>
-        ApiJson.ToDocument(new IngressStatus { LoadBalancer = new IngressLoadBalancerStatus() });
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        var errors = new FieldErrors();
+        errors.Each(FieldPath.Of("status", "loadBalancer", "ingress"), obj.As<Ingress>().Status?.LoadBalancer?.Ingress, (at, ingress) =>
+        {
+            errors.IfSet(at.Child("ip"), ingress.Ip, NameRules.IpAddress);
+            errors.IfSet(at.Child("hostname"), ingress.Hostname, NameRules.Dns1123Subdomain);
+        });
+        return errors;
+    }
 
     protected override void Validate(RequestContext c, Ingress obj, FieldErrors errors)
     {
@@ -62,7 +71,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
     private static void Path(HTTPIngressPath entry, FieldPath path, FieldErrors errors)
     {
         string text = entry.Path ?? "";
-        if (entry.PathType is null)
+        if (string.IsNullOrEmpty(entry.PathType))
             errors.Required(path.Child("pathType"), "pathType must be specified");
         if (entry.PathType is "Exact" or "Prefix")
         {
@@ -93,7 +102,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         bool hasName = !string.IsNullOrEmpty(service.Port?.Name);
         bool hasNumber = service.Port?.Number is not null and not 0;
         if (hasName && hasNumber)
-            errors.Invalid(at, "", "cannot set both port name & port number");
+            errors.Invalid(path, "", "cannot set both port name & port number");
         else if (hasName)
             errors.Rule(at.Child("port").Child("name"), service.Port!.Name, NameRules.PortName(service.Port.Name!));
         else if (hasNumber)

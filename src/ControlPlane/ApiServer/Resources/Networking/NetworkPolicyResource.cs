@@ -26,6 +26,8 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
     /// <summary>Each needs a rule, too, and every peer can have so many.</summary>
     private const int MaxExceptions = 100;
 
+    public override bool ValidatesUpdateAsNew => true;
+
     public override bool TracksGeneration => true;
 
     protected override NetworkPolicy Default(NetworkPolicy obj)
@@ -44,10 +46,10 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         for (int i = 0; i < (spec.Egress?.Count ?? 0); i++)
             Rule(spec.Egress![i].Ports, spec.Egress[i].To, "to", Spec.Child("egress").Index(i), errors);
         if (spec.PolicyTypes?.Count > 2)
-            errors.Invalid(Spec.Child("policyTypes"), string.Join(",", spec.PolicyTypes), "may not specify more than two policyTypes");
+            errors.Invalid(Spec.Child("policyTypes"), spec.PolicyTypes, "may not specify more than two policyTypes");
         for (int i = 0; i < (spec.PolicyTypes?.Count ?? 0); i++)
             if (spec.PolicyTypes![i] is not ("Ingress" or "Egress"))
-                errors.NotSupported(Spec.Child("policyTypes").Index(i), spec.PolicyTypes[i], "Egress", "Ingress");
+                errors.NotSupported(Spec.Child("policyTypes").Index(i), spec.PolicyTypes[i], "Ingress", "Egress");
     }
 
     private static void Rule(IReadOnlyList<NetworkPolicyPort>? ports, IReadOnlyList<NetworkPolicyPeer>? peers, string peersName,
@@ -71,7 +73,7 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
             errors.Invalid(path.Child("endPort"), end,
                 $"may not be specified when `port` is {(port.Port is null ? "not specified" : "non-numeric")}");
         else if (end < first.Int)
-            errors.Invalid(path.Child("endPort"), end, "must be greater than or equal to `port`");
+            errors.Invalid(path.Child("endPort"), first.Int, "must be greater than or equal to `port`");
         errors.Port(path.Child("endPort"), end);
     }
 

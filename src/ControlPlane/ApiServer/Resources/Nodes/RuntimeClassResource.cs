@@ -20,13 +20,17 @@ public static class RuntimeClassResource
 /// <summary>The handler of a runtime class is immutable, because pods of the class may be running.</summary>
 public sealed class RuntimeClassStrategy : TypedStrategy<RuntimeClass>
 {
+    public override bool AllowCreateOnUpdate => true;
+
+    public override bool AllowUnconditionalUpdate => false;
+
     protected override void Validate(RequestContext c, RuntimeClass obj, FieldErrors errors)
     {
-        if (obj.Handler.Length > 0)
-            errors.Rule(FieldPath.Of("handler"), obj.Handler, NameRules.Dns1123Label(obj.Handler));
-        ResourceRules.Amounts(obj.Overhead?.PodFixed, FieldPath.Of("overhead", "podFixed"), errors);
+        errors.Rule(FieldPath.Of("handler"), obj.Handler, NameRules.Dns1123Label(obj.Handler));
+        // The paths are those that Kubernetes reports.
+        ResourceRules.Amounts(obj.Overhead?.PodFixed, FieldPath.Of("overhead", "limits"), errors);
         SelectorRules.Labels(obj.Scheduling?.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), errors);
-        TolerationRules.Check(obj.Scheduling?.Tolerations, FieldPath.Of("scheduling", "tolerations"), errors);
+        TolerationRules.Check(obj.Scheduling?.Tolerations, FieldPath.Of("scheduling", "tolerations", "tolerations"), errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, RuntimeClass obj, RuntimeClass old, FieldErrors errors)

@@ -1,6 +1,8 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Resources.Workloads;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Policy;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Policy;
@@ -24,11 +26,14 @@ public sealed class PodDisruptionBudgetStrategy : TypedStrategy<PodDisruptionBud
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
 
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        WorkloadRules.StatusCounts(obj);
+
     protected override void Validate(RequestContext c, PodDisruptionBudget obj, FieldErrors errors)
     {
         PodDisruptionBudgetSpec spec = obj.Spec ?? new PodDisruptionBudgetSpec();
         if (spec is { MinAvailable: not null, MaxUnavailable: not null })
-            errors.Invalid(Spec, JsonEquality.ToNode(spec), "minAvailable and maxUnavailable cannot be both set");
+            errors.Invalid(Spec, InternalValue.Of(spec), "minAvailable and maxUnavailable cannot be both set");
         WorkloadRules.NumberOrPercent(spec.MinAvailable, Spec.Child("minAvailable"), errors);
         WorkloadRules.AtMostAll(spec.MinAvailable, Spec.Child("minAvailable"), errors);
         WorkloadRules.NumberOrPercent(spec.MaxUnavailable, Spec.Child("maxUnavailable"), errors);

@@ -32,6 +32,7 @@ internal static class RoleRules
             errors.NotSupported(at.Child("apiGroup"), role.ApiGroup, Group);
         if (!kinds.Contains(role.Kind, StringComparer.Ordinal))
             errors.NotSupported(at.Child("kind"), role.Kind, kinds);
+        errors.RequireText(at.Child("name"), role.Name);
         if (NameRules.PathSegment(role.Name) is { } complaint)
             errors.Invalid(at.Child("name"), role.Name, complaint);
     }
@@ -39,7 +40,7 @@ internal static class RoleRules
     public static void ReferenceStays(RoleRef? role, RoleRef? old, FieldErrors errors)
     {
         if (!JsonEquality.Same(role, old))
-            errors.Invalid(FieldPath.Of("roleRef"), JsonEquality.ToNode(role), "cannot change roleRef");
+            errors.Invalid(FieldPath.Of("roleRef"), InternalValue.Of(role), "cannot change roleRef");
     }
 
     /// <summary>Users and groups belong to the RBAC group, service accounts to the core group.</summary>
@@ -53,10 +54,10 @@ internal static class RoleRules
         if (rule.NonResourceURLs is { Count: > 0 })
         {
             if (isNamespaced)
-                errors.Invalid(path.Child("nonResourceURLs"), string.Join(",", rule.NonResourceURLs),
+                errors.Invalid(path.Child("nonResourceURLs"), rule.NonResourceURLs,
                     "namespaced rules cannot apply to non-resource URLs");
             if (rule.ApiGroups is { Count: > 0 } || rule.Resources is { Count: > 0 } || rule.ResourceNames is { Count: > 0 })
-                errors.Invalid(path.Child("nonResourceURLs"), string.Join(",", rule.NonResourceURLs),
+                errors.Invalid(path.Child("nonResourceURLs"), rule.NonResourceURLs,
                     "rules cannot apply to both regular resources and non-resource URLs");
             return;
         }

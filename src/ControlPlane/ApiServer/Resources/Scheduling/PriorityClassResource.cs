@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -28,6 +29,11 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
     };
 
     public override bool TracksGeneration => true;
+
+    /// <summary>The generation stays at 1.</summary>
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+    }
 
     protected override void Validate(RequestContext c, PriorityClass obj, FieldErrors errors)
     {

@@ -45,11 +45,11 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
     {
         Validate(c, obj, errors);
         if (obj.Spec?.AttachRequired != old.Spec?.AttachRequired)
-            errors.Invalid(Spec.Child("attachRequired"), obj.Spec?.AttachRequired, FieldErrors.Immutable);
+            errors.Invalid(Spec.Child("attachedRequired"), obj.Spec?.AttachRequired, FieldErrors.Immutable);
         if (!JsonEquality.Same(
             new CSIDriverSpec { VolumeLifecycleModes = obj.Spec?.VolumeLifecycleModes },
             new CSIDriverSpec { VolumeLifecycleModes = old.Spec?.VolumeLifecycleModes }))
-            errors.Invalid(Spec.Child("volumeLifecycleModes"), string.Join(",", obj.Spec?.VolumeLifecycleModes ?? []),
+            errors.Invalid(Spec.Child("volumeLifecycleModes"), obj.Spec?.VolumeLifecycleModes,
                 FieldErrors.Immutable);
     }
 }

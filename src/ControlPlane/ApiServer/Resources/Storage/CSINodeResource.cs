@@ -25,7 +25,8 @@ public sealed class CSINodeStrategy : TypedStrategy<CSINode>
         var names = new HashSet<string>(StringComparer.Ordinal);
         errors.Each(Spec.Child("drivers"), obj.Spec?.Drivers, (at, driver) =>
         {
-            errors.IfSet(at.Child("name"), driver.Name, name => NameRules.Dns1123Subdomain(name.ToLowerInvariant()));
+            errors.Require(at.Child("name"), driver.Name, Names.CsiDriver);
+            errors.RequireText(at.Child("nodeID"), driver.NodeID);
             if (!names.Add(driver.Name))
                 errors.Duplicate(at.Child("name"), driver.Name);
             errors.NonNegative(at.Child("allocatable").Child("count"), driver.Allocatable?.Count);

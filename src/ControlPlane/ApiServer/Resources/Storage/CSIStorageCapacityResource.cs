@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -25,6 +26,8 @@ public sealed class CSIStorageCapacityStrategy : TypedStrategy<CSIStorageCapacit
     {
         SelectorRules.Check(obj.NodeTopology, FieldPath.Of("nodeTopology"), errors);
         errors.IfPresent(FieldPath.Of("storageClassName"), obj.StorageClassName, NameRules.Dns1123Subdomain);
+        if (obj.Capacity is { } capacity)
+            ResourceRules.Amount("storage", capacity, FieldPath.Of("capacity"), errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, CSIStorageCapacity obj, CSIStorageCapacity old, FieldErrors errors)

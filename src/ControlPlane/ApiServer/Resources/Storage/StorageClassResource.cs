@@ -26,15 +26,19 @@ public sealed class StorageClassStrategy : TypedStrategy<StorageClass>
         foreach (string key in obj.Parameters?.Keys ?? [])
             if (key.Length == 0)
                 errors.Invalid(FieldPath.Of("parameters"), key, "field must not be empty.");
+        // A term without expressions is taken as a duplicate, as in Kubernetes.
+        HashSet<string?> terms = ["{}"];
         errors.Each(FieldPath.Of("allowedTopologies"), obj.AllowedTopologies, (term, topology) =>
         {
+            if (!terms.Add(JsonEquality.ToNode(topology)!.ToJsonString()))
+                errors.Duplicate(term.Child("matchLabelExpressions"), "");
             var keys = new HashSet<string>(StringComparer.Ordinal);
             errors.Each(term.Child("matchLabelExpressions"), topology.MatchLabelExpressions, (at, expression) =>
             {
                 if (expression.Values.Count == 0)
                     errors.Required(at.Child("values"));
                 errors.Each(at.Child("values"), expression.Values, int.MaxValue, (_, _) => { }, value => value);
-                errors.IfSet(at.Child("key"), expression.Key, NameRules.QualifiedName);
+                errors.IfPresent(at.Child("key"), expression.Key, NameRules.QualifiedName);
                 if (!keys.Add(expression.Key))
                     errors.Duplicate(at.Child("key"), expression.Key);
             });

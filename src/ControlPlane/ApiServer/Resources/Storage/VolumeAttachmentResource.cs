@@ -20,18 +20,20 @@ public static class VolumeAttachmentResource
 /// <summary>The spec of a volume attachment is immutable.</summary>
 public sealed class VolumeAttachmentStrategy : TypedStrategy<VolumeAttachment>
 {
+    public override bool ValidatesUpdateAsNew => true;
+
     public override bool AllowUnconditionalUpdate => false;
 
     protected override void Validate(RequestContext c, VolumeAttachment obj, FieldErrors errors)
     {
-        errors.IfSet(Spec.Child("attacher"), obj.Spec?.Attacher, name => NameRules.Dns1123Subdomain(name.ToLowerInvariant()));
-        errors.IfSet(Spec.Child("nodeName"), obj.Spec?.NodeName, NameRules.Dns1123Subdomain);
+        errors.Require(Spec.Child("attacher"), obj.Spec?.Attacher ?? "", Names.CsiDriver);
+        errors.IfPresent(Spec.Child("nodeName"), obj.Spec?.NodeName, NameRules.Dns1123Subdomain);
         FieldPath at = Spec.Child("source");
         errors.IfSet(at.Child("persistentVolumeName"), obj.Spec?.Source?.PersistentVolumeName, NameRules.Dns1123Subdomain);
         if (obj.Spec?.Source is { InlineVolumeSpec: null } source)
             errors.RequireText(at, source.PersistentVolumeName, "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
         if (obj.Spec?.Source is { InlineVolumeSpec: not null, PersistentVolumeName.Length: > 0 })
-            errors.Invalid(at, "", "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
+            errors.Forbidden(at, "must specify exactly one of inlineVolumeSpec and persistentVolumeName");
     }
 
     protected override void ValidateUpdate(RequestContext c, VolumeAttachment obj, VolumeAttachment old, FieldErrors errors)

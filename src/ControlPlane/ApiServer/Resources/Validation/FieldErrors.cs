@@ -15,22 +15,29 @@ public sealed class FieldErrors : List<FieldError>
 
     public void Duplicate(FieldPath path, object? value) => Add(FieldError.Duplicate(path, value));
 
-    public void NotSupported(FieldPath path, string value, params IEnumerable<string> supported) =>
+    public void NotSupported(FieldPath path, object? value, params IEnumerable<string> supported) =>
         Add(FieldError.NotSupported(path, value, supported));
 
     public void NotFound(FieldPath path, object? value) => Add(FieldError.NotFound(path, value));
 
-    /// <summary>Adds an error if a rule returned a message.</summary>
+    /// <summary>Adds an error for each message that a rule returned.</summary>
     public void Rule(FieldPath path, object? value, string? complaint)
     {
         if (complaint is not null)
-            Invalid(path, value, complaint);
+            AddRange(FieldError.OfRule(path, value, complaint));
     }
 
     public void RequireText(FieldPath path, string? value, string detail = "")
     {
         if (string.IsNullOrEmpty(value))
             Required(path, detail);
+    }
+
+    /// <summary>A text that must be there. An empty one also breaks the rule.</summary>
+    public void Require(FieldPath path, string text, Func<string, string?> rule, string detail = "")
+    {
+        RequireText(path, text, detail);
+        Rule(path, text, rule(text));
     }
 
     public void NonNegative(FieldPath path, long? value)
@@ -86,7 +93,7 @@ public sealed class FieldErrors : List<FieldError>
         where T : class?
     {
         if (!JsonEquality.Same(now, before))
-            Invalid(path, JsonEquality.ToNode(now), Immutable);
+            Invalid(path, InternalValue.Of(now), Immutable);
     }
 
     public void Same(FieldPath path, string? now, string? before)

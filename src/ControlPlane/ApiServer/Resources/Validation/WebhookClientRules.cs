@@ -43,6 +43,13 @@ internal static class WebhookClientRules
 
     private static void CheckUrl(string text, FieldPath path, FieldErrors errors)
     {
+        if (!text.Contains(':', StringComparison.Ordinal))
+        {
+            errors.Invalid(path, "", $"'https' is the only allowed URL scheme{Form}");
+            errors.Invalid(path, "", $"host must be specified{Form}");
+            return;
+        }
+
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? url))
         {
             errors.Required(path, $"url must be a valid URL{Form}");
@@ -51,7 +58,7 @@ internal static class WebhookClientRules
         if (url.Scheme != Uri.UriSchemeHttps)
             errors.Invalid(path, url.Scheme, $"'https' is the only allowed URL scheme{Form}");
         if (url.Host.Length == 0)
-            errors.Invalid(path, url.Host, $"host must be provided{Form}");
+            errors.Invalid(path, url.Host, $"host must be specified{Form}");
         if (url.UserInfo.Length > 0)
             errors.Invalid(path, "", "user information is not permitted in the URL");
         if (url.Fragment.Length > 0)
@@ -62,8 +69,8 @@ internal static class WebhookClientRules
 
     private static void CheckService(IWebhookService service, FieldPath path, FieldErrors errors)
     {
-        errors.RequireText(path.Child("name"), service.Name, "service name is required");
-        errors.RequireText(path.Child("namespace"), service.Namespace, "service namespace is required");
+        errors.RequireText(path.Child("name"), service.Name);
+        errors.RequireText(path.Child("namespace"), service.Namespace);
         // Both become part of the name that the certificate has to contain.
         if (service.Name.Length > 0)
             errors.Rule(path.Child("name"), service.Name, NameRules.Dns1123Label(service.Name));

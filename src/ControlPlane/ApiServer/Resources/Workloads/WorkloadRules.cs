@@ -21,14 +21,20 @@ public static class WorkloadRules
         FieldPath at = Spec.Child("selector");
         int before = errors.Count;
         SelectorRules.Check(selector, at, errors);
+        if (selector is null)
+            errors.Required(at);
         if (selector is not null && SelectorRules.IsEmpty(selector))
             errors.Invalid(at, JsonEquality.ToNode(selector), $"empty selector is invalid for {kind}");
-        else if (selector is not null && template is not null && errors.Count == before
-            && !Selector.From(selector).Matches(template.Metadata?.Labels))
-            errors.Invalid(Spec.Child("template").Child("metadata").Child("labels"), Labels(template),
-                "`selector` does not match template `labels`");
+        else if (selector is not null && errors.Count > before)
+            errors.Invalid(at, JsonEquality.ToNode(selector), "invalid label selector");
+        else if (selector is null || !Selector.From(selector).Matches(template?.Metadata?.Labels))
+            Mismatch(template, errors);
         PodSpecRules.Template(template, Spec.Child("template"), errors);
     }
+
+    public static void Mismatch(PodTemplateSpec? template, FieldErrors errors) =>
+        errors.Invalid(FieldPath.Of("spec", "template", "metadata", "labels"), JsonEquality.ToNode(template?.Metadata)?["labels"],
+            "`selector` does not match template `labels`");
 
     /// <summary>Pods of these kinds must always be restarted.</summary>
     public static void RunsForever(PodTemplateSpec? template, string kind, FieldErrors errors)
@@ -57,6 +63,20 @@ public static class WorkloadRules
         return errors;
     }
 
+    /// <summary>The same for kinds that count replicas: the ready ones are among them, and the available ones among those.</summary>
+    /// <param name="parts">The members that count some of the replicas.</param>
+    public static FieldErrors ReplicaCounts(ApiObject obj, params string[] parts)
+    {
+        FieldErrors errors = StatusCounts(obj);
+        foreach (string part in parts.Where(part => Count(part) > Count("replicas")))
+            errors.Invalid(FieldPath.Of("status", part), Count(part), "cannot be greater than status.replicas");
+        if (Count("availableReplicas") > Count("readyReplicas"))
+            errors.Invalid(FieldPath.Of("status", "availableReplicas"), Count("availableReplicas"), "cannot be greater than readyReplicas");
+        return errors;
+
+        int Count(string name) => (int?)obj.Document["status"]?[name] ?? 0;
+    }
+
     /// <summary>A number of pods or a percentage of them, neither negative.</summary>
     public static void NumberOrPercent(IntOrString? value, FieldPath path, FieldErrors errors)
     {
@@ -78,6 +98,4 @@ public static class WorkloadRules
     public static bool IsZero(IntOrString? value) => value is null || value.Value.Resolve(100, roundUp: true) == 0;
 
     private static bool IsPercent(string text) => text.Length is > 1 and < 8 && text[^1] == '%' && text[..^1].All(char.IsAsciiDigit);
-
-    private static JsonNode? Labels(PodTemplateSpec template) => JsonEquality.ToNode(template.Metadata)?["labels"];
 }

@@ -17,7 +17,8 @@ public static class DocumentRules
     /// <summary>Sets what a client may not choose for a new object: the first generation and the status.</summary>
     public static void Initialize(RequestContext c, ApiObject obj)
     {
-        obj.Metadata.Generation = c.Resource.Strategy.TracksGeneration ? 1 : null;
+        if (c.Resource.Strategy.TracksGeneration)
+            obj.Metadata.Generation = 1;
         if (c.Resource.Strategy.CreateStatus(c) is { } status)
             obj.SetStatus(status);
     }
@@ -37,7 +38,17 @@ public static class DocumentRules
         if (obj.Metadata.Name.Length > ApiLimits.NameLength)
             throw ApiErrors.Invalid(new GroupKind(resource.Group, resource.Kind), obj.Metadata.Name[..ApiLimits.NameLength],
                 [FieldError.TooLong(FieldPath.Of("metadata", "name"), ApiLimits.NameLength)]);
+        int changes = obj.Changes;
         resource.Strategy.Default(obj);
+        if (obj.Changes != changes)
+            Normalize(resource, obj);
+    }
+
+    /// <summary>Restores the zero values of an object, some of which are lost when it is written from its record.</summary>
+    public static void Normalize(ResourceDescriptor resource, ApiObject obj)
+    {
+        if (ZeroValues.Normalize(obj.Document, resource.Schema))
+            obj.Edit();
     }
 
     /// <exception cref="StatusException">422 with all errors.</exception>
@@ -56,9 +67,11 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
-            errors.AddRange(
-                Join(c, SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema),
-                    strategy.ValidateUpdate(c, obj, old)));
+            IReadOnlyList<FieldError> ofSchema = SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema);
+            FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
+            if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
+                errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));
+            errors.AddRange(ofUpdate);
         }
         else
         {
@@ -78,7 +91,10 @@ public static class DocumentRules
         HashSet<string> explained = [.. specific
             .Where(e => e.Detail != FieldErrors.Immutable && (e.Type != FieldErrorType.NotSupported || e.Value is ""))
             .Select(e => e.Path.ToString())];
-        return ofSchema.Where(e => !explained.Contains(e.Path.ToString())).Concat(specific);
+        // What is missing within a member does not matter if the member is one too many.
+        HashSet<string> surplus = [.. specific.Where(e => e is { Type: FieldErrorType.Forbidden, Path.Parent.Parent: not null })
+            .Select(e => e.Path.ToString())];
+        return ofSchema.Where(e => !explained.Contains(e.Path.ToString()) && !surplus.Contains($"{e.Path.Parent}")).Concat(specific);
     }
 
     private static List<FieldError> Common(RequestContext c, ApiObject obj) =>
@@ -87,8 +103,10 @@ public static class DocumentRules
 
     private static void Throw(RequestContext c, ApiObject obj, List<FieldError> errors)
     {
-        if (errors.Count > 0)
-            throw ApiErrors.Invalid(new GroupKind(c.Resource.Group, c.Resource.Kind), obj.Metadata.Name, errors);
+        if (errors.Count == 0)
+            return;
+        string group = c.Resource.Group == "events.k8s.io" ? "" : c.Resource.Group; // its errors name the members of the core group, too
+        throw ApiErrors.Invalid(new GroupKind(group, c.Resource.Kind), obj.Metadata.Name, errors);
     }
 
     private static void Warn(RequestContext c, ApiObject obj)

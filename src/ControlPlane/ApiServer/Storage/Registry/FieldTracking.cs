@@ -2,21 +2,23 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 /// <summary>Maintains managedFields according to the rules of server-side apply.</summary>
 public sealed class FieldTracking(TimeProvider time)
 {
-    private static readonly JsonObject Nothing = [];
     private static readonly FieldSet StatusOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:status":{}}"""));
     private static readonly FieldSet SpecOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:spec":{}}"""));
+    private static readonly FieldSet SpecAndStatus = SpecOnly.Union(StatusOnly);
 
     /// <summary>The managedFields of an object that a write other than apply has made.</summary>
     /// <param name="old">Null on create.</param>
     /// <param name="through">The subresource to record instead of that of the request.</param>
     public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old, string? through = null) =>
-        FieldManager.AfterUpdate(old?.Document ?? Nothing, obj.Document, Write(c) with { Subresource = through ?? c.Subresource });
+        FieldManager.AfterUpdate(old?.Document ?? ZeroValues.Empty(c.Resource.Schema), obj.Document,
+            Write(c) with { Subresource = through ?? c.Subresource });
 
     /// <summary>Describes the write of a request for field ownership.</summary>
     public FieldWrite Write(RequestContext c) => new()
@@ -28,6 +30,7 @@ public sealed class FieldTracking(TimeProvider time)
         Now = time.GetUtcNow(),
         ResetFields = c.Subresource switch
         {
+            "" when !c.Resource.Strategy.SpecHasOwners => SpecAndStatus,
             "" => c.Resource.Subresource("status") is null ? null : StatusOnly,
             "status" => SpecOnly,
             _ => null,

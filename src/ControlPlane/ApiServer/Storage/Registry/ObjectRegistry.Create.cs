@@ -29,6 +29,7 @@ public sealed partial class ObjectRegistry
             c.Resource.Strategy.PrepareForCreate(c, obj);
             DocumentRules.ValidateCreate(c, obj);
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
+            DocumentRules.Normalize(c.Resource, obj);
             if (owners is not null)
                 FieldManager.Store(obj.Edit(), owners);
             written = null; // unknown until the store responds

@@ -41,13 +41,13 @@ public sealed partial class ObjectRegistry
     private static void CheckPreconditions(RequestContext c, string name, Preconditions? wanted, ApiObject old)
     {
         ObjectMetadata was = old.Metadata;
+        var kind = new GroupResource(c.Resource.Group, c.Resource.Kind);
         if (wanted?.Uid is { Length: > 0 } uid && uid != was.Uid)
-            throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), name,
-                $"Precondition failed: UID in precondition: {uid}, UID in object meta: {was.Uid}");
+            throw ApiErrors.Conflict(kind, name, $"the UID in the precondition ({uid}) does not match the UID in record ({was.Uid}). "
+                + "The object might have been deleted and then recreated");
         if (wanted?.ResourceVersion is { Length: > 0 } version && version != was.ResourceVersion)
-            throw ApiErrors.Conflict(
-                DocumentRules.Name(c.Resource), name,
-                $"Precondition failed: ResourceVersion in precondition: {version}, ResourceVersion in object meta: {was.ResourceVersion}");
+            throw ApiErrors.Conflict(kind, name, $"the ResourceVersion in the precondition ({version}) does not match the "
+                + $"ResourceVersion in record ({was.ResourceVersion}). The object might have been modified");
     }
 
     private async Task<Attempt<DeleteResult>> TryDeleteAsync(RequestContext c, DeleteOptions options, ApiObject old,

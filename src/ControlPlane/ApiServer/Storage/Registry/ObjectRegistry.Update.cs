@@ -25,13 +25,14 @@ public sealed partial class ObjectRegistry
             return await CreateOnUpdateAsync(c, request, admission, cancellationToken);
         ApiObject obj = await request.Change(old.Copy());
         // A stored object may still contain zero values. Removing them is no change, so it must not be refused or count as a generation.
-        if (ZeroValues.Normalize(old.Document, c.Resource.Schema))
-            old.Edit();
+        DocumentRules.Normalize(c.Resource, old);
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.Default(c.Resource, obj);
-        bool tracks = !request.ManagesFields && !request.Raw;
-        JsonArray? owners = tracks && c.Subresource.Length == 0 ? Fields.Owners(c, obj, old, request.Through) : null;
+        bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
+        bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
+            && !c.Resource.Schema.IsStructural);
+        JsonArray? owners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
         await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
         IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;
@@ -42,7 +43,8 @@ public sealed partial class ObjectRegistry
             Prepare(c, request, obj, old);
             DocumentRules.ValidateUpdate(c, obj, old);
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
-            if (tracks) // the writer of a subresource owns only what the strategy has kept of its change
+            DocumentRules.Normalize(c.Resource, obj);
+            if (tracks) // the writer of another subresource owns only what the strategy has kept of its change
                 FieldManager.Store(obj.Edit(), owners ?? Fields.Owners(c, obj, old));
             else if (request.ManagesFields && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
@@ -86,19 +88,19 @@ public sealed partial class ObjectRegistry
         }
     }
 
-    private static long CheckPreconditions(RequestContext c, UpdateRequest request, ApiObject obj, ApiObject old)
+    private long CheckPreconditions(RequestContext c, UpdateRequest request, ApiObject obj, ApiObject old)
     {
         ObjectMetadata now = obj.Metadata;
         ObjectMetadata was = old.Metadata;
         if (now.Uid.Length > 0 && now.Uid != was.Uid)
-            throw ApiErrors.Conflict(
-                DocumentRules.Name(c.Resource), request.Name,
-                $"Precondition failed: UID in precondition: {now.Uid}, UID in object meta: {was.Uid}");
+            throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), request.Name,
+                $"StorageError: invalid object, Code: 4, Key: {keys.Key(c.Resource, request.Namespace, request.Name)}, ResourceVersion: 0, "
+                + $"AdditionalErrorMsg: Precondition failed: UID in precondition: {now.Uid}, UID in object meta: {was.Uid}");
         if (now.ResourceVersion is "" or "0")
         {
             if (!request.KeepsVersion && !c.Resource.Strategy.AllowUnconditionalUpdate)
                 throw ApiErrors.Invalid(
-                    new GroupKind(c.Resource.Group, c.Resource.Kind),
+                    new GroupKind(c.Resource.Group, c.Resource.Resource),
                     request.Name,
                     [FieldError.Invalid(FieldPath.Of("metadata", "resourceVersion"), 0, "must be specified for an update")]);
         }

@@ -33,7 +33,7 @@ public sealed class PodAutoscalerController : KeyedController
         // The controller's own changes of the status must not start the next round.
         autoscalers.AddHandler(a => Queue.Add(a.Key), (old, now) =>
         {
-            if (old.Metadata?.Generation != now.Metadata?.Generation) Queue.Add(now.Key);
+            if (!ApiJson.Serialize(old.Spec).AsSpan().SequenceEqual(ApiJson.Serialize(now.Spec))) Queue.Add(now.Key);
         }, a => Queue.Add(a.Key));
     }
 
@@ -47,7 +47,7 @@ public sealed class PodAutoscalerController : KeyedController
         try
         {
             var round = new Round(autoscaler, spec, autoscaler.Status ?? new HorizontalPodAutoscalerStatus());
-            var status = await ScaleAsync(key, round, cancellationToken) with { ObservedGeneration = autoscaler.Metadata?.Generation };
+            var status = await ScaleAsync(key, round, cancellationToken);
             if (!ApiJson.Serialize(round.Status).AsSpan().SequenceEqual(ApiJson.Serialize(status)))
                 await Client.Resource<HorizontalPodAutoscaler>().UpdateStatusAsync(autoscaler with { Status = status }, cancellationToken);
         }

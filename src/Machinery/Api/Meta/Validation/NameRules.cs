@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Api.Meta.Validation;
 /// follow <c>Invalid value: "…": </c>. Lengths are in bytes, and only ASCII passes anyway.</summary>
 public static class NameRules
 {
+    /// <summary>Stands between several complaints about one text.</summary>
+    public const string Separator = "; ";
+
     public const int LabelMax = 63;
     public const int SubdomainMax = 253;
 
@@ -16,13 +19,13 @@ public static class NameRules
         "must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character";
 
     public static string? Dns1123Label(string text) => First(
-        MaxLength(text, LabelMax),
-        IsDnsLabel(text) ? null : Pattern(
+        MaxLength(text, LabelMax, "characters"),
+        IsDnsLabel(text) ? null : IsDnsSubdomain(text) ? "must not contain dots" : Pattern(
             "a lowercase RFC 1123 label must consist of lower case alphanumeric characters or '-', and must start and end with an alphanumeric character",
             LabelPattern, "my-name", "123-abc"));
 
     public static string? Dns1123Subdomain(string text) => First(
-        MaxLength(text, SubdomainMax),
+        MaxLength(text, SubdomainMax, "characters"),
         IsDnsSubdomain(text) ? null : Pattern(
             "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character",
             $"{LabelPattern}(\\.{LabelPattern})*", "example.com"));
@@ -33,7 +36,7 @@ public static class NameRules
 
     /// <summary>What Services were named by before they could start with a digit.</summary>
     public static string? Dns1035Label(string text) => First(
-        MaxLength(text, LabelMax),
+        MaxLength(text, LabelMax, "characters"),
         IsDnsLabel(text) && char.IsAsciiLetter(text[0]) ? null : Pattern(
             "a DNS-1035 label must consist of lower case alphanumeric characters or '-', start with an alphabetic character, and end with an alphanumeric character",
             "[a-z]([-a-z0-9]*[a-z0-9])?", "my-name", "abc-123"));
@@ -85,7 +88,7 @@ public static class NameRules
         if (text is "." or "..") return $"must not be '{text}'";
         if (text.StartsWith("..", StringComparison.Ordinal)) return "must not start with '..'";
         return First(
-            MaxLength(text, SubdomainMax),
+            MaxLength(text, SubdomainMax, "characters"),
             text.Length > 0 && text.All(c => IsAlphanumeric(c) || c is '-' or '_' or '.') ? null : Pattern(
                 "a valid config key must consist of alphanumeric characters, '-', '_' or '.'", "[-._a-zA-Z0-9]+", "key.name", "KEY_NAME",
                 "key-name"));
@@ -104,6 +107,11 @@ public static class NameRules
         if (text.Contains("--", StringComparison.Ordinal)) return "must not contain consecutive hyphens";
         return text[0] == '-' || text[^1] == '-' ? "must not begin or end with a hyphen" : null;
     }
+
+    /// <summary>The name of a controller, such as <c>example.com/jobs</c>.</summary>
+    public static string? DomainPrefixedPath(string text) => text.Split('/', 2) is [{ Length: > 0 } domain, { Length: > 0 }]
+        ? Dns1123Subdomain(domain)
+        : "must be a domain-prefixed path (such as \"acme.io/foo\")";
 
     public static string? PortNumber(long port) => port is >= 1 and <= 65535 ? null : "must be between 1 and 65535, inclusive";
 
@@ -161,11 +169,13 @@ public static class NameRules
 
     private static bool IsAlphanumeric(char c) => char.IsAsciiLetterOrDigit(c);
 
-    private static string? MaxLength(string text, int max) => text.Length > max ? $"must be no more than {max} bytes" : null;
+    private static string? MaxLength(string text, int max, string unit = "bytes") =>
+        text.Length > max ? $"must be no more than {max} {unit}" : null;
 
-    private static string? Prefixed(string prefix, string? error) => error is null ? null : prefix + error;
+    private static string? Prefixed(string prefix, string? error) =>
+        error is null ? null : prefix + error.Replace(Separator, Separator + prefix, StringComparison.Ordinal);
 
-    private static string? First(string? a, string? b) => a is null ? b : b is null ? a : $"{a}; {b}";
+    private static string? First(string? a, string? b) => a is null ? b : b is null ? a : a + Separator + b;
 
     private static string Pattern(string words, string pattern, params ReadOnlySpan<string> examples)
     {

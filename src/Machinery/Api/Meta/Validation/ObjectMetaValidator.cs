@@ -55,8 +55,8 @@ public static class ObjectMetaValidator
     {
         foreach (var (key, node) in labels ?? [])
         {
-            if (NameRules.QualifiedName(key) is { } badKey) yield return FieldError.Invalid(path, key, badKey);
-            if (NameRules.LabelValue(Text(node)) is { } badValue) yield return FieldError.Invalid(path, Text(node), badValue);
+            foreach (var e in FieldError.OfRule(path, key, NameRules.QualifiedName(key))) yield return e;
+            foreach (var e in FieldError.OfRule(path, Text(node), NameRules.LabelValue(Text(node)))) yield return e;
         }
     }
 
@@ -86,7 +86,7 @@ public static class ObjectMetaValidator
         if (prefix.Length > 0 && NameRules.AsPrefix(prefix, nameRule) is { } badPrefix)
             yield return FieldError.Invalid(path.Child("generateName"), prefix, badPrefix);
         if (name.Length == 0) yield return FieldError.Required(path.Child("name"), "name or generateName is required");
-        else if (nameRule(name) is { } badName) yield return FieldError.Invalid(path.Child("name"), name, badName);
+        foreach (var e in FieldError.OfRule(path.Child("name"), name, name.Length == 0 ? null : nameRule(name))) yield return e;
         if (!namespaced && ns.Length > 0) yield return FieldError.Forbidden(path.Child("namespace"), "not allowed on this type");
         if (namespaced && ns.Length == 0) yield return FieldError.Required(path.Child("namespace"));
         if (namespaced && ns.Length > 0 && NameRules.Dns1123Label(ns) is { } badNs)
@@ -117,12 +117,11 @@ public static class ObjectMetaValidator
         for (var i = 0; i < (owners?.Count ?? 0); i++)
         {
             if (owners![i] is not JsonObject owner) continue;
-            var at = path.Index(i);
             foreach (var field in new[] { "apiVersion", "kind", "name", "uid" })
             {
                 if (Text(owner, field).Length == 0)
-                    yield return FieldError.Invalid(at.Child(field), "",
-                        field == "apiVersion" ? "version must not be empty" : $"{field} must not be empty");
+                    yield return FieldError.Invalid(path.Child(field), "",
+                        field == "apiVersion" ? "version must not be empty" : "must not be empty");
             }
 
             if (owner["controller"] is not JsonValue c || !c.TryGetValue<bool>(out var isController) || !isController) continue;

@@ -27,7 +27,7 @@ public sealed record MatchResources : ApiRecord
     public IReadOnlyList<NamedRuleWithOperations>? ExcludeResourceRules { get; init; }
 
     [Doc("Whether a rule for one version of a resource is for all of them.")]
-    [Default("\"Equivalent\""), Enum("Exact", "Equivalent")]
+    [Default("\"Equivalent\""), Enum("Equivalent", "Exact")]
     [JsonPropertyName("matchPolicy"), Field(7, Zero = Zero.Kept)]
     public string? MatchPolicy { get; init; }
 }

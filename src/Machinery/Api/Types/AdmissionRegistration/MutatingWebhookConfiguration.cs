@@ -60,12 +60,12 @@ public sealed record MutatingWebhook : ApiRecord, IAdmissionWebhook
     public IReadOnlyList<string> AdmissionReviewVersions { get => field ?? []; init; }
 
     [Doc("Whether a rule for one version of a resource is for all of them.")]
-    [Default("\"Equivalent\""), Enum("Exact", "Equivalent")]
+    [Default("\"Equivalent\""), Enum("Equivalent", "Exact")]
     [JsonPropertyName("matchPolicy"), Field(9, Zero = Zero.Kept)]
     public string? MatchPolicy { get; init; }
 
     [Doc("Whether the webhook is called again if a later one changes the object.")]
-    [Default("\"Never\""), Enum("Never", "IfNeeded")]
+    [Default("\"Never\""), Enum("IfNeeded", "Never")]
     [JsonPropertyName("reinvocationPolicy"), Field(10, Zero = Zero.Kept)]
     public string? ReinvocationPolicy { get; init; }
 

@@ -81,7 +81,7 @@ public sealed record Validation : ApiRecord
 [ApiType("io.k8s.api.admissionregistration.v1.Variable", MapType = "atomic")]
 public sealed record Variable : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [JsonPropertyName("expression"), Field(2, Required = true)]
@@ -91,7 +91,7 @@ public sealed record Variable : ApiRecord
 [ApiType("io.k8s.api.admissionregistration.v1.AuditAnnotation")]
 public sealed record AuditAnnotation : ApiRecord
 {
-    [JsonPropertyName("key"), Field(1, Required = true)]
+    [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Key { get => field ?? ""; init; }
 
     [Doc("A string, or null for no annotation.")]

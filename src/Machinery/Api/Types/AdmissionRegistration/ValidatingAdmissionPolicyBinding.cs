@@ -37,7 +37,7 @@ public sealed record ValidatingAdmissionPolicyBindingSpec : ApiRecord, IPolicyBi
     public MatchResources? MatchResources { get; init; }
 
     [Doc("What happens to a request that a rule refuses: Deny, Warn, Audit.")]
-    [JsonPropertyName("validationActions"), Field(4, Required = true, List = "set")]
+    [JsonPropertyName("validationActions"), Field(4, Required = true, List = "set", Zero = Zero.Omitted)]
     public IReadOnlyList<string> ValidationActions { get => field ?? []; init; }
 }
 
@@ -54,7 +54,7 @@ public sealed record ParamRef : ApiRecord
     public LabelSelector? Selector { get; init; }
 
     [Doc("What happens to a request if there is no such object.")]
-    [Enum("Allow", "Deny")]
+    [Enum("Deny", "Allow")]
     [JsonPropertyName("parameterNotFoundAction"), Field(4, Zero = Zero.Kept)]
     public string? ParameterNotFoundAction { get; init; }
 }

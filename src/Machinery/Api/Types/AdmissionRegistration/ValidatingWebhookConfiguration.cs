@@ -60,7 +60,7 @@ public sealed record ValidatingWebhook : ApiRecord, IAdmissionWebhook
     public IReadOnlyList<string> AdmissionReviewVersions { get => field ?? []; init; }
 
     [Doc("Whether a rule for one version of a resource is for all of them.")]
-    [Default("\"Equivalent\""), Enum("Exact", "Equivalent")]
+    [Default("\"Equivalent\""), Enum("Equivalent", "Exact")]
     [JsonPropertyName("matchPolicy"), Field(9, Zero = Zero.Kept)]
     public string? MatchPolicy { get; init; }
 

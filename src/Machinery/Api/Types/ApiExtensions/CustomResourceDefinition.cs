@@ -18,7 +18,7 @@ public sealed record CustomResourceDefinition : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [JsonPropertyName("spec"), Field(2, Required = true)]
+    [JsonPropertyName("spec"), Field(2, Required = true, Zero = Zero.Implied)]
     public CustomResourceDefinitionSpec? Spec { get; init; }
 
     [JsonPropertyName("status"), Field(3)]
@@ -50,7 +50,7 @@ public sealed record CustomResourceDefinitionSpec : ApiRecord
     public string Group { get => field ?? ""; init; }
 
     [Doc("What the kind is called.")]
-    [JsonPropertyName("names"), Field(3, Required = true)]
+    [JsonPropertyName("names"), Field(3, Required = true, Zero = Zero.Implied)]
     public CustomResourceDefinitionNames? Names { get; init; }
 
     [Doc("Whether objects belong to a namespace: Cluster or Namespaced.")]
@@ -102,15 +102,15 @@ public sealed record CustomResourceDefinitionNames : ApiRecord
 public sealed record CustomResourceDefinitionStatus : ApiRecord
 {
     [Doc("NamesAccepted, Established and Terminating.")]
-    [JsonPropertyName("conditions"), Field(1, List = "map", Keys = ["type"])]
+    [JsonPropertyName("conditions"), Field(1, List = "map", Keys = ["type"], Zero = Zero.Null)]
     public IReadOnlyList<CustomResourceDefinitionCondition>? Conditions { get; init; }
 
     [Doc("The names under which the kind is served.")]
-    [JsonPropertyName("acceptedNames"), Field(2)]
+    [JsonPropertyName("acceptedNames"), Field(2, Zero = Zero.Implied)]
     public CustomResourceDefinitionNames? AcceptedNames { get; init; }
 
     [Doc("The versions in which objects may be stored. They cannot be removed from the spec.")]
-    [JsonPropertyName("storedVersions"), Field(3, List = "atomic")]
+    [JsonPropertyName("storedVersions"), Field(3, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<string>? StoredVersions { get; init; }
 
     [JsonPropertyName("observedGeneration"), Field(4, Zero = Zero.Omitted)]
@@ -126,7 +126,7 @@ public sealed record CustomResourceDefinitionCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(3)]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(4)]

@@ -9,7 +9,7 @@ namespace MiniKube.Machinery.Api.Types.ApiExtensions;
 public sealed record CustomResourceDefinitionVersion : ApiRecord
 {
     [Doc("The version in paths and in apiVersion, such as v1 or v2beta1.")]
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [Doc("Whether the version is served.")]
@@ -66,11 +66,11 @@ public sealed record CustomResourceSubresources : ApiRecord
 public sealed record CustomResourceSubresourceScale : ApiRecord
 {
     [Doc("A path under .spec without arrays.")]
-    [JsonPropertyName("specReplicasPath"), Field(1, Required = true)]
+    [JsonPropertyName("specReplicasPath"), Field(1, Required = true, Zero = Zero.Implied)]
     public string SpecReplicasPath { get => field ?? ""; init; }
 
     [Doc("A path under .status without arrays.")]
-    [JsonPropertyName("statusReplicasPath"), Field(2, Required = true)]
+    [JsonPropertyName("statusReplicasPath"), Field(2, Required = true, Zero = Zero.Implied)]
     public string StatusReplicasPath { get => field ?? ""; init; }
 
     [Doc("A path under .status or .spec to a selector in string form.")]
@@ -81,10 +81,10 @@ public sealed record CustomResourceSubresourceScale : ApiRecord
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.CustomResourceColumnDefinition")]
 public sealed record CustomResourceColumnDefinition : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
-    [JsonPropertyName("type"), Field(2, Required = true)]
+    [JsonPropertyName("type"), Field(2, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
     [JsonPropertyName("format"), Field(3)]
@@ -98,7 +98,7 @@ public sealed record CustomResourceColumnDefinition : ApiRecord
     public int? Priority { get; init; }
 
     [Doc("Where the value is found in the object, such as .spec.replicas.")]
-    [JsonPropertyName("jsonPath"), Field(6, Required = true)]
+    [JsonPropertyName("jsonPath"), Field(6, Required = true, Zero = Zero.Implied)]
     public string JsonPath { get => field ?? ""; init; }
 }
 
@@ -106,6 +106,6 @@ public sealed record CustomResourceColumnDefinition : ApiRecord
 public sealed record SelectableField : ApiRecord
 {
     [Doc("A path without arrays to a string, an integer or a boolean, such as .spec.color.")]
-    [JsonPropertyName("jsonPath"), Field(1, Required = true)]
+    [JsonPropertyName("jsonPath"), Field(1, Required = true, Zero = Zero.Implied)]
     public string JsonPath { get => field ?? ""; init; }
 }

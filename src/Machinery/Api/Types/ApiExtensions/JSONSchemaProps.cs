@@ -131,7 +131,7 @@ public sealed record JSONSchemaProps : ApiRecord
     [JsonPropertyName("x-kubernetes-list-map-keys"), Field(41, List = "atomic")]
     public IReadOnlyList<string>? ListMapKeys { get; init; }
 
-    [JsonPropertyName("x-kubernetes-list-type"), Field(42)]
+    [JsonPropertyName("x-kubernetes-list-type"), Field(42, Zero = Zero.Kept)]
     public string? ListType { get; init; }
 
     [JsonPropertyName("x-kubernetes-map-type"), Field(43)]
@@ -155,7 +155,7 @@ public sealed record ExternalDocumentation : ApiRecord
 public sealed record ValidationRule : ApiRecord
 {
     [Doc("An expression in CEL; self is the value that the rule stands at.")]
-    [JsonPropertyName("rule"), Field(1, Required = true)]
+    [JsonPropertyName("rule"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Rule { get => field ?? ""; init; }
 
     [Doc("What a client is told if the rule fails.")]

@@ -120,10 +120,10 @@ public sealed record DeploymentCondition : ApiRecord
     [JsonPropertyName("message"), Field(5)]
     public string? Message { get; init; }
 
-    [JsonPropertyName("lastUpdateTime"), Field(6)]
+    [JsonPropertyName("lastUpdateTime"), Field(6, Zero = Zero.Null)]
     public Time? LastUpdateTime { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(7)]
+    [JsonPropertyName("lastTransitionTime"), Field(7, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 }
 

@@ -49,7 +49,7 @@ public sealed record StatefulSetSpec : ApiRecord
     public IReadOnlyList<PersistentVolumeClaim>? VolumeClaimTemplates { get; init; }
 
     [Doc("The headless Service that gives the pods their names.")]
-    [JsonPropertyName("serviceName"), Field(5)]
+    [JsonPropertyName("serviceName"), Field(5, Zero = Zero.Implied)]
     public string? ServiceName { get; init; }
 
     [Doc("Whether pods start and stop one by one.")]
@@ -106,7 +106,7 @@ public sealed record StatefulSetStatus : ApiRecord
     [JsonPropertyName("conditions"), Field(10, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<StatefulSetCondition>? Conditions { get; init; }
 
-    [JsonPropertyName("availableReplicas"), Field(11)]
+    [JsonPropertyName("availableReplicas"), Field(11, Zero = Zero.Implied)]
     public int? AvailableReplicas { get; init; }
 }
 
@@ -119,7 +119,7 @@ public sealed record StatefulSetCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(3)]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(4)]
@@ -171,7 +171,7 @@ public sealed record RollingUpdateStatefulSetStrategy : ApiRecord
 [ApiType("io.k8s.api.apps.v1.StatefulSetOrdinals")]
 public sealed record StatefulSetOrdinals : ApiRecord
 {
-    [JsonPropertyName("start"), Field(1)]
+    [JsonPropertyName("start"), Field(1, Zero = Zero.Implied)]
     public int? Start { get; init; }
 }
 

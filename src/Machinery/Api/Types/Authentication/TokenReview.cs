@@ -28,7 +28,7 @@ public sealed record TokenReview : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.authentication.v1.TokenReviewSpec")]
 public sealed record TokenReviewSpec : ApiRecord
 {
-    [JsonPropertyName("token"), Field(1, Required = true)]
+    [JsonPropertyName("token"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Token { get => field ?? ""; init; }
 
     [JsonPropertyName("audiences"), Field(2, List = "atomic")]

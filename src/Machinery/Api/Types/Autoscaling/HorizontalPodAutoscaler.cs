@@ -81,7 +81,7 @@ public sealed record HPAScalingRules : ApiRecord
     [JsonPropertyName("selectPolicy"), Field(1, Zero = Zero.Kept)]
     public string? SelectPolicy { get; init; }
 
-    [JsonPropertyName("policies"), Field(2, List = "atomic")]
+    [JsonPropertyName("policies"), Field(2, List = "atomic", Zero = Zero.Kept)]
     public IReadOnlyList<HPAScalingPolicy>? Policies { get; init; }
 
     [Doc("How long earlier recommendations count, so that the number of replicas does not go up and down.")]
@@ -123,7 +123,7 @@ public sealed record HorizontalPodAutoscalerStatus : ApiRecord
     [JsonPropertyName("desiredReplicas"), Field(4, Required = true)]
     public int DesiredReplicas { get; init; }
 
-    [JsonPropertyName("currentMetrics"), Field(5, List = "atomic")]
+    [JsonPropertyName("currentMetrics"), Field(5, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<MetricStatus>? CurrentMetrics { get; init; }
 
     [JsonPropertyName("conditions"), Field(6, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
@@ -140,7 +140,7 @@ public sealed record HorizontalPodAutoscalerCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(3)]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(4)]

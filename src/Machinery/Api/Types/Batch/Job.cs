@@ -64,7 +64,7 @@ public sealed record JobSpec : ApiRecord
     public int? TtlSecondsAfterFinished { get; init; }
 
     [Doc("Whether pods are numbered.")]
-    [Enum("Indexed", "NonIndexed")]
+    [Enum("NonIndexed", "Indexed")]
     [JsonPropertyName("completionMode"), Field(9, Zero = Zero.Kept)]
     public string? CompletionMode { get; init; }
 
@@ -144,10 +144,10 @@ public sealed record JobCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastProbeTime"), Field(3)]
+    [JsonPropertyName("lastProbeTime"), Field(3, Zero = Zero.Null)]
     public Time? LastProbeTime { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(4)]
+    [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(5)]

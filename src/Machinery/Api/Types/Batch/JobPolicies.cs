@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Types.Batch;
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicy")]
 public sealed record PodFailurePolicy : ApiRecord
 {
-    [JsonPropertyName("rules"), Field(1, Required = true, List = "atomic")]
+    [JsonPropertyName("rules"), Field(1, Required = true, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<PodFailurePolicyRule> Rules { get => field ?? []; init; }
 }
 
@@ -44,7 +44,7 @@ public sealed record PodFailurePolicyOnExitCodesRequirement : ApiRecord
 [ApiType("io.k8s.api.batch.v1.PodFailurePolicyOnPodConditionsPattern")]
 public sealed record PodFailurePolicyOnPodConditionsPattern : ApiRecord
 {
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
     [Default("\"True\"")]

@@ -88,10 +88,10 @@ public sealed record CertificateSigningRequestCondition : ApiRecord
     [JsonPropertyName("message"), Field(3)]
     public string? Message { get; init; }
 
-    [JsonPropertyName("lastUpdateTime"), Field(4)]
+    [JsonPropertyName("lastUpdateTime"), Field(4, Zero = Zero.Null)]
     public Time? LastUpdateTime { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(5)]
+    [JsonPropertyName("lastTransitionTime"), Field(5, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("status"), Field(6, Required = true)]

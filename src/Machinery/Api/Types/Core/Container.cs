@@ -89,7 +89,7 @@ public sealed record Container : ApiRecord
     public IReadOnlyList<EnvFromSource>? EnvFrom { get; init; }
 
     [Doc("Where the final message is read from.")]
-    [Default("\"File\""), Enum("FallbackToLogsOnError", "File")]
+    [Default("\"File\""), Enum("File", "FallbackToLogsOnError")]
     [JsonPropertyName("terminationMessagePolicy"), Field(20)]
     public string? TerminationMessagePolicy { get; init; }
 

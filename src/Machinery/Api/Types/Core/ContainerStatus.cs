@@ -94,7 +94,7 @@ public sealed record ContainerStateWaiting : ApiRecord
 [ApiType("io.k8s.api.core.v1.ContainerStateRunning")]
 public sealed record ContainerStateRunning : ApiRecord
 {
-    [JsonPropertyName("startedAt"), Field(1)]
+    [JsonPropertyName("startedAt"), Field(1, Zero = Zero.Null)]
     public Time? StartedAt { get; init; }
 }
 
@@ -116,10 +116,10 @@ public sealed record ContainerStateTerminated : ApiRecord
     [JsonPropertyName("message"), Field(4)]
     public string? Message { get; init; }
 
-    [JsonPropertyName("startedAt"), Field(5)]
+    [JsonPropertyName("startedAt"), Field(5, Zero = Zero.Null)]
     public Time? StartedAt { get; init; }
 
-    [JsonPropertyName("finishedAt"), Field(6)]
+    [JsonPropertyName("finishedAt"), Field(6, Zero = Zero.Null)]
     public Time? FinishedAt { get; init; }
 
     [JsonPropertyName("containerID"), Field(7)]

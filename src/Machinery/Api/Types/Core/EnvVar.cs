@@ -53,7 +53,7 @@ public sealed record ObjectFieldSelector : ApiRecord
     public string? ApiVersion { get; init; }
 
     [Doc("Path of the field, such as metadata.name.")]
-    [JsonPropertyName("fieldPath"), Field(2, Required = true)]
+    [JsonPropertyName("fieldPath"), Field(2, Required = true, Zero = Zero.Implied)]
     public string FieldPath { get => field ?? ""; init; }
 }
 

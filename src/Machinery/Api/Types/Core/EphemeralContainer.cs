@@ -71,7 +71,7 @@ public sealed record EphemeralContainer : ApiRecord
     [JsonPropertyName("terminationMessagePath"), Field(13, Inside = 1)]
     public string? TerminationMessagePath { get; init; }
 
-    [Default("\"File\""), Enum("FallbackToLogsOnError", "File")]
+    [Default("\"File\""), Enum("File", "FallbackToLogsOnError")]
     [JsonPropertyName("terminationMessagePolicy"), Field(20, Inside = 1)]
     public string? TerminationMessagePolicy { get; init; }
 

@@ -35,11 +35,11 @@ public sealed record Event : ApiRecord, IKubeObject
     public EventSource? Source { get; init; }
 
     [Doc("When it happened first.")]
-    [JsonPropertyName("firstTimestamp"), Field(6)]
+    [JsonPropertyName("firstTimestamp"), Field(6, Zero = Zero.Null)]
     public Time? FirstTimestamp { get; init; }
 
     [Doc("When it happened last.")]
-    [JsonPropertyName("lastTimestamp"), Field(7)]
+    [JsonPropertyName("lastTimestamp"), Field(7, Zero = Zero.Null)]
     public Time? LastTimestamp { get; init; }
 
     [Doc("How often it happened.")]
@@ -50,7 +50,7 @@ public sealed record Event : ApiRecord, IKubeObject
     [JsonPropertyName("type"), Field(9)]
     public string? Type { get; init; }
 
-    [JsonPropertyName("eventTime"), Field(10)]
+    [JsonPropertyName("eventTime"), Field(10, Zero = Zero.Null)]
     public MicroTime? EventTime { get; init; }
 
     [JsonPropertyName("series"), Field(11)]
@@ -62,10 +62,10 @@ public sealed record Event : ApiRecord, IKubeObject
     [JsonPropertyName("related"), Field(13)]
     public ObjectReference? Related { get; init; }
 
-    [JsonPropertyName("reportingComponent"), Field(14)]
+    [JsonPropertyName("reportingComponent"), Field(14, Zero = Zero.Implied)]
     public string? ReportingComponent { get; init; }
 
-    [JsonPropertyName("reportingInstance"), Field(15)]
+    [JsonPropertyName("reportingInstance"), Field(15, Zero = Zero.Implied)]
     public string? ReportingInstance { get; init; }
 }
 
@@ -92,7 +92,7 @@ public sealed record EventSeries : ApiRecord
     [JsonPropertyName("count"), Field(1, Zero = Zero.Omitted)]
     public int? Count { get; init; }
 
-    [JsonPropertyName("lastObservedTime"), Field(2)]
+    [JsonPropertyName("lastObservedTime"), Field(2, Zero = Zero.Null)]
     public MicroTime? LastObservedTime { get; init; }
 }
 

@@ -28,7 +28,7 @@ public sealed record LimitRange : ApiRecord, IKubeObject
 public sealed record LimitRangeSpec : ApiRecord
 {
     [Doc("One item per type of object.")]
-    [JsonPropertyName("limits"), Field(1, Required = true, List = "atomic", Zero = Zero.Implied)]
+    [JsonPropertyName("limits"), Field(1, Required = true, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<LimitRangeItem> Limits { get => field ?? []; init; }
 }
 
@@ -53,7 +53,7 @@ public sealed record LimitRangeList : ApiRecord, IKubeList<LimitRange>
 public sealed record LimitRangeItem : ApiRecord
 {
     [Doc("Container, Pod or PersistentVolumeClaim.")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
     [Doc("The most that may be asked for.")]

@@ -56,7 +56,7 @@ public sealed record NamespaceCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(4)]
+    [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(5)]

@@ -79,7 +79,7 @@ public sealed record NodeList : ApiRecord, IKubeList<Node>
 public sealed record Taint : ApiRecord
 {
     [Doc("Key of the taint.")]
-    [JsonPropertyName("key"), Field(1, Required = true)]
+    [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Key { get => field ?? ""; init; }
 
     [Doc("Value of the taint.")]
@@ -87,7 +87,7 @@ public sealed record Taint : ApiRecord
     public string? Value { get; init; }
 
     [Doc("What happens to pods that do not tolerate the taint.")]
-    [Enum("NoExecute", "NoSchedule", "PreferNoSchedule")]
+    [Enum("NoSchedule", "PreferNoSchedule", "NoExecute")]
     [JsonPropertyName("effect"), Field(3, Required = true)]
     public string Effect { get => field ?? ""; init; }
 

@@ -67,10 +67,10 @@ public sealed record NodeCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastHeartbeatTime"), Field(3)]
+    [JsonPropertyName("lastHeartbeatTime"), Field(3, Zero = Zero.Null)]
     public Time? LastHeartbeatTime { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(4)]
+    [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(5)]
@@ -151,7 +151,7 @@ public sealed record DaemonEndpoint : ApiRecord
 [ApiType("io.k8s.api.core.v1.ContainerImage")]
 public sealed record ContainerImage : ApiRecord
 {
-    [JsonPropertyName("names"), Field(1, List = "atomic")]
+    [JsonPropertyName("names"), Field(1, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<string>? Names { get; init; }
 
     [JsonPropertyName("sizeBytes"), Field(2, Zero = Zero.Omitted)]
@@ -194,7 +194,7 @@ public sealed record NodeFeatures : ApiRecord
 [ApiType("io.k8s.api.core.v1.NodeRuntimeHandler")]
 public sealed record NodeRuntimeHandler : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1)]
+    [JsonPropertyName("name"), Field(1, Zero = Zero.Implied)]
     public string? Name { get; init; }
 
     [JsonPropertyName("features"), Field(2)]

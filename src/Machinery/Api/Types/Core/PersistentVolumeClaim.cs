@@ -104,10 +104,10 @@ public sealed record PersistentVolumeClaimCondition : ApiRecord
     [JsonPropertyName("status"), Field(2, Required = true)]
     public string Status { get => field ?? ""; init; }
 
-    [JsonPropertyName("lastProbeTime"), Field(3)]
+    [JsonPropertyName("lastProbeTime"), Field(3, Zero = Zero.Null)]
     public Time? LastProbeTime { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(4)]
+    [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(5)]

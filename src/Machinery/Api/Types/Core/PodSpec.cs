@@ -32,7 +32,7 @@ public sealed record PodSpec : ApiRecord
     public long? ActiveDeadlineSeconds { get; init; }
 
     [Doc("Where the containers' DNS settings come from.")]
-    [Default("\"ClusterFirst\""), Enum("ClusterFirst", "ClusterFirstWithHostNet", "Default", "None")]
+    [Default("\"ClusterFirst\""), Enum("ClusterFirstWithHostNet", "ClusterFirst", "Default", "None")]
     [JsonPropertyName("dnsPolicy"), Field(6)]
     public string? DnsPolicy { get; init; }
 
@@ -134,7 +134,7 @@ public sealed record PodSpec : ApiRecord
     public bool? EnableServiceLinks { get; init; }
 
     [Doc("Whether the pod may push out pods of lower priority.")]
-    [Enum("Never", "PreemptLowerPriority")]
+    [Enum("PreemptLowerPriority", "Never")]
     [JsonPropertyName("preemptionPolicy"), Field(31, Zero = Zero.Kept)]
     public string? PreemptionPolicy { get; init; }
 
@@ -246,7 +246,7 @@ public sealed record PodResourceClaim : ApiRecord
 [ApiType("io.k8s.api.core.v1.PodSchedulingGate")]
 public sealed record PodSchedulingGate : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 }
 

@@ -102,11 +102,11 @@ public sealed record PodCondition : ApiRecord
     public string Status { get => field ?? ""; init; }
 
     [Doc("When the condition was last checked.")]
-    [JsonPropertyName("lastProbeTime"), Field(3)]
+    [JsonPropertyName("lastProbeTime"), Field(3, Zero = Zero.Null)]
     public Time? LastProbeTime { get; init; }
 
     [Doc("When the status last changed.")]
-    [JsonPropertyName("lastTransitionTime"), Field(4)]
+    [JsonPropertyName("lastTransitionTime"), Field(4, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [Doc("One CamelCase word for the last change.")]

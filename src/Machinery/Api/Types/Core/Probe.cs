@@ -121,7 +121,7 @@ public sealed record HTTPGetAction : ApiRecord
 [ApiType("io.k8s.api.core.v1.HTTPHeader")]
 public sealed record HTTPHeader : ApiRecord
 {
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [JsonPropertyName("value"), Field(2, Required = true)]

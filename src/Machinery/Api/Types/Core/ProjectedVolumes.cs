@@ -148,7 +148,7 @@ public sealed record DownwardAPIProjection : ApiRecord
 [ApiType("io.k8s.api.core.v1.DownwardAPIVolumeFile")]
 public sealed record DownwardAPIVolumeFile : ApiRecord
 {
-    [JsonPropertyName("path"), Field(1, Required = true)]
+    [JsonPropertyName("path"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Path { get => field ?? ""; init; }
 
     [JsonPropertyName("fieldRef"), Field(2)]
@@ -174,7 +174,7 @@ public sealed record ServiceAccountTokenProjection : ApiRecord
     public long? ExpirationSeconds { get; init; }
 
     [Doc("File name of the token.")]
-    [JsonPropertyName("path"), Field(3, Required = true)]
+    [JsonPropertyName("path"), Field(3, Required = true, Zero = Zero.Implied)]
     public string Path { get => field ?? ""; init; }
 }
 

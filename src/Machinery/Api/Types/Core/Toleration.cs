@@ -22,7 +22,7 @@ public sealed record Toleration : ApiRecord
     public string? Value { get; init; }
 
     [Doc("Effect of the taint; empty matches all.")]
-    [Enum("NoExecute", "NoSchedule", "PreferNoSchedule")]
+    [Enum("NoSchedule", "PreferNoSchedule", "NoExecute")]
     [JsonPropertyName("effect"), Field(4)]
     public string? Effect { get; init; }
 

@@ -14,7 +14,7 @@ public sealed record TopologySelectorTerm : ApiRecord
 [ApiType("io.k8s.api.core.v1.TopologySelectorLabelRequirement")]
 public sealed record TopologySelectorLabelRequirement : ApiRecord
 {
-    [JsonPropertyName("key"), Field(1, Required = true)]
+    [JsonPropertyName("key"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Key { get => field ?? ""; init; }
 
     [JsonPropertyName("values"), Field(2, Required = true, List = "atomic")]

@@ -17,7 +17,7 @@ public sealed record TopologySpreadConstraint : ApiRecord
 
     [Doc("Whether the rule may be broken.")]
     [Enum("DoNotSchedule", "ScheduleAnyway")]
-    [JsonPropertyName("whenUnsatisfiable"), Field(3, Required = true)]
+    [JsonPropertyName("whenUnsatisfiable"), Field(3, Required = true, Zero = Zero.Implied)]
     public string WhenUnsatisfiable { get => field ?? ""; init; }
 
     [Doc("The pods that are counted.")]

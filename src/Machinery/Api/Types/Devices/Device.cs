@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Api.Types.Devices;
 public sealed record Device : ApiRecord
 {
     [Doc("Unique within the pool.")]
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [Doc("Properties that selectors can test.")]

@@ -40,7 +40,7 @@ public sealed record ResourceClaimSpec : ApiRecord
 public sealed record DeviceClaim : ApiRecord
 {
     [Doc("Requests for devices. All of them must be satisfied.")]
-    [JsonPropertyName("requests"), Field(1, List = "atomic")]
+    [JsonPropertyName("requests"), Field(1, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<DeviceRequest>? Requests { get; init; }
 
     [Doc("Conditions that the allocated devices must meet together.")]
@@ -56,7 +56,7 @@ public sealed record DeviceClaim : ApiRecord
 public sealed record DeviceRequest : ApiRecord
 {
     [Doc("The name by which containers, constraints and settings refer to the request.")]
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [Doc("A request without alternatives.")]
@@ -118,7 +118,7 @@ public sealed record ExactDeviceRequest : ApiRecord, IDeviceDemand
 public sealed record DeviceSubRequest : ApiRecord, IDeviceDemand
 {
     [Doc("The name of the alternative within its request.")]
-    [JsonPropertyName("name"), Field(1, Required = true)]
+    [JsonPropertyName("name"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 
     [Doc("The class that the devices belong to.")]

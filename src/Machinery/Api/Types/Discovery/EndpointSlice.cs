@@ -20,11 +20,11 @@ public sealed record EndpointSlice : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The addresses.")]
-    [JsonPropertyName("endpoints"), Field(2, List = "atomic")]
+    [JsonPropertyName("endpoints"), Field(2, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<Endpoint>? Endpoints { get; init; }
 
     [Doc("The ports of every address.")]
-    [JsonPropertyName("ports"), Field(3, List = "atomic")]
+    [JsonPropertyName("ports"), Field(3, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<EndpointPort>? Ports { get; init; }
 
     [Doc("Kind of the addresses; cannot change.")]

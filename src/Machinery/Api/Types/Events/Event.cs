@@ -59,10 +59,10 @@ public sealed record Event : ApiRecord, IKubeObject
     [JsonPropertyName("deprecatedSource"), Field(12, Zero = Zero.Implied)]
     public EventSource? DeprecatedSource { get; init; }
 
-    [JsonPropertyName("deprecatedFirstTimestamp"), Field(13)]
+    [JsonPropertyName("deprecatedFirstTimestamp"), Field(13, Zero = Zero.Null)]
     public Time? DeprecatedFirstTimestamp { get; init; }
 
-    [JsonPropertyName("deprecatedLastTimestamp"), Field(14)]
+    [JsonPropertyName("deprecatedLastTimestamp"), Field(14, Zero = Zero.Null)]
     public Time? DeprecatedLastTimestamp { get; init; }
 
     [JsonPropertyName("deprecatedCount"), Field(15, Zero = Zero.Omitted)]

@@ -22,7 +22,7 @@ public sealed record PolicyRulesWithSubjects : ApiRecord
 public sealed record Subject : ApiRecord
 {
     [Enum("Group", "ServiceAccount", "User")]
-    [JsonPropertyName("kind"), Field(1, Required = true)]
+    [JsonPropertyName("kind"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Kind { get => field ?? ""; init; }
 
     [JsonPropertyName("user"), Field(2)]

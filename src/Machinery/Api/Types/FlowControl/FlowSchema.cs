@@ -34,7 +34,7 @@ public sealed record FlowSchemaSpec : ApiRecord
 
     [Doc("A request belongs to the schema with the lowest value among those that match it.")]
     [Default("1000")]
-    [JsonPropertyName("matchingPrecedence"), Field(2)]
+    [JsonPropertyName("matchingPrecedence"), Field(2, Zero = Zero.Omitted)]
     public int? MatchingPrecedence { get; init; }
 
     [Doc("How requests are divided into flows. Without it, they are one flow.")]
@@ -50,7 +50,7 @@ public sealed record FlowSchemaSpec : ApiRecord
 public sealed record FlowDistinguisherMethod : ApiRecord
 {
     [Enum("ByNamespace", "ByUser")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 }
 
@@ -77,7 +77,7 @@ public sealed record FlowSchemaCondition : ApiRecord
     [JsonPropertyName("status"), Field(2)]
     public string? Status { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(3)]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(4)]

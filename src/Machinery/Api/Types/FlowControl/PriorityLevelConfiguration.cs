@@ -29,7 +29,7 @@ public sealed record PriorityLevelConfiguration : ApiRecord, IKubeObject
 public sealed record PriorityLevelConfigurationSpec : ApiRecord
 {
     [Enum("Exempt", "Limited")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
     [Doc("The limits, if the type is Limited.")]
@@ -75,7 +75,7 @@ public sealed record ExemptPriorityLevelConfiguration : ApiRecord
 public sealed record LimitResponse : ApiRecord
 {
     [Enum("Queue", "Reject")]
-    [JsonPropertyName("type"), Field(1, Required = true)]
+    [JsonPropertyName("type"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Type { get => field ?? ""; init; }
 
     [JsonPropertyName("queuing"), Field(2)]
@@ -87,17 +87,17 @@ public sealed record QueuingConfiguration : ApiRecord
 {
     [Doc("The number of queues.")]
     [Default("64")]
-    [JsonPropertyName("queues"), Field(1)]
+    [JsonPropertyName("queues"), Field(1, Zero = Zero.Omitted)]
     public int? Queues { get; init; }
 
     [Doc("The number of queues that a flow may use.")]
     [Default("8")]
-    [JsonPropertyName("handSize"), Field(2)]
+    [JsonPropertyName("handSize"), Field(2, Zero = Zero.Omitted)]
     public int? HandSize { get; init; }
 
     [Doc("The number of requests that may wait in a queue.")]
     [Default("50")]
-    [JsonPropertyName("queueLengthLimit"), Field(3)]
+    [JsonPropertyName("queueLengthLimit"), Field(3, Zero = Zero.Omitted)]
     public int? QueueLengthLimit { get; init; }
 }
 
@@ -117,7 +117,7 @@ public sealed record PriorityLevelConfigurationCondition : ApiRecord
     [JsonPropertyName("status"), Field(2)]
     public string? Status { get; init; }
 
-    [JsonPropertyName("lastTransitionTime"), Field(3)]
+    [JsonPropertyName("lastTransitionTime"), Field(3, Zero = Zero.Null)]
     public Time? LastTransitionTime { get; init; }
 
     [JsonPropertyName("reason"), Field(4)]

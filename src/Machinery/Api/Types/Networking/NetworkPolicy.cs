@@ -97,7 +97,7 @@ public sealed record NetworkPolicyPeer : ApiRecord
 public sealed record NetworkPolicyPort : ApiRecord
 {
     [Doc("Transport protocol.")]
-    [Default("\"TCP\""), Enum("SCTP", "TCP", "UDP")]
+    [Default("\"TCP\""), Enum("TCP", "UDP", "SCTP")]
     [JsonPropertyName("protocol"), Field(1, Zero = Zero.Kept)]
     public string? Protocol { get; init; }
 

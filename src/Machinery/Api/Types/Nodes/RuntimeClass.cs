@@ -21,7 +21,7 @@ public sealed record RuntimeClass : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The name by which the container runtime of the nodes knows the configuration, a DNS label.")]
-    [JsonPropertyName("handler"), Field(2, Required = true)]
+    [JsonPropertyName("handler"), Field(2, Required = true, Zero = Zero.Implied)]
     public string Handler { get => field ?? ""; init; }
 
     [Doc("What a pod of this class needs in addition to its containers.")]

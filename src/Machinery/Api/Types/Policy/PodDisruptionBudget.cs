@@ -57,16 +57,16 @@ public sealed record PodDisruptionBudgetStatus : ApiRecord
     [JsonPropertyName("disruptedPods"), Field(2)]
     public IReadOnlyDictionary<string, Time>? DisruptedPods { get; init; }
 
-    [JsonPropertyName("disruptionsAllowed"), Field(3)]
+    [JsonPropertyName("disruptionsAllowed"), Field(3, Zero = Zero.Implied)]
     public int? DisruptionsAllowed { get; init; }
 
-    [JsonPropertyName("currentHealthy"), Field(4)]
+    [JsonPropertyName("currentHealthy"), Field(4, Zero = Zero.Implied)]
     public int? CurrentHealthy { get; init; }
 
-    [JsonPropertyName("desiredHealthy"), Field(5)]
+    [JsonPropertyName("desiredHealthy"), Field(5, Zero = Zero.Implied)]
     public int? DesiredHealthy { get; init; }
 
-    [JsonPropertyName("expectedPods"), Field(6)]
+    [JsonPropertyName("expectedPods"), Field(6, Zero = Zero.Implied)]
     public int? ExpectedPods { get; init; }
 
     [JsonPropertyName("conditions"), Field(7, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]

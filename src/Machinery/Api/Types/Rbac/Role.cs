@@ -19,7 +19,7 @@ public sealed record Role : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The permissions.")]
-    [JsonPropertyName("rules"), Field(2, List = "atomic")]
+    [JsonPropertyName("rules"), Field(2, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<PolicyRule>? Rules { get; init; }
 }
 

@@ -56,7 +56,7 @@ public sealed record RoleRef : ApiRecord
     public string? ApiGroup { get; init; }
 
     [Doc("Name of the role.")]
-    [JsonPropertyName("name"), Field(3, Required = true)]
+    [JsonPropertyName("name"), Field(3, Required = true, Zero = Zero.Implied)]
     public string Name { get => field ?? ""; init; }
 }
 

@@ -19,7 +19,7 @@ public sealed record PriorityClass : ApiRecord, IKubeObject
     public ObjectMeta? Metadata { get; init; }
 
     [Doc("The priority; larger wins.")]
-    [JsonPropertyName("value"), Field(2)]
+    [JsonPropertyName("value"), Field(2, Zero = Zero.Implied)]
     public int? Value { get; init; }
 
     [Doc("Whether pods without a class get this one.")]
@@ -31,7 +31,7 @@ public sealed record PriorityClass : ApiRecord, IKubeObject
     public string? Description { get; init; }
 
     [Doc("Whether its pods may push out others.")]
-    [Default("\"PreemptLowerPriority\""), Enum("Never", "PreemptLowerPriority")]
+    [Default("\"PreemptLowerPriority\""), Enum("PreemptLowerPriority", "Never")]
     [JsonPropertyName("preemptionPolicy"), Field(5, Zero = Zero.Kept)]
     public string? PreemptionPolicy { get; init; }
 }

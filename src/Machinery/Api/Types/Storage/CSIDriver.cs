@@ -86,7 +86,7 @@ public sealed record CSIDriverList : ApiRecord, IKubeList<CSIDriver>
 [ApiType("io.k8s.api.storage.v1.TokenRequest")]
 public sealed record TokenRequest : ApiRecord
 {
-    [JsonPropertyName("audience"), Field(1, Required = true)]
+    [JsonPropertyName("audience"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Audience { get => field ?? ""; init; }
 
     [JsonPropertyName("expirationSeconds"), Field(2)]

@@ -28,7 +28,7 @@ public sealed record CSINodeSpec : ApiRecord
     [Doc("The drivers that have registered themselves. Clients send null for none.")]
     [Default("[]")]
     [JsonPropertyName("drivers"),
-        Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"], Zero = Zero.Implied)]
+        Field(1, Required = true, MergeKey = "name", Strategy = "merge", List = "map", Keys = ["name"], Zero = Zero.Null)]
     public IReadOnlyList<CSINodeDriver> Drivers { get => field ?? []; init; }
 }
 
@@ -58,7 +58,7 @@ public sealed record CSINodeDriver : ApiRecord
     [JsonPropertyName("nodeID"), Field(2, Required = true)]
     public string NodeID { get => field ?? ""; init; }
 
-    [JsonPropertyName("topologyKeys"), Field(3, List = "atomic")]
+    [JsonPropertyName("topologyKeys"), Field(3, List = "atomic", Zero = Zero.Null)]
     public IReadOnlyList<string>? TopologyKeys { get; init; }
 
     [JsonPropertyName("allocatable"), Field(4)]

@@ -28,7 +28,7 @@ public sealed record StorageClass : ApiRecord, IKubeObject
     public IReadOnlyDictionary<string, string>? Parameters { get; init; }
 
     [Doc("Given to the volumes made.")]
-    [Default("\"Delete\""), Enum("Delete", "Recycle", "Retain")]
+    [Default("\"Delete\""), Enum("Delete", "Retain")]
     [JsonPropertyName("reclaimPolicy"), Field(4, Zero = Zero.Kept)]
     public string? ReclaimPolicy { get; init; }
 

@@ -35,7 +35,7 @@ public sealed record VolumeAttachmentSpec : ApiRecord
     [JsonPropertyName("source"), Field(2, Required = true, Zero = Zero.Implied)]
     public VolumeAttachmentSource? Source { get; init; }
 
-    [JsonPropertyName("nodeName"), Field(3, Required = true)]
+    [JsonPropertyName("nodeName"), Field(3, Required = true, Zero = Zero.Implied)]
     public string NodeName { get => field ?? ""; init; }
 }
 
@@ -85,7 +85,7 @@ public sealed record VolumeAttachmentSource : ApiRecord
 [ApiType("io.k8s.api.storage.v1.VolumeError")]
 public sealed record VolumeError : ApiRecord
 {
-    [JsonPropertyName("time"), Field(1)]
+    [JsonPropertyName("time"), Field(1, Zero = Zero.Null)]
     public Time? Time { get; init; }
 
     [JsonPropertyName("message"), Field(2)]
