@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz)
+# Builds what has changed, then runs a command. `./mk --help` lists the commands. Those that need the source tree (test, bench, simulate, fuzz, compare)
 # are handled here. MK_NO_BUILD=1 skips the build.
 set -euo pipefail
 here=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")" && pwd)
@@ -51,6 +51,7 @@ case "${1:-}" in
     ;;
   simulate) run_tool Simulation Simulation.Tests/release/MiniKube.Simulation.Tests "${@:2}" ;;
   fuzz) run_tool Fuzzing Fuzzing.Tests/release/MiniKube.Fuzzing.Tests "${@:2}" ;;
+  compare) run_tool Integration Integration.Tests/release/MiniKube.Integration.Tests "${@:2}" ;;
 esac
 build
 exec "$bundle/mk" "$@"

@@ -54,6 +54,9 @@ public sealed class RunningApiServer : IAsyncDisposable
 
     public int Port { get; }
 
+    /// <summary>The administrator's client.</summary>
+    public HttpClient Http => _http;
+
     /// <summary>The administrator's kubeconfig, for other processes.</summary>
     public string Kubeconfig => _folder["admin.conf"];
 
@@ -64,7 +67,7 @@ public sealed class RunningApiServer : IAsyncDisposable
     {
         var server = new RunningApiServer(store, configure);
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
-        while (!await server.IsReadyAsync())
+        while (!await IsReadyAsync(server._http))
         {
             if (server._running.IsCompleted) await server._running;
             await Task.Delay(50, patience.Token);
@@ -137,11 +140,11 @@ public sealed class RunningApiServer : IAsyncDisposable
         _folder.Dispose();
     }
 
-    private async Task<bool> IsReadyAsync()
+    public static async Task<bool> IsReadyAsync(HttpClient http)
     {
         try
         {
-            using HttpResponseMessage response = await _http.GetAsync("/readyz");
+            using HttpResponseMessage response = await http.GetAsync("/readyz");
             return response.IsSuccessStatusCode;
         }
         catch (HttpRequestException)

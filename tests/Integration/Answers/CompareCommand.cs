@@ -1,0 +1,40 @@
+namespace MiniKube.Integration.Tests.Answers;
+
+/// <summary><c>mk compare</c>.</summary>
+internal static class CompareCommand
+{
+    private const string Usage = """
+        Usage: mk compare [--peer PATH | --accept]
+
+        Sends recorded requests to our API server, and prints the answers that differ from those of kube-apiserver, by cause.
+
+          --peer PATH  first generates the requests and records the answers of this kube-apiserver
+          --accept     lists the present differences as known, so that the test allows them and no others
+        """;
+
+    public static async Task<int> RunAsync(string[] args)
+    {
+        if (args is not ([] or ["--accept"] or ["--peer", _]))
+        {
+            await Console.Error.WriteLineAsync(Usage);
+            return args is ["--help" or "-h"] ? 0 : 2;
+        }
+
+        if (args is ["--peer", var peer]) (await Recording.RecordAsync(peer)).Write();
+        var recording = Recording.Read();
+        List<Difference> differences = await recording.ReplayAsync();
+        if (args is ["--accept"]) await File.WriteAllLinesAsync(Difference.KnownFile, differences.Select(d => d.Request));
+        Print(recording, differences);
+        return 0;
+    }
+
+    private static void Print(Recording recording, List<Difference> differences)
+    {
+        var causes = differences.GroupBy(d => d.Cause).OrderBy(cause => cause.Count()).ToList();
+        foreach (var cause in causes) Console.WriteLine($"== {cause.Key}\n{string.Join('\n', cause)}\n");
+        foreach (var cause in causes) Console.WriteLine($"{cause.Count(),6}  {cause.Key}");
+        var (all, same) = (recording.Exchanges.Count, recording.Exchanges.Count - differences.Count);
+        Console.WriteLine(
+            $"{same} of {all} answers ({100.0 * same / all:F1}%) are identical to those of kube-apiserver {recording.Version}");
+    }
+}

@@ -1,0 +1,3 @@
+using MiniKube.Integration.Tests.Answers;
+
+return await CompareCommand.RunAsync(args);
