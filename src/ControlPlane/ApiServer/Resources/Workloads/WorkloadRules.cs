@@ -74,7 +74,7 @@ public static class WorkloadRules
             errors.Invalid(FieldPath.Of("status", "availableReplicas"), Count("availableReplicas"), "cannot be greater than readyReplicas");
         return errors;
 
-        int Count(string name) => (int?)obj.Document["status"]?[name] ?? 0;
+        int Count(string name) => (int?)obj.StatusMembers.FirstOrDefault(member => member.Key == name).Value ?? 0;
     }
 
     /// <summary>A number of pods or a percentage of them, neither negative.</summary>
