@@ -30,6 +30,8 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
     {
         int before = errors.Count;
         CheckTexts(rule, path, errors);
+        if (string.IsNullOrWhiteSpace(rule.Rule))
+            return null;
         var (environment, compilation) = (_plain, _plain.Compile(rule.Rule, patterns));
         if (!compilation.IsSuccess)
         {
@@ -69,7 +71,7 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
             errors.Add(FieldError.NotSupported(path.Child("reason"), reason, Reasons));
         if (rule.FieldPath is { } field
             && !(field.Length > 1 && field[0] is '.' or '[' && RulePath.Parse(FieldPath.Root, field) is not null))
-            errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "fieldPath must be a valid path"));
+            errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "must be a valid path"));
     }
 
     private static CelProgram? Check(CelCompilation compilation, CelType wanted, string name, FieldPath path, string text,
