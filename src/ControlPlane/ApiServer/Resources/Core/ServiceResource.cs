@@ -31,6 +31,8 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
     public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("spec.clusterIP",
         "spec.type");
 
+    public override bool AllowCreateOnUpdate => true;
+
     public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
