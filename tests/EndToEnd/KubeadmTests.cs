@@ -38,7 +38,7 @@ public sealed class KubeadmTests : IAsyncLifetime
             "kubectl get pods -n kube-system -o wide | grep -E 'apiserver|scheduler|controller|etcd' | grep -c '1/1 *Running'", "4");
         (await RunAsync("kubectl get nodes -l node-role.kubernetes.io/control-plane -o jsonpath='{.items[*].spec.taints}'"))
             .MustSay("""{"effect":"NoSchedule","key":"node-role.kubernetes.io/control-plane"}""");
-        (await RunAsync($"{Etcd} sh -c '{Etcdctl} endpoint health && {Etcdctl} member list -w table && df -h /var/lib/etcd'"))
+        (await RunAsync($"{Etcd} sh -c '{Etcdctl} endpoint health && {Etcdctl} member list -w table' && {Etcd} df -h /var/lib/etcd"))
             .MustSay("is healthy").MustSay("https://10.89.0.211:2380").MustSay("/var/lib/etcd");
     }
 
