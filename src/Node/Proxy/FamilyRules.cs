@@ -23,6 +23,9 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
 
     public string ClusterCidr => clusterCidr;
 
+    /// <summary>The ports of the last write that succeeded.</summary>
+    public IReadOnlyList<ServicePortState> Written { get; private set; } = [];
+
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
     /// <param name="answered">The load balancer addresses for which this node answers.</param>
@@ -39,7 +42,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
         else AnsweredAddresses.AddRules(rules, answered);
         changed += await _iptables.ApplyAsync(rules, cancellationToken);
         if (_isFirstWrite && !usesNftables) await _nftables.RemoveAsync(cancellationToken);
-        _isFirstWrite = false;
+        (_isFirstWrite, Written) = (false, ports);
         return changed;
     }
 

@@ -37,7 +37,7 @@ public sealed class ProxyLoop
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
     private readonly Dictionary<IpFamily, ServiceTable> _tables = [];
-    private readonly Dictionary<IpFamily, IReadOnlyList<ServicePortState>> _applied = [];
+    private volatile string? _problem = "rules were not written yet";
     private DateTimeOffset _lastRules = DateTimeOffset.MinValue;
 
     /// <param name="server">The API server that this proxy uses.</param>
@@ -58,8 +58,8 @@ public sealed class ProxyLoop
         _nodes.AddHandler(NodeChanged, (old, now) => { if (Differs(old, now)) NodeChanged(now); }, NodeChanged);
     }
 
-    /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>
-    public DateTimeOffset? LastSynced { get; private set; }
+    /// <summary>Why the rules do not agree with the cluster; null if they do.</summary>
+    public string? Problem => _problem;
 
     /// <summary>
     /// Runs until cancelled. The first write waits for complete caches, so that a restarted proxy never removes rules it merely does not
@@ -97,20 +97,21 @@ public sealed class ProxyLoop
         if (wait > TimeSpan.Zero) await Task.Delay(wait, _time, cancellationToken);
         _lastRules = _time.GetUtcNow();
         var started = _time.GetTimestamp();
+        var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
+        await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest
+        var ports = _families.SelectMany(f => f.Written).ToList();
         try
         {
-            var changed = 0;
-            foreach (var rules in _families) changed += await WriteAsync(rules, cancellationToken);
-            var ports = _applied.Values.SelectMany(p => p).ToList();
-            await _addresses.ApplyAsync(AnsweredAddresses.Of(ports, _loadBalancers), cancellationToken);
             _healthChecks.Apply(LocalEndpoints.Of(ports));
-            LastSynced = _time.GetUtcNow();
-            var took = _time.GetElapsedTime(started);
+            await _addresses.ApplyAsync(AnsweredAddresses.Of(ports, _loadBalancers), cancellationToken);
+            var (changed, took) = ((await writing).Sum(), _time.GetElapsedTime(started));
+            _problem = null;
             _metrics.RulesSynced(took, ports.Count, _families.Sum(f => f.HeldChains));
             if (changed > 0) _log.RulesSynced(changed, ports.Count, took.TotalMilliseconds);
         }
         catch (CommandException)
         {
+            _problem = "the kernel has refused the rules; the log says why";
             _metrics.RulesFailed();
             throw;
         }
@@ -124,13 +125,13 @@ public sealed class ProxyLoop
             _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self));
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
+        var before = rules.Written;
         var changed = await rules.ApplyAsync(ports, AnsweredAddresses.Of(ports, _loadBalancers), _healthChecks.Port, set =>
         {
             PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
             if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
         }, cancellationToken);
-        await ForgetFlowsAsync(ConntrackPlan.Between(_applied.GetValueOrDefault(family, []), ports, family), cancellationToken);
-        _applied[family] = ports;
+        await ForgetFlowsAsync(ConntrackPlan.Between(before, ports, family), cancellationToken);
         return changed;
     }
 

@@ -38,8 +38,7 @@ internal static class ProxyProcess
             TimeProvider.System, log);
         using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log);
         var checks = new HealthChecks();
-        checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz,
-            () => loop.LastSynced is null ? "rules were not written yet" : null);
+        checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => loop.Problem);
         checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz,
             () => policies.LastSynced is null ? "network policies were not written yet" : null);
         var connections = new EndpointConnections(options, commands, registry, TimeProvider.System, log);

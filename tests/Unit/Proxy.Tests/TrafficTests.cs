@@ -81,7 +81,7 @@ public sealed class TrafficTests : IAsyncLifetime
             Type = "LoadBalancer",
             ExternalTrafficPolicy = "Local",
             HealthCheckNodePort = 30900 + number,
-            LoadBalancerSourceRanges = [sources],
+            LoadBalancerSourceRanges = [sources, "fd00::5efe:a00:1/128", "::ffff:0:a00:1/128", "::a00:1/128"],
         }) with
         { Status = new() { LoadBalancer = new() { Ingress = [new() { Ip = prefix + number }] } } };
 
@@ -92,7 +92,7 @@ public sealed class TrafficTests : IAsyncLifetime
             Service("sticky", new() { ClusterIP = prefix + "11", SessionAffinity = "ClientIP", InternalTrafficPolicy = "Local" }),
             Service("empty", new() { ClusterIP = prefix + "12" }),
             Balanced("open", 50, $"{endpoint}/{length}"),
-            Balanced("closed", 51, rules.Family == IpFamily.V4 ? "::/0" : $"{prefix}200/{length}"),
+            Balanced("closed", 51, "fd00:1::/64"),
         ];
         var slices = services.Select(s => s.Metadata!.Name!).Where(name => name != "empty")
             .Select(name => Slice(name, Ready(endpoint)) with { AddressType = rules.Family.Name });

@@ -60,12 +60,23 @@ public sealed class IpFamily
         return new IPAddress(bytes[^(Bits / 8)..]);
     }
 
+    /// <summary>.NET ends some IPv6 addresses in IPv4 notation, such as <c>fd00::5efe:10.0.0.1</c>. <c>nft</c> refuses that.</summary>
+    public static string Text(IPAddress address)
+    {
+        var text = address.ToString();
+        if (Of(address) == V4 || !text.Contains('.')) return text;
+        var last = (uint)Number(address);
+        return $"{text[..(text.LastIndexOf(':') + 1)]}{last >> 16:x}:{last & 0xffff:x}";
+    }
+
+    public static string Text(IPNetwork network) => $"{Text(network.BaseAddress)}/{network.PrefixLength}";
+
     /// <summary>An address of this family as the kernel's tools print it. Null for other texts, and for those that programs read in
     /// different ways, such as <c>010.1.1.1</c>, <c>fe80::1%eth0</c> and <c>::ffff:10.1.1.1</c>.</summary>
     public string? Normalize(string? text)
     {
         if (!IPAddress.TryParse(text, out var address) || Of(address) != this || address.IsIPv4MappedToIPv6) return null;
-        var normal = address.ToString();
+        var normal = Text(address);
         return (this == V4 ? normal == text : !text.AsSpan().ContainsAny("[%")) ? normal : null;
     }
 

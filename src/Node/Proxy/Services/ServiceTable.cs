@@ -115,7 +115,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     private IReadOnlyList<string> SortedRanges(IEnumerable<string> ranges) =>
         [.. ranges.Select(r => r.Trim())
             .Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
-            .Select(r => IPNetwork.Parse(r).ToString())
+            .Select(r => IpFamily.Text(IPNetwork.Parse(r)))
             .Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)
             .DefaultIfEmpty($"{family.Address(0)}/{family.Bits}")];

@@ -67,7 +67,7 @@ public static class DrillText
             + $"{load.StaleWatches} stale, {load.Interruptions} interruptions, {load.RepeatedLists} repeated lists";
         yield return $"{load.History.Operations} concurrent operations on shared objects, {load.History.Unanswered} of unknown outcome: "
             + (load.History.Violations.Count == 0 ? "linearizable" : "NOT linearizable");
-        if (load.RolledBack > 0) yield return $"{load.RolledBack} acknowledged writes were newer than the backup, and are gone";
+        if (load.RolledBack > 0) yield return $"{load.RolledBack} acknowledged writes were undone by restoring the backup, and do not count as lost";
     }
 
     private static string[] Time(string what, TimeSpan? after) => after is null ? [] : [$"{what} after {Seconds(after)}"];

@@ -85,8 +85,8 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     {
         IPAddress any = await _claims.ClaimAnyIpAsync(family, cancellationToken)
             ?? throw ApiErrors.InternalError("failed to allocate a serviceIP: range is full");
-        _takenIps.Add(any.ToString());
-        return any.ToString();
+        _takenIps.Add(IpFamily.Text(any));
+        return IpFamily.Text(any);
     }
 
     /// <returns>The address in its usual form, which is the name of its claim.</returns>

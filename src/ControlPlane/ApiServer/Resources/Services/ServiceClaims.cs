@@ -21,7 +21,7 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
     private readonly ServiceNetwork _network = ServiceNetwork.Of(context);
 
     public ValueTask<bool> TryClaimIpAsync(Address address, CancellationToken cancellationToken) =>
-        TryCreateAsync(IPAddressResource.Descriptor, address.ToString(), cancellationToken);
+        TryCreateAsync(IPAddressResource.Descriptor, IpFamily.Text(address), cancellationToken);
 
     public ValueTask<bool> TryClaimPortAsync(int port, CancellationToken cancellationToken) =>
         TryCreateAsync(NodePortClaim.Descriptor, PortName(port), cancellationToken);
@@ -34,7 +34,7 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
             foreach (long offset in Order(1, range.Size, range.Reserved))
             {
                 Address address = range.Address(offset);
-                if (taken.Find("", address.ToString()) is null && await TryClaimIpAsync(address, cancellationToken))
+                if (taken.Find("", IpFamily.Text(address)) is null && await TryClaimIpAsync(address, cancellationToken))
                     return address;
             }
         return null;
