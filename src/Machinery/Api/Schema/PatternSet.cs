@@ -4,7 +4,8 @@ namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>The regular expressions of one definition or policy. Each is prepared once, however often it occurs, and together they may cost
 /// as much as a single one. Thread-safe.</summary>
-public sealed class PatternSet
+/// <param name="isStored">They were accepted when they were written, so the limit for all together does not apply.</param>
+public sealed class PatternSet(bool isStored = false)
 {
     private readonly ConcurrentDictionary<string, ValuePattern> _patterns = new(StringComparer.Ordinal);
     private long _cost;
@@ -15,7 +16,7 @@ public sealed class PatternSet
     {
         if (Find(text) is { } known) return known.Complaint();
         var pattern = PatternCache.Get(text);
-        if (pattern.Cost <= ValuePattern.MostCost && Interlocked.Add(ref _cost, pattern.Cost) > ValuePattern.MostCost)
+        if (!isStored && pattern.Cost <= ValuePattern.MostCost && Interlocked.Add(ref _cost, pattern.Cost) > ValuePattern.MostCost)
             return "error parsing regexp: expression too large: the different regular expressions are too complex together";
         return _patterns.GetOrAdd(text, pattern).Complaint();
     }

@@ -46,6 +46,24 @@ public sealed class ValidationTests
     }
 
     [Theory]
+    [InlineData("""{"metadata": {"finalizers": null}}""", "")]
+    [InlineData("""{"metadata": {"labels": {"a b": "c"}}}""", "metadata.labels")]
+    [InlineData("""{"allowVolumeExpansion": true}""", "reclaimPolicy")]
+    public async Task A_stored_object_that_breaks_a_newer_rule_can_still_change_its_metadata(string patch, string refused)
+    {
+        RequestContext context = Strategies.Context(ControlPlane.ApiServer.Resources.Storage.StorageClassResource.Descriptor);
+        JsonObject old = await Strategies.CreateAsync(context, JsonNode.Parse("""
+            {"metadata": {"name": "old", "finalizers": ["example.com/keep"]}, "provisioner": "example.com/disks", "reclaimPolicy": "Recycle"}
+            """)!.AsObject());
+        old["metadata"]!["resourceVersion"] = "1";
+
+        string errors = await Strategies.UpdateErrorsAsync(context,
+            new ApiObject(MergePatch.Apply((JsonObject)old.DeepClone(), JsonNode.Parse(patch)!)), new ApiObject(old));
+
+        Assert.Equal(refused, errors.Split(':')[0]);
+    }
+
+    [Theory]
     [InlineData(100, "")]
     [InlineData(101, "spec.affinity.podAntiAffinity: Too many: 101: must have at most 100 items")]
     public async Task The_terms_that_the_scheduler_compares_with_every_pod_are_limited(int terms, string expected)

@@ -24,7 +24,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
     public static RuleTree? Build(SchemaNode schema, FieldPath path, List<FieldError> errors, PatternSet? patterns = null)
     {
         double total = 0;
-        RuleTree? tree = Build(schema, "selfType", path, 1, true, ref total, patterns ?? new PatternSet(), errors);
+        RuleTree? tree = Build(schema, "selfType", path, 1, true, ref total, patterns ?? new PatternSet(isStored: true), errors);
         if (total > CelLimits.EstimatedCostOfDefinition)
         {
             errors.Add(FieldError.Forbidden(path,

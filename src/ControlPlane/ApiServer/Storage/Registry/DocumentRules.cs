@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -54,16 +55,35 @@ public static class DocumentRules
     /// <exception cref="StatusException">422 with all errors.</exception>
     public static void ValidateCreate(RequestContext c, ApiObject obj)
     {
-        List<FieldError> errors = Common(c, obj);
+        List<FieldError> errors = Common(c, obj, name => c.Resource.Strategy.CheckName(name, prefix: false));
         errors.AddRange(Join(c, SchemaValidator.Validate(obj.Document, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
         Warn(c, obj);
     }
 
+    /// <summary>A stored object may break a rule that is newer than it. Its metadata and status can still be changed, so that it can lose
+    /// its finalizers.</summary>
+    /// <exception cref="StatusException">422 with all errors.</exception>
     public static void ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
+        List<FieldError> errors = UpdateErrors(c, obj, old);
+        if (errors.Count > 0 && HasSameContent(obj.Document, old.Document))
+        {
+            HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(e => e.ToString())];
+            errors.RemoveAll(e => stored.Contains(e.ToString()));
+        }
+        Throw(c, obj, errors);
+        if (!c.Resource.Strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
+            Warn(c, obj);
+    }
+
+    private static bool HasSameContent(JsonObject now, JsonObject before) => now.Concat(before)
+        .All(member => member.Key is "metadata" or "status" || JsonNode.DeepEquals(now[member.Key], before[member.Key]));
+
+    private static List<FieldError> UpdateErrors(RequestContext c, ApiObject obj, ApiObject old)
+    {
         ResourceStrategy strategy = c.Resource.Strategy;
-        List<FieldError> errors = Common(c, obj);
+        List<FieldError> errors = Common(c, obj, _ => null); // the name cannot change
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
@@ -77,9 +97,7 @@ public static class DocumentRules
         {
             errors.AddRange(strategy.ValidateSubresourceUpdate(c, c.Subresource, obj, old));
         }
-        Throw(c, obj, errors);
-        if (!strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
-            Warn(c, obj);
+        return errors;
     }
 
     /// <summary>What the rules of a built-in kind say about a field replaces the general message of its schema.</summary>
@@ -97,8 +115,8 @@ public static class DocumentRules
         return ofSchema.Where(e => !explained.Contains(e.Path.ToString()) && !surplus.Contains($"{e.Path.Parent}")).Concat(specific);
     }
 
-    private static List<FieldError> Common(RequestContext c, ApiObject obj) =>
-        [.. ObjectMetaValidator.Validate(obj.Document, c.Resource.Namespaced, name => c.Resource.Strategy.CheckName(name, prefix: false),
+    private static List<FieldError> Common(RequestContext c, ApiObject obj, Func<string, string?> checkName) =>
+        [.. ObjectMetaValidator.Validate(obj.Document, c.Resource.Namespaced, checkName,
             anyFinalizer: c.Resource.Schema.IsStructural || c.Resource.Group == "apiextensions.k8s.io")];
 
     private static void Throw(RequestContext c, ApiObject obj, List<FieldError> errors)
