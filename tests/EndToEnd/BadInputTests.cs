@@ -60,7 +60,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
             $"curl -s -m 120 -X DELETE -H 'Content-Type: application/json' -d '{Options}' {AdminFlags} {Server}/api/v1/namespaces/default/configmaps/guarded"))
             .MustSay("\"code\":409")
             .MustSay("\"reason\":\"Conflict\"")
-            .MustSay("the ResourceVersion in the precondition (1) does not match the ResourceVersion in record ( ");
+            .MustSay("the ResourceVersion in the precondition (1) does not match the ResourceVersion in record (");
         (await cluster.KubectlAsync("delete configmap guarded")).MustSucceed();
     }
 

@@ -11,6 +11,8 @@ namespace MiniKube.ControlPlane.ApiServer.Http;
 /// <summary>Reads complete request bodies. Their size, duration and memory per user are limited (<see cref="ApiLimits"/>).</summary>
 public static class RequestBody
 {
+    private const long MostDropped = 4L * ApiLimits.BodyBytes;
+
     /// <exception cref="StatusException">413: the body is too large; 408: it arrives too slowly; 429: the user sends too much at once; 400:
     /// it is malformed.</exception>
     /// <exception cref="ConnectionAbortedException">The client has disconnected.</exception>
@@ -18,7 +20,7 @@ public static class RequestBody
         CancellationToken cancellationToken)
     {
         if (request.ContentLength > ApiLimits.BodyBytes)
-            throw TooLarge();
+            throw await TooLargeAsync(request, time, cancellationToken);
         long begun = time.GetTimestamp();
         long received = 0;
         try
@@ -34,7 +36,7 @@ public static class RequestBody
                 if (read.IsCanceled)
                     throw ApiErrors.RequestTimeout("the body of the request did not arrive in time");
                 if (length > ApiLimits.BodyBytes)
-                    throw TooLarge();
+                    throw await TooLargeAsync(request, time, cancellationToken);
                 share.Receive(length - received);
                 received = length;
                 if (whole is not null)
@@ -75,5 +77,26 @@ public static class RequestBody
         }
     }
 
-    private static StatusException TooLarge() => ApiErrors.RequestEntityTooLarge($"limit is {ApiLimits.BodyBytes}");
+    /// <summary>HTTP/2 resets a stream that is answered while the client is still sending, and curl then shows no answer. So the rest of a
+    /// body that is only somewhat too large is read and dropped first.</summary>
+    private static async ValueTask<StatusException> TooLargeAsync(HttpRequest request, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        long begun = time.GetTimestamp();
+        long left = HttpProtocol.IsHttp2(request.Protocol) && !(request.ContentLength > MostDropped) ? MostDropped : 0;
+        try
+        {
+            while (left > 0 && ApiLimits.BodyGrace - time.GetElapsedTime(begun) is { Ticks: > 0 } patience)
+            {
+                ReadResult read = await NextAsync(request.BodyReader, patience, time, cancellationToken);
+                left = read.IsCompleted || read.IsCanceled ? 0 : left - read.Buffer.Length;
+                request.BodyReader.AdvanceTo(read.Buffer.End);
+            }
+        }
+        catch (IOException)
+        {
+            // The client has stopped sending.
+        }
+        return ApiErrors.RequestEntityTooLarge($"limit is {ApiLimits.BodyBytes}");
+    }
 }
