@@ -73,7 +73,7 @@ public sealed class LocalCluster
     public int KillContainers(string node) => Leftovers.KillShims(Paths.ContainerdSocket(NodeNumber(node)),
         ProcessFinder.NamespaceOf(ProcessesOf(node).First().Container is { } own ? $"/proc/{own.RequirePid()}" : "/proc/self"));
 
-    /// <summary>Switches a node off in order: its kubelet ends the pods, and then everything else is stopped.</summary>
+    /// <summary>Shuts a node down gracefully: its kubelet terminates the pods, and then its other processes are stopped.</summary>
     /// <exception cref="ClusterException">There is no such node, or its kubelet is not running.</exception>
     public async Task ShutDownAsync(string node, CancellationToken cancellationToken)
     {

@@ -7,7 +7,7 @@ namespace MiniKube.Node.Kubelet;
 /// <summary>A KubeletConfiguration file. Each field is honoured, or refused by name.</summary>
 public sealed class KubeletConfiguration
 {
-    /// <summary>Fields of which this kubelet has one value only.</summary>
+    /// <summary>Fields for which this kubelet supports only one value.</summary>
     private static readonly Dictionary<string, string> Fixed = new(StringComparer.Ordinal)
     {
         ["apiVersion"] = "kubelet.config.k8s.io/v1beta1",
@@ -92,7 +92,7 @@ public sealed class KubeletConfiguration
 
     private string[]? List(string path) => Find<YamlSequenceNode>(path, "a list")?.Select(item => item.ToString()).ToArray();
 
-    /// <summary>The entries of a map, each as its key, the separator and its value.</summary>
+    /// <summary>Returns the entries of a map in the form of a flag, such as <c>memory.available&lt;100Mi</c>.</summary>
     private string[]? Pairs(string path, char separator) =>
         Find<YamlMappingNode>(path, "a map")?.Select(entry => $"{entry.Key}{separator}{entry.Value}").ToArray();
 
@@ -102,7 +102,7 @@ public sealed class KubeletConfiguration
     private bool? Flag(string path) => Text(path) is not { } text ? null
         : bool.TryParse(text, out var flag) ? flag : throw Wrong(path, text, "true or false");
 
-    /// <summary>Null for zero, too.</summary>
+    /// <summary>Returns null if the field is absent or zero.</summary>
     private TimeSpan? Span(string path) => Text(path) is not { } text || Unset.Contains(text) ? null
         : GoDuration.TryParse(text, out var span) ? span : throw Wrong(path, text, "a duration");
 

@@ -67,10 +67,10 @@ public sealed record KubeletOptions
     [Flag("port", "The port on which to serve.")]
     public int? Port { get; init; }
 
-    [Flag("healthz-bind-address", "The IP address on which to serve health without TLS. The default is 127.0.0.1.")]
+    [Flag("healthz-bind-address", "The IP address of the healthz endpoint. The default is 127.0.0.1.")]
     public string? HealthzAddress { get; init; }
 
-    [Flag("healthz-port", "The port on which to serve health without TLS. The default is 10248, and 0 disables it.")]
+    [Flag("healthz-port", "The port of the healthz endpoint, without TLS. The default is 10248, and 0 disables it.")]
     public int? HealthzPort { get; init; }
 
     [Flag("cluster-dns", "DNS servers of pods with dnsPolicy ClusterFirst.")]
@@ -79,7 +79,7 @@ public sealed record KubeletOptions
     [Flag("cluster-domain", "Domain of the cluster, which containers search.")]
     public string? ClusterDomain { get; init; }
 
-    [Flag("resolv-conf", "Resolver configuration file of pods with dnsPolicy Default. The default is /etc/resolv.conf.")]
+    [Flag("resolv-conf", "Resolver configuration file for pods with dnsPolicy Default. The default is /etc/resolv.conf.")]
     public string? ResolvConf { get; init; }
 
     [Flag("max-pods", "Number of pods that can run on this node.")]

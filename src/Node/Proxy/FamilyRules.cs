@@ -8,8 +8,8 @@ using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy;
 
-/// <summary>Writes the rules of one address family. Those of Services go to iptables or to nftables. Those of the pod network are in
-/// iptables in either mode. Whatever the other mode has left is removed. Not for concurrent use.</summary>
+/// <summary>Writes the rules of one address family. Service rules use iptables or nftables, depending on the mode. Pod network rules
+/// always use iptables. Rules that the other mode left behind are removed. Not thread-safe.</summary>
 /// <param name="clusterCidr">The network of all pods in this family.</param>
 public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandRunner commands)
 {

@@ -58,7 +58,7 @@ public sealed class ProxyLoop
         _nodes.AddHandler(NodeChanged, (old, now) => { if (Differs(old, now)) NodeChanged(now); }, NodeChanged);
     }
 
-    /// <summary>Why the rules do not agree with the cluster; null if they do.</summary>
+    /// <summary>The reason why the rules are out of date, or null if the last sync succeeded.</summary>
     public string? Problem => _problem;
 
     /// <summary>

@@ -37,7 +37,7 @@ public sealed class IpFamily
     public static IReadOnlyList<IPNetwork> ParseNetworks(string list) =>
         ValidateCidrs(list) is { } problem ? throw new FormatException(problem) : [.. list.Split(',').Select(n => IPNetwork.Parse(n))];
 
-    /// <summary>Null if the text is an IPv4 network, optionally followed by a comma and an IPv6 network.</summary>
+    /// <summary>Returns an error message unless the text is an IPv4 CIDR, optionally followed by a comma and an IPv6 CIDR.</summary>
     public static string? ValidateCidrs(string list)
     {
         var networks = list.Split(',');

@@ -63,8 +63,8 @@ public sealed class ValuePattern(string text)
     /// with the repetitions written out. Each step takes up to 5 ns.</summary>
     public long StepsFor(string value) => (long)Math.Min((double)value.Length * _size.Value, long.MaxValue / 2);
 
-    /// <summary>The steps for the states that matches have added to their automata, beyond <see cref="StepsFor"/>. Only the memory that
-    /// they take tells how many there are. Usual patterns have few, but <c>a.{20}b</c> has a new one for nearly each character.</summary>
+    /// <summary>The cost of the automaton states that matching has created, in addition to <see cref="StepsFor"/>. It is estimated from
+    /// allocated memory. Typical patterns create few states, but <c>a.{20}b</c> creates one for almost every character.</summary>
     /// <param name="allocated">What the thread had allocated before the matches.</param>
     internal static long StepsSince(long allocated) => (GC.GetAllocatedBytesForCurrentThread() - allocated) / 8;
 

@@ -5,7 +5,7 @@ using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
-/// <summary>Ends all pods in order before the machine is switched off: first the ordinary ones, then the critical ones. Their controllers
+/// <summary>Terminates all pods gracefully before the node shuts down: regular pods first, then critical pods. Their controllers
 /// replace them at once, and not five minutes after the node has stopped responding. The signal is SIGPWR.</summary>
 /// <param name="grace">For all pods together.</param>
 /// <param name="criticalGrace">The part of it that is reserved for critical pods.</param>

@@ -51,7 +51,7 @@ public sealed class RuleSet
     /// <summary>A chain in every table. When it is gone, somebody has emptied the table.</summary>
     public const string Canary = "KUBE-PROXY-CANARY";
 
-    /// <summary>A set with nothing but the canaries.</summary>
+    /// <summary>Creates a rule set that contains only the canary chains.</summary>
     public RuleSet(IpFamily family)
     {
         Family = family;
@@ -60,7 +60,7 @@ public sealed class RuleSet
 
     private RuleSet() => Family = IpFamily.V4;
 
-    /// <summary>No chains at all, in either family.</summary>
+    /// <summary>A rule set without chains. Applying it removes all rules of the proxy.</summary>
     public static RuleSet Empty => new();
 
     public IpFamily Family { get; }
