@@ -17,7 +17,6 @@ public delegate Task<int> PodRemover(string runtimeSocket, CancellationToken can
 public sealed class LocalCluster
 {
     private static readonly TimeSpan LeaderLimit = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
     private readonly TimeProvider _time;
 
     /// <exception cref="ClusterException">The numbers of the spec are out of range.</exception>
@@ -81,7 +80,7 @@ public sealed class LocalCluster
         var kubelet = ProcessesOf(node).First(p => p.Spec.Kind == ProcessKind.Kubelet);
         if (!await kubelet.StopAsync(KubeletProcess.ShutdownGrace * 3, Signal.Power, cancellationToken).ConfigureAwait(false))
             throw new ClusterException($"{kubelet.Name} is not running, so it cannot end the pods");
-        foreach (var process in ProcessesOf(node).Reverse()) await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        foreach (var process in ProcessesOf(node).Reverse()) await process.StopAsync(cancellationToken).ConfigureAwait(false);
         KillContainers(node);
     }
 

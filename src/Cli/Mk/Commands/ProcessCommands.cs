@@ -8,8 +8,6 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>mk kill</c>, <c>start</c>, <c>stop</c>, <c>pause</c> and <c>resume</c>, for one or more processes of the cluster.</summary>
 public static class ProcessCommands
 {
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
-
     public static IEnumerable<Command> Build(TimeProvider time)
     {
         yield return Kill(time);
@@ -19,7 +17,7 @@ public static class ProcessCommands
                 : "already running");
         yield return Build("stop", "Stop processes with SIGTERM, and SIGKILL after 10 seconds; they are not restarted", time,
             async (process, _, cancellationToken) =>
-                await process.StopAsync(StopGrace, cancellationToken) ? "stopped"
+                await process.StopAsync(cancellationToken) ? "stopped"
                 : process.ReadRecord() is { Failure: not null } ? "had already failed; it will not be restarted"
                 : throw NotRunning(process));
         yield return Build("pause", "Freeze processes (SIGSTOP): they keep their connections but do not respond", time,

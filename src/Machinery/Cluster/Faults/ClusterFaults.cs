@@ -10,7 +10,6 @@ namespace MiniKube.Machinery.Cluster.Faults;
 /// </summary>
 public sealed class ClusterFaults
 {
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
     private readonly LocalCluster _cluster;
@@ -123,7 +122,7 @@ public sealed class ClusterFaults
         var wasStopped = process.IsStopped || process.Container is { Pid: null };
         try
         {
-            await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+            await process.StopAsync(cancellationToken).ConfigureAwait(false);
             await work().ConfigureAwait(false);
         }
         finally

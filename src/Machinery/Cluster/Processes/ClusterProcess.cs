@@ -83,6 +83,9 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
     public Task<bool> StopAsync(TimeSpan grace, CancellationToken cancellationToken) =>
         StopAsync(grace, Signal.Terminate, cancellationToken);
 
+    /// <summary>The same with the usual grace period of 10 seconds.</summary>
+    public Task<bool> StopAsync(CancellationToken cancellationToken) => StopAsync(TimeSpan.FromSeconds(10), cancellationToken);
+
     /// <summary>The same with another signal than SIGTERM.</summary>
     public async Task<bool> StopAsync(TimeSpan grace, Signal signal, CancellationToken cancellationToken)
     {

@@ -12,7 +12,6 @@ namespace MiniKube.Node.Kubelet.Eviction;
 public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criticalGrace, TimeProvider time)
 {
     private const PosixSignal PowerFailure = (PosixSignal)30;
-    private const string NotReady = "node.kubernetes.io/not-ready";
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>For each step that waits for somebody else: the controller manager, the runtime, the API server.</summary>
@@ -31,7 +30,7 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
         log.ShuttingDown(grace.TotalSeconds);
         agent.BeginShutdown();
         // Until the node is tainted, the replacements of its pods could be scheduled to it.
-        await UntilAsync(() => agent.Node?.Spec?.Taints?.Any(t => t.Key == NotReady) == true, Allowance, cancellationToken);
+        await UntilAsync(() => agent.Node?.Spec?.Taints?.Any(t => t.Key == Taints.NotReady) == true, Allowance, cancellationToken);
         await EndPodsAsync(cancellationToken);
         await UntilAsync(() => statuses.IsAllWritten, Allowance, cancellationToken);
     }

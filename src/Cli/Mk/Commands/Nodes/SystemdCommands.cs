@@ -11,7 +11,6 @@ namespace MiniKube.Cli.Mk.Commands.Nodes;
 public static class SystemdCommands
 {
     private const int Inactive = 3;
-    private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(10);
 
     private static readonly Dictionary<string, ProcessKind> Units = new(StringComparer.Ordinal)
     {
@@ -34,10 +33,10 @@ public static class SystemdCommands
             return process.IsRunning ? 0 : Inactive;
         });
         Add("start", "Start a unit", (_, process, cancellationToken) => DoneAsync(process.StartAsync(cancellationToken)));
-        Add("stop", "Stop a unit", (_, process, cancellationToken) => DoneAsync(process.StopAsync(StopGrace, cancellationToken)));
+        Add("stop", "Stop a unit", (_, process, cancellationToken) => DoneAsync(process.StopAsync(cancellationToken)));
         Add("restart", "Stop and start a unit", async (_, process, cancellationToken) =>
         {
-            await process.StopAsync(StopGrace, cancellationToken);
+            await process.StopAsync(cancellationToken);
             return await DoneAsync(process.StartAsync(cancellationToken));
         });
         return command;
