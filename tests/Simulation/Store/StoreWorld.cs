@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.ExceptionServices;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Simulation.Tests.Store.Clients;
 using MiniKube.Simulation.Tests.Store.Engine;
@@ -98,6 +99,12 @@ internal sealed partial class StoreWorld
         _broken ??= failure;
     }
 
+    /// <summary>Ends the run if the caller is on another thread, where an exception might go unnoticed.</summary>
+    public void CheckThread()
+    {
+        if (!Queue.IsHere) _broken ??= new InvalidOperationException($"code ran outside the simulation's thread\n{Environment.StackTrace}");
+    }
+
     /// <summary>Runs a check. A failure ends the run.</summary>
     public void Guard(Action check)
     {
@@ -161,7 +168,7 @@ internal sealed partial class StoreWorld
         while (Queue.Now < end)
         {
             Queue.RunUntil(Math.Min(end, Queue.Now + (Second / 20)));
-            if (_broken is not null) throw _broken;
+            if (_broken is not null) ExceptionDispatchInfo.Throw(_broken);
         }
     }
 

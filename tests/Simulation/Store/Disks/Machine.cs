@@ -15,10 +15,13 @@ internal sealed class Machine
     private readonly MemoryWalDisk _log = new();
     private readonly SnapshotFolder _snapshots;
     private readonly Random _random;
+    private readonly Action _checkThread;
     private int _operationsLeft;
 
-    public Machine(Random random)
+    /// <param name="checkThread">Is called before each disk operation, and fails the run if code has left the simulation.</param>
+    public Machine(Random random, Action checkThread)
     {
+        _checkThread = checkThread;
         _random = random;
         _snapshots = new SnapshotFolder(this);
         Storage = new MemberStorage(new LogDisk(this, _log), _snapshots);
@@ -75,6 +78,7 @@ internal sealed class Machine
     /// <summary>Performs a disk operation, unless the power is off or is cut before or after it.</summary>
     public T Do<T>(Func<T> operation)
     {
+        _checkThread();
         if (IsOff) throw new PowerCutException();
         if (_operationsLeft == 0 || --_operationsLeft > 0) return operation();
         if (_random.Next(2) == 0) operation();

@@ -31,7 +31,10 @@ internal sealed class SimMember
         _world = world;
         Id = id;
         _founders = founders;
-        Machine = new Machine(new Random(world.Random.Next())) { Failed = () => Die("loses power during a disk operation") };
+        Machine = new Machine(new Random(world.Random.Next()), world.CheckThread)
+        {
+            Failed = () => Die("loses power during a disk operation"),
+        };
     }
 
     public ulong Id { get; }
@@ -210,10 +213,13 @@ internal sealed class SimMember
     {
         Machine.CutPowerIn(0);
         if (!WriteAheadLog.Exists(Machine.Storage.Log)) return;
-        (WriteAheadLog log, WalContents contents) = WriteAheadLog.Open(Machine.Storage.Log, new WalOptions { SegmentBytes = 16 << 10 });
+        var editor = new Process(_world.Queue, new Random(0));
+        var options = new WalOptions { SegmentBytes = 16 << 10, Background = new ProcessScheduler(editor) };
+        (WriteAheadLog log, WalContents contents) = WriteAheadLog.Open(Machine.Storage.Log, options);
         log.Append(contents.HardState with { Vote = 0 });
         log.Flush(sync: true);
         log.Dispose();
+        editor.Kill();
     }
 
     /// <summary>The planted bug: watches are not told about compactions.</summary>

@@ -2,7 +2,6 @@ using MiniKube.ControlPlane.Store.Auth;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.State;
 
-
 namespace MiniKube.Simulation.Tests.Store.Oracle;
 
 /// <summary>The store's state machine, which reports to the ledger.</summary>
