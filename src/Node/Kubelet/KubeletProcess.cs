@@ -133,16 +133,17 @@ public sealed class KubeletProcess : IAsyncDisposable
         var probers = new Probers(_http, new TcpProber(), new ExecProber(runtime), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
         var ids = new RuntimeIdIndex();
+        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), _parts.Time);
         var starter = new ContainerStarter(
             runtime, _images, new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()),
-            new EnvironmentCheckpoint(_parts.Paths),
-            hooks, probes, events, _parts.Paths, _parts.Node, ids, _parts.Log);
+            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _parts.Log);
         return new PodServices
         {
             Runtime = runtime,
             State = new RuntimeStateReader(runtime),
             Volumes = _volumes,
             Starter = starter,
+            Starts = starts,
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
             Killer = new ContainerKiller(runtime, hooks, events, time),
             Cgroups = _parts.Cgroups,

@@ -203,13 +203,15 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);
         var ids = new RuntimeIdIndex();
         var plugin = new ProjectedType(paths, new ProjectedSources(this, null!), new AtomicWriter(Time));
+        var starts = new StartQueue(2, Time);
         return new PodServices
         {
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new EnvironmentBuilder(this), this, new EnvironmentCheckpoint(paths), hooks,
-                probes, this, paths, node, ids, NullLogger.Instance),
+            Starter = new ContainerStarter(Runtime, Images, new EnvironmentBuilder(this), this, new EnvironmentCheckpoint(paths), starts,
+                hooks, probes, this, paths, node, ids, NullLogger.Instance),
+            Starts = starts,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             Killer = new ContainerKiller(Runtime, hooks, this, Time),
             Cgroups = this,

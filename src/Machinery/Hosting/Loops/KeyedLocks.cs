@@ -1,7 +1,8 @@
 namespace MiniKube.Machinery.Hosting.Loops;
 
 /// <summary>One lock per key, which exists only while somebody holds it or waits for it.</summary>
-public sealed class KeyedLocks
+/// <param name="holders">How many can hold the lock of one key at the same time.</param>
+public sealed class KeyedLocks(int holders = 1)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
@@ -14,7 +15,7 @@ public sealed class KeyedLocks
         Entry entry;
         lock (_gate)
         {
-            if (!_entries.TryGetValue(key, out entry!)) entry = _entries[key] = new Entry();
+            if (!_entries.TryGetValue(key, out entry!)) entry = _entries[key] = new Entry(holders);
             entry.Users++;
         }
         try
@@ -43,9 +44,9 @@ public sealed class KeyedLocks
         }
     }
 
-    private sealed class Entry : IDisposable
+    private sealed class Entry(int holders) : IDisposable
     {
-        public SemaphoreSlim Semaphore { get; } = new(1);
+        public SemaphoreSlim Semaphore { get; } = new(holders);
 
         public int Users { get; set; }
 

@@ -34,7 +34,7 @@ public interface IServiceSource
 /// <summary>Starts one container: image, environment, mounts, create, start, postStart hook.</summary>
 public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, EnvironmentBuilder environments, IServiceSource services,
-    EnvironmentCheckpoint checkpoint,
+    EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids, ILogger log)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
@@ -159,7 +159,7 @@ public sealed class ContainerStarter(
     {
         try
         {
-            await runtime.StartContainerAsync(id, cancellationToken);
+            await queue.ContainerAsync(pod, () => runtime.StartContainerAsync(id, cancellationToken), cancellationToken);
         }
         catch (RuntimeException e)
         {

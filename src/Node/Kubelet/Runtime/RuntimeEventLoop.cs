@@ -6,8 +6,8 @@ namespace MiniKube.Node.Kubelet.Runtime;
 /// call for the whole node, tells what no event told. Once a minute all pods look for themselves anyway.</summary>
 public sealed class RuntimeEventLoop(IRuntimeEvents events, IContainerRuntime runtime, PodManager pods, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Relist = TimeSpan.FromSeconds(5);
-    private const int RelistsPerWake = 12;
+    private static readonly TimeSpan Relist = TimeSpan.FromSeconds(10);
+    private const int RelistsPerWake = 6;
     private static readonly TimeSpan Resubscribe = TimeSpan.FromSeconds(1);
 
     public async Task ListenAsync(CancellationToken cancellationToken)
