@@ -20,7 +20,7 @@ internal static class ConsoleProcess
         var pages = new OpenPages();
         var cluster = new ClusterFeed(options, pages, TimeProvider.System, log);
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
-            new KubeClientOptions { UserAgent = "mk-console", LoggerFactory = logs });
+            new KubeClientOptions { UserAgent = "mk-console", LoggerFactory = logs }.WithQuickPings());
         var objects = new ObjectFeed(client, pages, logs, TimeProvider.System);
         var traffic = new TrafficFeed(objects, pages, TimeProvider.System);
         var clients = new ClientFeed(client, objects, pages, TimeProvider.System);

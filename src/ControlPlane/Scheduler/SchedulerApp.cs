@@ -31,9 +31,15 @@ public static class SchedulerApp
         var log = logs.CreateLogger("Scheduler");
         var configuration = flags.Config is null ? new SchedulerConfiguration() : ConfigurationReader.Load(flags.Config);
         var options = configuration.Process.ApplyTo(flags);
-        await using var leaseClient = options.LeaderElection.LeaderElect ? Connect(options with { Qps = 0 }, logs, null) : null;
+        var basic = new KubeClientOptions { UserAgent = "kube-scheduler", LoggerFactory = logs };
+        await using var leaseClient = options.LeaderElection.LeaderElect ? Connect(options, basic.WithQuickPings()) : null;
         var elector = leaseClient is null ? null : Elector(leaseClient, options, time, log);
-        await using var client = Connect(options, logs, elector);
+        await using var client = Connect(options, basic with
+        {
+            Qps = options.Qps,
+            Burst = options.Burst,
+            WriteRight = elector is null ? null : () => elector.WriteRight,
+        });
         var informers = new InformerFactory(client, logs, time, NeededFields.Reader);
         var metrics = new SchedulerMetrics(new MetricRegistry());
         var recorder = new EventRecorder(client, ProfileConfiguration.DefaultName, null, time, log);
@@ -102,21 +108,8 @@ public static class SchedulerApp
         }
     }
 
-    /// <param name="elector">If not null, the client writes only while this elector leads.</param>
-    private static KubeClient Connect(SchedulerOptions options, ILoggerFactory logs, LeaderElector? elector)
-    {
-        var client = new KubeClientOptions
-        {
-            UserAgent = "kube-scheduler",
-            Qps = options.Qps,
-            Burst = options.Burst,
-            WriteRight = elector is null ? null : () => elector.WriteRight,
-            LoggerFactory = logs,
-        };
-        return options.Kubeconfig is { Length: > 0 } path
-            ? KubeClient.FromKubeConfig(path, client)
-            : KubeClient.InCluster(client);
-    }
+    private static KubeClient Connect(SchedulerOptions options, KubeClientOptions client) =>
+        options.Kubeconfig is { Length: > 0 } path ? KubeClient.FromKubeConfig(path, client) : KubeClient.InCluster(client);
 
     private static LeaderElector Elector(KubeClient client, SchedulerOptions options, TimeProvider time, ILogger log)
     {

@@ -26,7 +26,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
             return;
         }
 
-        await using var client = Connect("leader-election", null, limited: false);
+        await using var client = Connect(Options("leader-election", null, limited: false).WithQuickPings());
         var elector = new LeaderElector(client, ElectionOptions(), TimeProvider.System, _log);
         _metrics.Observe("leader_election_master_status", "1 while this process leads.", () => elector.IsLeader ? 1 : 0);
         await elector.RunAsync(leading => RunControllersAsync(elector, leading), cancellationToken);
@@ -34,26 +34,25 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
 
     private async Task RunControllersAsync(LeaderElector? elector, CancellationToken cancellationToken)
     {
-        await using var client = Connect("shared-informers", elector, limited: false);
+        await using var client = Connect(Options("shared-informers", elector, limited: false));
         var informers = new InformerFactory(client, logs, TimeProvider.System);
-        await using var context = new ControllerContext(informers, controller => Connect(controller, elector, limited: true), _metrics,
-            TimeProvider.System, logs);
+        await using var context = new ControllerContext(informers, controller => Connect(Options(controller, elector, limited: true)),
+            _metrics, TimeProvider.System, logs);
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);
     }
 
+    private KubeClient Connect(KubeClientOptions options) =>
+        flags.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(flags.Kubeconfig, options) : KubeClient.InCluster(options);
+
     /// <param name="elector">If not null, the client writes only while this elector leads.</param>
-    private KubeClient Connect(string user, LeaderElector? elector, bool limited)
+    private KubeClientOptions Options(string user, LeaderElector? elector, bool limited) => new()
     {
-        var options = new KubeClientOptions
-        {
-            UserAgent = $"{name}/{user}",
-            Qps = limited ? flags.KubeApiQps : 0,
-            Burst = flags.KubeApiBurst,
-            WriteRight = elector is null ? null : () => elector.WriteRight,
-            LoggerFactory = logs,
-        };
-        return flags.Kubeconfig.Length > 0 ? KubeClient.FromKubeConfig(flags.Kubeconfig, options) : KubeClient.InCluster(options);
-    }
+        UserAgent = $"{name}/{user}",
+        Qps = limited ? flags.KubeApiQps : 0,
+        Burst = flags.KubeApiBurst,
+        WriteRight = elector is null ? null : () => elector.WriteRight,
+        LoggerFactory = logs,
+    };
 
     private LeaderElectionOptions ElectionOptions() => new()
     {

@@ -20,6 +20,12 @@ public sealed record KubeClientOptions
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>
+    /// How long a connection with open requests may be silent before it is pinged, and how long the answer may take before it is closed.
+    /// Watches are always open, so an idle process pays for short intervals all the time.
+    /// </summary>
+    public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(12);
+
     /// <summary>Returns the right that a write needs; called for each write. Null if writes need none. Reads never need one.</summary>
     public Func<IWriteRight>? WriteRight { get; init; }
 
@@ -32,4 +38,7 @@ public sealed record KubeClientOptions
 
     /// <summary>Takes the place of the network, for tests. The caller keeps ownership.</summary>
     public HttpMessageHandler? Handler { get; init; }
+
+    /// <summary>For a client that must notice within seconds that its server hangs, such as one that renews a Lease.</summary>
+    public KubeClientOptions WithQuickPings() => this with { PingInterval = TimeSpan.FromSeconds(4) };
 }

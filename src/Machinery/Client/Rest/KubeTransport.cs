@@ -83,7 +83,7 @@ internal sealed class KubeTransport : IDisposable
         }
     }
 
-    private static HttpMessageHandler Handler(ClientConfig config) => config switch
+    private HttpMessageHandler Handler(ClientConfig config) => config switch
     {
         { ClientCertificate.Path: { } file } => new RenewedConnections(file, () => Connections(config)),
         { ClientCertificate: not null, Source: { } source } =>
@@ -98,19 +98,18 @@ internal sealed class KubeTransport : IDisposable
         return config with { ClientCertificate = now.ClientCertificate, ClientKey = now.ClientKey };
     }
 
-    private static SocketsHttpHandler Connections(ClientConfig config) =>
+    private SocketsHttpHandler Connections(ClientConfig config) =>
         config.AdaptConnections is { } adapt ? adapt(UsualConnections(config)) : UsualConnections(config);
 
-    private static SocketsHttpHandler UsualConnections(ClientConfig config) => new()
+    private SocketsHttpHandler UsualConnections(ClientConfig config) => new()
     {
         SslOptions = TransportSecurity.Options(config),
         ConnectTimeout = TimeSpan.FromSeconds(2),
         EnableMultipleHttp2Connections = true,
-        // The load balancer reports a dead server at once. Pings find connections that have gone silent. They cost CPU in every component
-        // all the time, because watches are always open.
+        // The load balancer reports a dead server at once. Pings find connections that have gone silent.
         KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests,
-        KeepAlivePingDelay = TimeSpan.FromSeconds(5),
-        KeepAlivePingTimeout = TimeSpan.FromSeconds(3),
+        KeepAlivePingDelay = _options.PingInterval,
+        KeepAlivePingTimeout = _options.PingInterval,
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(2),
         InitialHttp2StreamWindowSize = 1 << 20,
         AllowAutoRedirect = false,

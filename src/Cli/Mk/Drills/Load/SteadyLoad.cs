@@ -36,7 +36,7 @@ public sealed class SteadyLoad : IAsyncDisposable
     {
         (_timeline, _time) = (timeline, time);
         _http.DefaultRequestHeaders.ConnectionClose = true;
-        var options = new KubeClientOptions { Timeout = RequestLimit, UserAgent = "mk-drill" };
+        var options = new KubeClientOptions { Timeout = RequestLimit, UserAgent = "mk-drill" }.WithQuickPings();
         // Each has a connection of its own, so that the load balancer spreads them over the API servers.
         _clients = [.. Enumerable.Range(0, Math.Max(SharingClients, watches / WatchesPerClient))
             .Select(_ => KubeClient.FromKubeConfig(cluster.Paths.AdminKubeconfig, options))];
