@@ -9,7 +9,8 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>Waits until the API responds and every node is Ready.</summary>
-internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, TimeProvider time)
+/// <param name="started">The processes that must keep running meanwhile.</param>
+internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<ClusterProcess> started, Progress progress, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
@@ -17,20 +18,28 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
     /// <summary>Times in the API have no fractions of a second.</summary>
     private static readonly TimeSpan TimeResolution = TimeSpan.FromSeconds(1);
 
-    /// <exception cref="ClusterException">The cluster is not ready in time, or one of its processes has ended.</exception>
-    public async Task WaitAsync(CancellationToken cancellationToken)
+    /// <exception cref="ClusterException">The API does not respond in time, or one of the processes has ended.</exception>
+    public Task WaitForApiAsync(CancellationToken cancellationToken) =>
+        WaitAsync((client, limit) => progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
+            _ => "responds through the load balancer"), cancellationToken);
+
+    /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
+    public Task WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
+    {
+        var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
+            n => $"{n.Count} Ready").ConfigureAwait(false);
+        await BridgeNetwork.RouteAsync(cluster.Spec, nodes, limit).ConfigureAwait(false);
+        await UntilAsync(() => LabelAsync(client, limit), limit).ConfigureAwait(false);
+    }, cancellationToken);
+
+    private async Task WaitAsync(Func<KubeClient, CancellationToken, Task> wait, CancellationToken cancellationToken)
     {
         await using var client = cluster.Connect();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeout);
         try
         {
-            await progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit.Token), limit.Token),
-                _ => "responds through the load balancer").ConfigureAwait(false);
-            var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit.Token), limit.Token),
-                n => $"{n.Count} Ready").ConfigureAwait(false);
-            await BridgeNetwork.RouteAsync(cluster.Spec, nodes, cancellationToken).ConfigureAwait(false);
-            await UntilAsync(() => LabelAsync(client, limit.Token), limit.Token).ConfigureAwait(false);
+            await wait(client, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -88,9 +97,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, Progress progress, 
 
     private void RequireProcesses()
     {
-        // The cluster works without its console, whose port may be taken. Static pods are restarted by their kubelets.
-        if (cluster.Processes.FirstOrDefault(p => p.Spec is { Kind: not ProcessKind.Console, StaticPod: null } && !p.IsRunning)
-            is { } ended)
+        // The cluster works without its console, whose port may be taken.
+        if (started.FirstOrDefault(p => p.Spec.Kind != ProcessKind.Console && !p.IsRunning) is { } ended)
             throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}");
     }
 }

@@ -52,8 +52,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private async Task StartAsync(NodeImageSet images, CancellationToken cancellationToken)
     {
         var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
-        await progress.StepAsync("processes", () => StartProcessesAsync(processes, cancellationToken),
-            n => $"{n} started, {processes.Count - n} already running").ConfigureAwait(false);
+        var first = processes.FindAll(p => StartsBeforeApi(p.Spec));
+        await StartAsync("processes", first, cancellationToken).ConfigureAwait(false);
         var imported = progress.StepAsync("node images", () => ImportImagesAsync(images, cancellationToken),
             n => n == 0 ? "already imported" : $"imported into {Count(n, "node")}");
         if (images.ControlPlane is { } image)
@@ -63,9 +63,17 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
                 n => $"{n} started, {cluster.Processes.Count - processes.Count - n} already running").ConfigureAwait(false);
         }
 
-        await Task.WhenAll(imported, new ClusterReadiness(cluster, progress, time).WaitAsync(cancellationToken)).ConfigureAwait(false);
+        await Task.WhenAll(imported, new ClusterReadiness(cluster, first, progress, time).WaitForApiAsync(cancellationToken))
+            .ConfigureAwait(false);
+        await StartAsync("components", [.. processes.Except(first)], cancellationToken).ConfigureAwait(false);
+        await new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken).ConfigureAwait(false);
         await InstallAddonsAsync(images.Addons, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
+    private static bool StartsBeforeApi(ProcessSpec process) =>
+        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer or ProcessKind.Containerd
+        || (process.Kind == ProcessKind.Kubelet && ClusterNetwork.IsControlPlaneNode(process.Node));
 
     /// <exception cref="ClusterException">The new plan cannot replace the saved one.</exception>
     internal void RequireChangeable(ClusterSpec saved)
@@ -164,9 +172,10 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
 
     /// <summary>Containers start their processes at the same time.</summary>
-    private static async Task<int> StartProcessesAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken) =>
-        (await Task.WhenAll(processes.GroupBy(p => p.Spec.Container).Select(g => StartInOrderAsync(g, cancellationToken)))
-            .ConfigureAwait(false)).Sum();
+    private Task<int[]> StartAsync(string step, List<ClusterProcess> processes, CancellationToken cancellationToken) =>
+        progress.StepAsync(step,
+            () => Task.WhenAll(processes.GroupBy(p => p.Spec.Container).Select(g => StartInOrderAsync(g, cancellationToken))),
+            started => $"{started.Sum()} started, {processes.Count - started.Sum()} already running");
 
     private static async Task<int> StartInOrderAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken)
     {
