@@ -14,6 +14,15 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
 
     public IReadOnlyList<ClusterProcess> Processes => Open().Processes;
 
+    /// <summary>The shims of the nodes' runtimes, and the first process of each container.</summary>
+    public IReadOnlyList<int> PodProcesses()
+    {
+        var all = Directory.GetDirectories("/proc").Select(d => int.TryParse(Path.GetFileName(d), out var pid) ? ProcessStat.Read(pid) : null)
+            .OfType<ProcessStat>().ToList();
+        var shims = all.Select(p => p.Pid).Where(IsShim).ToHashSet();
+        return [.. shims, .. all.Where(p => shims.Contains(p.ParentPid)).Select(p => p.Pid)];
+    }
+
     public KubeClient Connect() => Open().Connect();
 
     /// <summary>Runs mk, and shows its progress.</summary>
@@ -72,6 +81,19 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
     public async ValueTask DisposeAsync()
     {
         if (Directory.Exists(options.State)) await MkAsync("down --wipe");
+    }
+
+    private bool IsShim(int pid)
+    {
+        try
+        {
+            var command = File.ReadAllText($"/proc/{pid}/cmdline");
+            return command.Contains("containerd-shim", StringComparison.Ordinal) && command.Contains(options.State, StringComparison.Ordinal);
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private LocalCluster Open() => LocalCluster.Open(_paths, TimeProvider.System);

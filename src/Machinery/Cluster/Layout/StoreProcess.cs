@@ -29,6 +29,9 @@ public static class StoreProcess
                 .. members[n - 1].Flags(StoreMember.InitialCluster(members)),
                 "--initial-cluster-state=new",
                 "--initial-cluster-token=mk",
+                // Slower than the defaults of etcd: ten heartbeats a second are the largest cost of an idle cluster.
+                "--heartbeat-interval=250",
+                "--election-timeout=1500",
                 $"--listen-metrics-urls={metrics}",
                 $"--backup-dir={paths.Backups}",
                 "--nospace-auto-disarm=true",
