@@ -83,8 +83,8 @@ public sealed class CelEnvironment
         var checker = new Checker(this, text.Length, patterns, compilation.Report);
         var type = checker.Check(expression);
         if (compilation.Issues.Count > 0) return compilation;
-        compilation.Program =
-            new CelProgram(text, type, Planner.Plan(expression), checker.Slots, CostEstimator.Estimate(expression), patterns);
+        var cost = CostEstimator.Estimate(expression, (Find("self") as InputVariable)?.Type);
+        compilation.Program = new CelProgram(text, type, Planner.Plan(expression), checker.Slots, cost, patterns);
         return compilation;
     }
 

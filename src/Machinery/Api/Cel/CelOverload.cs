@@ -15,6 +15,9 @@ public sealed record CelOverload(string Function, bool IsMethod, CelType Result,
     /// <summary>Null for a cost of 1.</summary>
     public CelCostModel? Cost { get; init; }
 
+    /// <summary>False where Kubernetes estimates a cost of 1 whatever the arguments are. An evaluation still counts what it reads.</summary>
+    internal bool IsEstimated { get; init; } = true;
+
     /// <summary>How many of the arguments decide between the overloads. The function itself has to look at the types of the
     /// others.</summary>
     internal int Decisive { get; init; } = int.MaxValue;

@@ -76,6 +76,20 @@ public sealed class DocumentTests
         else Assert.True(cost.Max > 1_000_000);
     }
 
+    /// <summary>The costs are those that kube-apiserver 1.34 estimates.</summary>
+    [Theory]
+    [InlineData("isURL(self.long)", 3)]
+    [InlineData("matches(self.long, '^a+$')", 3)]
+    [InlineData("semver(self.short) == semver(self.short)", 85)]
+    [InlineData("self.short.split('/')[0].matches('^[a-z]+$')", 85)]
+    [InlineData("self.short.findAll('a+').all(x, x.contains('a'))", 1644)]
+    public void What_Kubernetes_takes_to_be_cheap_is_cheap(string expression, long most)
+    {
+        var self = CelType.Object("self", field => CelType.String.WithMaxSize(field == "short" ? 400 : 3_000_000)).WithMaxSize(0);
+        var environment = CelEnvironment.Kubernetes.With(new CelVariable("self", self));
+        Assert.Equal(most, (long)environment.Compile(expression).Program!.EstimatedCost.Max);
+    }
+
     [Theory]
     [InlineData("self.split('@')[1].matches('^a+$')")]
     [InlineData("string(bytes(self)).matches('^a+$')")]

@@ -34,7 +34,8 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
         return tree;
     }
 
-    private static RuleTree? Build(SchemaNode schema, string name, FieldPath path, double cardinality, bool hasOld, ref double total,
+    /// <param name="cardinality">How many such values an object can have; null if a list or map above them has no limit.</param>
+    private static RuleTree? Build(SchemaNode schema, string name, FieldPath path, double? cardinality, bool hasOld, ref double total,
         PatternSet patterns, List<FieldError> errors)
     {
         var fields = new Dictionary<string, RuleTree>(StringComparer.Ordinal);
@@ -48,12 +49,13 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
         if (schema.Element is { Document: not null } item)
         {
             bool isList = schema.Type == SchemaType.List;
-            long count = SchemaTypes.TypeOf(schema, name)?.MaxSize ?? 1;
+            long? count = isList ? schema.Rules?.MaxItems : schema.Rules?.MaxProperties;
             element = Build(item, name + (isList ? ".@idx" : ".@elem"), path.Child(isList ? "items" : "additionalProperties"),
-                cardinality * Math.Max(count, 1), hasOld && (!isList || schema.ListType == ListType.Map), ref total, patterns, errors);
+                cardinality * count, hasOld && (!isList || schema.ListType == ListType.Map), ref total, patterns, errors);
         }
-        List<CompiledRule> rules = Compile(schema, name, path.Child(Keyword), cardinality, hasOld, patterns, errors);
-        total += rules.Sum(r => r.Program.EstimatedCost.Max * cardinality);
+        double times = cardinality ?? SchemaTypes.MostInRequest(schema);
+        List<CompiledRule> rules = Compile(schema, name, path.Child(Keyword), times, hasOld, patterns, errors);
+        total += rules.Sum(r => r.Program.EstimatedCost.Max * times);
         return rules.Count == 0 && fields.Count == 0 && element is null ? null : new RuleTree(schema, rules, fields, element);
     }
 

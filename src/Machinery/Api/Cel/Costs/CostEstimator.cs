@@ -5,14 +5,15 @@ namespace MiniKube.Machinery.Api.Cel.Costs;
 
 /// <summary>Estimates what an expression costs, from the sizes that the types of its variables declare. Kubernetes accepts validation rules
 /// by this estimate, so it has to come out the same.</summary>
-internal sealed class CostEstimator
+/// <param name="selfSize">The size of the variable <c>self</c>; null if there is none.</param>
+internal sealed class CostEstimator(long? selfSize)
 {
     private static readonly CelRange One = CelRange.Exactly(1);
     private static readonly CelRange Zero = default;
 
     private readonly Dictionary<LocalVariable, CelOperand> _locals = [];
 
-    public static CelRange Estimate(Expression expression) => new CostEstimator().Of(expression).Cost;
+    public static CelRange Estimate(Expression expression, CelType? self) => new CostEstimator(self?.MaxSize).Of(expression).Cost;
 
     private CelOperand Of(Expression expression) => expression switch
     {
@@ -60,6 +61,7 @@ internal sealed class CostEstimator
     {
         if (type.MaxSize is { } size) return new CelRange(0, (ulong)size);
         return type.Kind is CelKind.Bool or CelKind.Int or CelKind.Uint or CelKind.Double or CelKind.Timestamp or CelKind.Duration
+            || type is { Kind: CelKind.Object, Fields: null, IsOptional: false } // addresses, quantities and the like
             ? One
             : null;
     }
@@ -120,7 +122,7 @@ internal sealed class CostEstimator
                 var container = operands[0].Source is { IsOptional: true } optional ? optional.Parameters[0] : operands[0].Source;
                 return container?.Kind is CelKind.List or CelKind.Map
                     ? OfDeclared(cost + One, container.Parameters[^1])
-                    : new(cost + One, operands[0].Values);
+                    : new(cost + One, SizeOfComputed(operands[0].Values));
             default:
                 return OfCall(call, operands, cost);
         }
@@ -132,7 +134,7 @@ internal sealed class CostEstimator
         CelRange? cost = null, size = null;
         foreach (var overload in call.Overloads)
         {
-            var price = overload.Cost?.Invoke(new CelSizes(operands)) ?? new(One);
+            var price = (overload.IsEstimated ? overload.Cost : null)?.Invoke(new CelSizes(operands)) ?? new(One);
             cost = cost?.Or(price.Cost) ?? price.Cost;
             if (price.Result is { } result) size = size?.Or(result) ?? result;
             else size ??= SizeOf(overload.Result);
@@ -173,9 +175,13 @@ internal sealed class CostEstimator
         };
     }
 
-    private static CelOperand ElementOf(in CelOperand container) => container.Source?.Kind is CelKind.List or CelKind.Map
+    private CelOperand ElementOf(in CelOperand container) => container.Source?.Kind is CelKind.List or CelKind.Map
         ? OfDeclared(One, container.Source.Parameters[^1])
-        : new(One, container.Values);
+        : new(One, SizeOfComputed(container.Values));
+
+    /// <summary>Kubernetes takes an element of a computed list to be no larger than <c>self</c>, and definitions rely on it.</summary>
+    private CelRange? SizeOfComputed(CelRange? known) =>
+        selfSize is { } size && !(known?.Max < (ulong)size) ? new CelRange(0, (ulong)size) : known;
 
     private CelOperand Of(OptionalMapExpression map)
     {

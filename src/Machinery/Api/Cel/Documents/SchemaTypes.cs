@@ -52,6 +52,9 @@ public static class SchemaTypes
         }
     }
 
+    /// <summary>How many such values fit into a request, however deeply they are nested.</summary>
+    public static long MostInRequest(SchemaNode schema) => ApiLimits.BodyBytes / (SmallestJson(schema, 0) + 1);
+
     private static CelType ObjectType(SchemaNode schema, string name)
     {
         var types = new ConcurrentDictionary<string, CelType?>(StringComparer.Ordinal);

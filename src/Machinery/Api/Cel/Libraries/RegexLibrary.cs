@@ -11,7 +11,7 @@ internal static class RegexLibrary
     public static IEnumerable<CelOverload> All =>
     [
         Method("matches", CelType.String, [CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match },
-        Global("matches", [CelType.String, CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match },
+        Global("matches", [CelType.String, CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match, IsEstimated = false },
         Method("find", CelType.String, [CelType.String], CelType.String, Find) with { Cost = CelCosts.Match },
         Method("findAll", CelType.String, [CelType.String], CelType.List(CelType.String), c => FindAll(c, -1)) with
         {

@@ -14,10 +14,11 @@ internal static class UrlLibrary
     [
         Global("url", [CelType.String], Url, c => UrlParts.TryParse(c[0].AsString, out var url) is { } error
             ? CelValue.Fail($"URL parse error during conversion from string: parse \"{c[0]}\": {error}")
-            : new CelObject<UrlParts>(Url, url)) with { Cost = CelCosts.ReadFirst },
+            : new CelObject<UrlParts>(Url, url)) with { Cost = CelCosts.Transform },
         Global("isURL", [CelType.String], CelType.Bool, c => UrlParts.TryParse(c[0].AsString, out _) is null) with
         {
             Cost = CelCosts.ReadFirst,
+            IsEstimated = false,
         },
         Part("getScheme", u => u.Scheme),
         Part("getHost", u => u.Host),
