@@ -3,6 +3,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Org.BouncyCastle.Math.EC.Rfc8032;
 
 namespace MiniKube.Machinery.Api.Rules;
 
@@ -17,6 +18,7 @@ public sealed class SigningRequest
     private const string CommonNameId = "2.5.4.3";
     private const string OrganizationId = "2.5.4.10";
     private const string AlternativeNamesId = "2.5.29.17";
+    private const string Ed25519Id = "1.3.101.112";
 
     private SigningRequest(CertificateRequest request) => (Subject, PublicKey) = (request.SubjectName, request.PublicKey);
 
@@ -48,8 +50,7 @@ public sealed class SigningRequest
             throw new FormatException($"PEM block type must be {Label}");
         try
         {
-            var request = CertificateRequest.LoadSigningRequestPem(text[fields.Location], HashAlgorithmName.SHA256,
-                CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions, RSASignaturePadding.Pkcs1);
+            CertificateRequest request = Load(Convert.FromBase64String(text[fields.Base64Data]));
             var result = new SigningRequest(request);
             result.ReadSubject();
             foreach (X509Extension extension in request.CertificateExtensions.Where(e => e.Oid?.Value == AlternativeNamesId))
@@ -61,6 +62,24 @@ public sealed class SigningRequest
             throw new FormatException($"not a valid certificate request: {e.Message}", e);
         }
     }
+
+    /// <summary>.NET verifies all signatures but those of Ed25519.</summary>
+    private static CertificateRequest Load(byte[] der)
+    {
+        AsnReader parts = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
+        ReadOnlyMemory<byte> signed = parts.ReadEncodedValue();
+        bool isEd25519 = parts.ReadSequence().ReadObjectIdentifier() == Ed25519Id;
+        var options = CertificateRequestLoadOptions.UnsafeLoadCertificateExtensions;
+        var request = CertificateRequest.LoadSigningRequest(der, HashAlgorithmName.SHA256,
+            isEd25519 ? options | CertificateRequestLoadOptions.SkipSignatureValidation : options, RSASignaturePadding.Pkcs1);
+        return !isEd25519 || IsSignedBy(request.PublicKey, signed.Span, parts.ReadBitString(out _))
+            ? request
+            : throw new CryptographicException("Ed25519 verification failure");
+    }
+
+    private static bool IsSignedBy(PublicKey key, ReadOnlySpan<byte> signed, byte[] signature) =>
+        key is { Oid.Value: Ed25519Id, EncodedKeyValue.RawData: var point } && point.Length == Ed25519.PublicKeySize
+        && signature.Length == Ed25519.SignatureSize && Ed25519.Verify(signature, 0, point, 0, signed.ToArray(), 0, signed.Length);
 
     // Implementations disagree about parts of a name with several values: some read groups from them that others ignore. Of several
     // common names, some read the first and others the last.

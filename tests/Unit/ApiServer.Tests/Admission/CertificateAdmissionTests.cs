@@ -141,6 +141,23 @@ public sealed class CertificateAdmissionTests
         Assert.Throws<FormatException>(() => SigningRequest.Parse(changed));
     }
 
+    /// <summary>From <c>openssl req -new -newkey ed25519 -subj /CN=alice</c>.</summary>
+    [Fact]
+    public void The_signature_of_an_Ed25519_key_is_verified()
+    {
+        byte[] der = Convert.FromBase64String("""
+            MIGPMEMCAQAwEDEOMAwGA1UEAwwFYWxpY2UwKjAFBgMrZXADIQDYtBagCvmZ8eS2
+            W8hZJqtMrTH8b5r+SGyJzPYYXNN/z6AAMAUGAytlcANBAJDyoYKArvoqLoOrvEYI
+            2wYWbEfeMjMzj4UDX/279ETtYg6Pv51R8gBkLUlJHm4WNqJle+8Edba2mEB3/q9k
+            pA8=
+            """);
+        byte[] Pem() => Encoding.ASCII.GetBytes(PemEncoding.WriteString("CERTIFICATE REQUEST", der));
+        Assert.Equal("alice", SigningRequest.Parse(Pem()).CommonName);
+
+        der[Array.IndexOf(der, (byte)'l')] = (byte)'x';
+        Assert.EndsWith("verification failure", Assert.Throws<FormatException>(() => SigningRequest.Parse(Pem())).Message, StringComparison.Ordinal);
+    }
+
     private static async Task CheckAsync(IValidatingAdmission plugin, AdmissionAttributes write, string? refusal)
     {
         var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(write, default).AsTask());
