@@ -70,7 +70,9 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         ObjectSnapshot stored = await reader.SnapshotAsync(APIServiceResource.Descriptor, cancellationToken);
         ObjectSnapshot services = await reader.SnapshotAsync(ServiceResource.Descriptor, cancellationToken);
         ObjectSnapshot slices = await reader.SnapshotAsync(EndpointSliceResource.Descriptor, cancellationToken);
-        APIService[] remote = [.. stored.Items.Range().Select(s => s.As<APIService>()).Where(s => s.Spec?.Service is not null)];
+        // Each group of custom resources has an APIService, too. Those are not parsed.
+        APIService[] remote = [.. stored.Items.Range().Where(s => s.Json.AsSpan().IndexOf("\"service\""u8) >= 0)
+            .Select(s => s.As<APIService>()).Where(s => s.Spec?.Service is not null)];
         if (!_isStarted)
             apis.Current = [.. remote.Select(Unchecked)];
         _isStarted = true;

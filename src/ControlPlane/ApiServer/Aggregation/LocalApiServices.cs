@@ -17,8 +17,6 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
 {
     private const string Managed = "kube-aggregator.kubernetes.io/automanaged";
 
-    private readonly DefinitionIndex _definitions = new();
-
     /// <param name="services">All APIServices. The definitions are read afterwards, so that no APIService is newer than its
     /// definition.</param>
     public async ValueTask SyncAsync(ObjectSnapshot services, CancellationToken cancellationToken)
@@ -35,7 +33,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
 
     private Dictionary<string, APIService> Wanted(ObjectSnapshot definitions)
     {
-        IEnumerable<(string Group, string Version)> custom = _definitions.Read(definitions)
+        IEnumerable<(string Group, string Version)> custom = KnownDefinition.All(definitions)
             .Where(d => d.Object.Status.Has(DefinitionStatus.Established) && !DefinitionServing.IsBuiltIn(d))
             .SelectMany(d => d.Spec.Versions.Where(v => v.Served).Select(v => (d.Spec.Group, v.Name)));
         return ResourceTable.All.Select(r => (r.Group, r.Version)).Distinct().Select(v => Of(v.Group, v.Version, "onstart"))

@@ -48,7 +48,11 @@ public static class ApiServerHost
         {
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
-            LoopGroup presence = new LoopGroup(time).AddTask("post-start hooks", hooks.RunAsync);
+            LoopGroup presence = new LoopGroup(time).AddTask("post-start hooks", async ct =>
+            {
+                await hooks.RunAsync(ct);
+                storage.Caches.FillCustomResources();
+            });
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
             await presence.RunAsync(ending);

@@ -19,7 +19,7 @@ public static class ServerHealth
         health.Add("etcd", HealthEndpoints.Healthz | HealthEndpoints.Readyz, caches.Freshness.StoreTroubleAsync);
         // There can be thousands of custom resources. Their caches are filled in the background, or by the first request.
         health.Add("informer-sync", HealthEndpoints.Readyz,
-            () => caches.All.Count(c => !c.IsLoaded && !c.Resource.Schema.IsStructural) is > 0 and var n ? $"{n} caches are not filled yet" : null);
+            () => caches.All.Count(c => !c.IsLoaded && !c.Resource.IsCustom) is > 0 and var n ? $"{n} caches are not filled yet" : null);
         health.Add("watch-cache", HealthEndpoints.Healthz | HealthEndpoints.Readyz, caches.Freshness.FeedTroubleAsync);
         if (caches.Encryption.IsConfigured)
             health.Add("kms-providers", HealthEndpoints.Healthz | HealthEndpoints.Readyz, caches.Encryption.CheckAsync);

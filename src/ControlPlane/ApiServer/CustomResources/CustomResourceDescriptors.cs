@@ -16,8 +16,11 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 internal static class CustomResourceDescriptors
 {
     /// <param name="definition">An established definition.</param>
+    /// <param name="schemaOf">The schema of a version. It is read when the version is first used, so that it does not delay the start.
+    /// </param>
     /// <param name="clients">For its conversion webhook.</param>
-    public static IReadOnlyList<ResourceDescriptor> Of(CustomResourceDefinition definition, WebhookClients clients)
+    public static IReadOnlyList<ResourceDescriptor> Of(
+        CustomResourceDefinition definition, Func<string, JSONSchemaProps> schemaOf, WebhookClients clients)
     {
         CustomResourceDefinitionSpec spec = definition.Spec!;
         string storedVersion = $"{spec.Group}/{spec.Versions.First(v => v.Storage).Name}";
@@ -25,17 +28,17 @@ internal static class CustomResourceDescriptors
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
                 clients.For(client));
-        return [.. spec.Versions.Where(v => v.Served || v.Storage).Select(v => Of(definition, v, storedVersion, converter))];
+        return [.. spec.Versions.Where(v => v.Served || v.Storage)
+            .Select(v => Of(definition.Metadata!.Name!, TypeOf(definition, v, schemaOf), v, storedVersion, converter))];
     }
 
     private static ResourceDescriptor Of(
-        CustomResourceDefinition definition, CustomResourceDefinitionVersion version, string storedVersion, WebhookConverter? converter)
+        string definition, ResourceType type, CustomResourceDefinitionVersion version, string storedVersion, WebhookConverter? converter)
     {
-        ResourceType type = TypeOf(definition, version);
         return new ResourceDescriptor
         {
             Type = type,
-            Strategy = new CustomResourceStrategy(definition.Metadata!.Name!, type.Schema!, SelectableFields(version)),
+            Strategy = new CustomResourceStrategy(definition, type, SelectableFields(version)),
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
             Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale) : new ScalePaths(),
             StatusKeepsMetadata = true,
@@ -49,7 +52,8 @@ internal static class CustomResourceDescriptors
         };
     }
 
-    private static ResourceType TypeOf(CustomResourceDefinition definition, CustomResourceDefinitionVersion version)
+    private static ResourceType TypeOf(
+        CustomResourceDefinition definition, CustomResourceDefinitionVersion version, Func<string, JSONSchemaProps> schemaOf)
     {
         string group = definition.Spec!.Group;
         CustomResourceDefinitionNames names = definition.Status!.AcceptedNames!;
@@ -72,13 +76,11 @@ internal static class CustomResourceDescriptors
             Categories = names.Categories ?? [],
             Verbs = version.Served ? ResourceVerbs.All : [],
             Subresources = [.. subresources.OfType<SubresourceType>()],
-            Schema = OpenApiSchemaReader.ReadKind(SchemaOf(version), new ApiKindAttribute(group, version.Name, names.Kind),
-                $"{reversed}.{version.Name}.{names.Kind}"),
+            LazySchema = new(() => OpenApiSchemaReader.ReadKind(
+                JsonSerializer.SerializeToElement(schemaOf(version.Name), ApiJson.TypeInfo<JSONSchemaProps>()),
+                new ApiKindAttribute(group, version.Name, names.Kind), $"{reversed}.{version.Name}.{names.Kind}")),
         };
     }
-
-    private static JsonElement SchemaOf(CustomResourceDefinitionVersion version) =>
-        JsonSerializer.SerializeToElement(version.Schema?.OpenAPIV3Schema ?? new JSONSchemaProps(), ApiJson.TypeInfo<JSONSchemaProps>());
 
     private static IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields(CustomResourceDefinitionVersion version) =>
         Selectable.Of([.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])]);

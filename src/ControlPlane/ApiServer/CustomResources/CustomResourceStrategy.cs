@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -11,10 +12,10 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
 /// <summary>Custom resources follow their schema. No object is created once the definition is being deleted.</summary>
 /// <param name="definition">The name of the definition.</param>
-/// <param name="schema">With the validation rules.</param>
+/// <param name="type">Its schema has the validation rules.</param>
 /// <param name="fields">What field selectors can use.</param>
 public sealed class CustomResourceStrategy(
-    string definition, SchemaNode schema, IReadOnlyDictionary<string, Func<JsonObject, string>> fields) : ResourceStrategy
+    string definition, ResourceType type, IReadOnlyDictionary<string, Func<JsonObject, string>> fields) : ResourceStrategy
 {
     private const string Status = "status";
 
@@ -22,7 +23,7 @@ public sealed class CustomResourceStrategy(
         "some validation rules were not checked because the object was invalid; correct the existing errors to complete validation");
 
     /// <summary>Null if there are none. What a definition may not contain was refused when it was written.</summary>
-    private readonly Lazy<RuleTree?> _rules = new(() => RuleTree.Build(schema, FieldPath.Root, []));
+    private readonly Lazy<RuleTree?> _rules = new(() => RuleTree.Build(type.Schema!, FieldPath.Root, []));
 
     public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = fields;
 
@@ -54,22 +55,39 @@ public sealed class CustomResourceStrategy(
             obj.Metadata.Generation++;
     }
 
-    public override IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj) => CheckRules(obj, null);
+    public override IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj) =>
+        [.. CheckScale(c, obj), .. CheckRules(obj, null)];
 
-    public override IEnumerable<FieldError> ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old) => CheckRules(obj, old);
+    public override IEnumerable<FieldError> ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old) =>
+        [.. CheckScale(c, obj), .. CheckRules(obj, old)];
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        [.. SchemaValidator.ValidateUpdate(obj.Document, old.Document, schema), .. CheckRules(obj, old)];
+        [.. SchemaValidator.ValidateUpdate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(obj, old)];
+
+    /// <summary>The members that the scale shows must fit into it.</summary>
+    private static IEnumerable<FieldError> CheckScale(RequestContext c, ApiObject obj)
+    {
+        if (c.Resource.Subresource("scale")?.Scale is not { } paths)
+            yield break;
+        foreach (string[] path in (string[][])[paths.SpecReplicas, paths.StatusReplicas])
+        {
+            if (FieldPath.Of(path[0], path.AsSpan(1)).Find(obj.Document) is not JsonValue value || !value.TryGetValue(out long count))
+                continue;
+            if (count is < 0 or > int.MaxValue)
+                yield return FieldError.Invalid(FieldPath.Of($".{string.Join('.', path)}"), count,
+                    count < 0 ? "should be a non-negative integer" : $"should be less than or equal to {int.MaxValue}");
+        }
+    }
 
     private IReadOnlyList<FieldError> CheckRules(ApiObject obj, ApiObject? old)
     {
         if (_rules.Value is not { } rules)
             return [];
         IReadOnlyList<FieldError> errors = old is null
-            ? SchemaValidator.Validate(obj.Document, schema)
-            : SchemaValidator.ValidateUpdate(obj.Document, old.Document, schema);
+            ? SchemaValidator.Validate(obj.Document, type.Schema!)
+            : SchemaValidator.ValidateUpdate(obj.Document, old.Document, type.Schema!);
         // Rules rely on the types, sizes and required members of the schema, but not on its other checks.
-        return errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
+        return obj.Metadata.Name.Length == 0 || errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
             ? [Unchecked]
             : RuleEvaluation.Check(rules, obj.Document, old?.Document);
     }

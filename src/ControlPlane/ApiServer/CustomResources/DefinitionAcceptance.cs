@@ -10,12 +10,10 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 /// with the same result; only the first one writes.</summary>
 internal sealed class DefinitionAcceptance(IObjectWriter writer, TimeProvider time)
 {
-    private readonly DefinitionIndex _index = new();
-
     public async ValueTask<bool> RunAsync(ObjectSnapshot definitions, CancellationToken cancellationToken)
     {
         // Names belong to the older definition.
-        List<CustomResourceDefinition> all = [.. _index.Read(definitions).Select(d => d.Object)
+        List<CustomResourceDefinition> all = [.. KnownDefinition.All(definitions).Select(d => d.Object)
             .OrderBy(d => d.Metadata!.CreationTimestamp).ThenBy(d => d.Metadata!.Name, StringComparer.Ordinal)];
         var used = new UsedNames();
         foreach (CustomResourceDefinition definition in all)

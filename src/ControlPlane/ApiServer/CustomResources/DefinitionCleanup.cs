@@ -14,8 +14,6 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
 {
     private const int Parallel = 8;
 
-    private readonly DefinitionIndex _index = new();
-
     /// <summary>By the uid of the definition.</summary>
     private readonly Dictionary<string, Task<bool>> _running = new(StringComparer.Ordinal);
 
@@ -27,7 +25,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         serving.Apply(definitions); // the objects of a definition are found through what is served
         await CollectAsync();
         var started = new List<Task>();
-        foreach (KnownDefinition definition in _index.Read(definitions))
+        foreach (KnownDefinition definition in KnownDefinition.All(definitions))
         {
             if (definition.Object.Metadata is { DeletionTimestamp: not null, Finalizers: { } finalizers, Uid: { } uid }
                 && finalizers.Contains(DefinitionStatus.Finalizer) && !_running.ContainsKey(uid))

@@ -5,8 +5,6 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.Machinery.Api;
-using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
@@ -15,7 +13,6 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 internal sealed class DefinitionServing(ServedResources served, WebhookClients clients, ILogger log)
 {
     private readonly Lock _gate = new();
-    private readonly DefinitionIndex _index = new();
     private Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private long _applied = -1;
 
@@ -30,7 +27,7 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
         {
             if (definitions.LastChange <= _applied)
                 return;
-            Dictionary<string, Entry> next = _index.Read(definitions)
+            Dictionary<string, Entry> next = KnownDefinition.All(definitions)
                 .Where(d => d.Object.Status.Has(DefinitionStatus.Established))
                 .ToDictionary(d => d.Name, Update, StringComparer.Ordinal);
             var (before, now) = (DescriptorsOf(_entries), DescriptorsOf(next));
@@ -80,10 +77,7 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
     {
         try
         {
-            if (IsBuiltIn(definition))
-                return [];
-            var complete = ApiJson.Deserialize<CustomResourceDefinition>(definition.Stored.Json);
-            return CustomResourceDescriptors.Of(complete, clients);
+            return IsBuiltIn(definition) ? [] : CustomResourceDescriptors.Of(definition.Object, definition.ReadSchema, clients);
         }
         catch (Exception e)
         {

@@ -27,6 +27,9 @@ public sealed record ResourceDescriptor
 
     public SchemaNode Schema => Type.Schema!;
 
+    /// <summary>Whether a CustomResourceDefinition defines it. Its schema is not read for the answer.</summary>
+    public bool IsCustom => Type.LazySchema is not null;
+
     /// <summary><c>v1</c> or <c>apps/v1</c>.</summary>
     public string GroupVersion => Type.ApiVersion;
 

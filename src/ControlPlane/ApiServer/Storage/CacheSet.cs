@@ -24,6 +24,7 @@ public sealed partial class CacheSet
     private readonly StoreClient _client;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
+    private volatile bool _fillsCustomResources;
 
     public CacheSet(IReadOnlyCollection<ResourceDescriptor> resources, StoreConnection connection, StoreClient client, StorageKeys keys,
         StoreEncryption encryption, TimeProvider time, ILogger log)
@@ -53,6 +54,14 @@ public sealed partial class CacheSet
             .Add("filling", KeepFilledAsync)
             .AddTask("encryption keys", FollowKeysAsync)
             .RunAsync(cancellationToken);
+
+    /// <summary>From now on, the caches of custom resources are filled before a request needs them. There can be thousands, which would
+    /// slow down the start of the server.</summary>
+    public void FillCustomResources()
+    {
+        _fillsCustomResources = true;
+        _unfilled.Writer.TryWrite(true);
+    }
 
     /// <summary>Makes sure the cache is filled and has everything that was written before this call.</summary>
     /// <returns>Null, or the warning for an answer from a cache that could not be confirmed.</returns>
@@ -123,17 +132,16 @@ public sealed partial class CacheSet
         await Feed.Started.WaitAsync(cancellationToken);
         while (true)
         {
-            foreach (KindCache cache in All)
-            {
-                if (!cache.IsLoaded)
-                    await cache.EnsureLoadedAsync(cancellationToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            }
-            if (All.All(c => c.IsLoaded))
+            foreach (KindCache cache in All.Where(IsToBeFilled))
+                await cache.EnsureLoadedAsync(cancellationToken).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!All.Any(IsToBeFilled))
                 await _unfilled.Reader.ReadAsync(cancellationToken);
             else
                 await Task.Delay(RefillPause, _time, cancellationToken);
         }
     }
+
+    private bool IsToBeFilled(KindCache cache) => !cache.IsLoaded && (_fillsCustomResources || !cache.Resource.IsCustom);
 
     private async Task BookmarkAsync(CancellationToken cancellationToken)
     {

@@ -35,7 +35,10 @@ public sealed record ResourceType
     public IReadOnlyList<SubresourceType> Subresources { get; init; } = [];
 
     /// <summary>The shape of the objects; null for a resource that is known from discovery alone.</summary>
-    public SchemaNode? Schema { get; init; }
+    public SchemaNode? Schema { get => field ?? LazySchema?.Value; init; }
+
+    /// <summary>Set instead of <see cref="Schema"/> for a custom resource, of which there can be thousands.</summary>
+    public Lazy<SchemaNode>? LazySchema { get; init; }
 
     /// <summary><c>v1</c> or <c>apps/v1</c>.</summary>
     public string ApiVersion => field ??= Group.Length == 0 ? Version : $"{Group}/{Version}";

@@ -88,7 +88,7 @@ public sealed class DefinitionDeletionTests : IDisposable
             """);
         ObjectSnapshot all = await SnapshotAsync();
         _serving.Apply(all);
-        return _serving.Find(new DefinitionIndex().Read(all).Single(d => d.Spec.Names!.Plural == plural))!;
+        return _serving.Find(KnownDefinition.All(all).Single(d => d.Spec.Names!.Plural == plural))!;
     }
 
     private ValueTask<ObjectSnapshot> SnapshotAsync() => _objects.SnapshotAsync(_objects.Resource(Group, Definitions), default);

@@ -40,7 +40,8 @@ public sealed class WebhookConversionTests : IAsyncLifetime
                 "schema":{"openAPIV3Schema":{"type":"object","properties":{
                 "host":{"type":"string"},"port":{"type":"string"},"mode":{"type":"string","default":"tcp"}}}}}]}}
             """.Replace("CLIENT", _hook.Client, StringComparison.Ordinal)));
-        var versions = CustomResourceDescriptors.Of(definition, FakeWebhook.Clients(_objects)).ToDictionary(r => r.Version);
+        var versions = CustomResourceDescriptors.Of(definition, SchemaOf, FakeWebhook.Clients(_objects)).ToDictionary(r => r.Version);
+        JSONSchemaProps SchemaOf(string version) => definition.Spec!.Versions.Single(v => v.Name == version).Schema!.OpenAPIV3Schema!;
         (_v1, _v2) = (versions["v1"], versions["v2"]);
     }
 

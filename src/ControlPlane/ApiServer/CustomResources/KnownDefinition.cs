@@ -1,0 +1,61 @@
+using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
+
+namespace MiniKube.ControlPlane.ApiServer.CustomResources;
+
+/// <summary>A definition without its schemas and managed fields, which are most of its size.</summary>
+internal sealed record KnownDefinition(StoredObject Stored, CustomResourceDefinition Object)
+{
+    /// <summary>Several loops follow the definitions. Each stored object is parsed once for all of them.</summary>
+    private static readonly ConditionalWeakTable<StoredObject, Lazy<KnownDefinition?>> Parsed = [];
+
+    public string Name => Stored.Name;
+
+    public CustomResourceDefinitionSpec Spec => Object.Spec!;
+
+    /// <summary>The definitions of a snapshot, in the order of their names. Those that cannot be served whatever happens (no names, no
+    /// storage version) are left out: only another program can have written them.</summary>
+    public static IReadOnlyList<KnownDefinition> All(ObjectSnapshot snapshot) =>
+        [.. snapshot.Items.Range().Select(stored => Parsed.GetValue(stored, s => new(() => Parse(s))).Value).OfType<KnownDefinition>()];
+
+    /// <summary>Parses the stored object again. Empty if the version has no schema.</summary>
+    public JSONSchemaProps ReadSchema(string version) => ApiJson.Deserialize<CustomResourceDefinition>(Stored.Json).Spec!.Versions
+        .First(v => v.Name == version).Schema?.OpenAPIV3Schema ?? new JSONSchemaProps();
+
+    private static KnownDefinition? Parse(StoredObject stored)
+    {
+        try
+        {
+            var definition = ApiJson.Deserialize<CustomResourceDefinition>(WithoutLargeMembers(stored.Json));
+            return definition.Spec is { Names: not null } spec && spec.Versions.Any(v => v.Storage) ? new(stored, definition) : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Replaces <c>metadata.managedFields</c> and <c>spec.versions[*].schema</c> by null.</summary>
+    private static ReadOnlySpan<byte> WithoutLargeMembers(ReadOnlySpan<byte> json)
+    {
+        var result = new ArrayBufferWriter<byte>(1024);
+        var reader = new Utf8JsonReader(json, ApiJson.Reading);
+        int copied = 0;
+        while (reader.Read())
+        {
+            if (reader is not { TokenType: JsonTokenType.PropertyName, CurrentDepth: 2 or 4 }
+                || !reader.ValueTextEquals(reader.CurrentDepth == 2 ? "managedFields"u8 : "schema"u8))
+                continue;
+            result.Write(json[copied..(int)reader.BytesConsumed]);
+            result.Write("null"u8);
+            reader.Skip();
+            copied = (int)reader.BytesConsumed;
+        }
+        result.Write(json[copied..]);
+        return result.WrittenSpan;
+    }
+}
