@@ -2,8 +2,7 @@ namespace MiniKube.Integration.Tests.Answers;
 
 public sealed class SameAnswersTests
 {
-    /// <summary>The share that has been reached. The goal is 90.</summary>
-    private const int LeastPercent = 85;
+    private const int LeastPercent = 90;
 
     [Fact]
     public async Task AnswersThatWereThoseOfKubernetesStaySo()

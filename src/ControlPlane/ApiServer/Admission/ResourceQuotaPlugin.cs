@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 /// <summary>Refuses objects that would exceed a quota of their namespace. Usage is counted from the existing objects, not from the quota's
 /// status, so deletions count at once. One object after the other is counted and written, or many requests at once would exceed a quota;
 /// only several servers may together exceed it, by one object each. The status is updated in the process.</summary>
-public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmission, IValidatingAdmission
+public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmission
 {
     public const string PluginName = "ResourceQuota";
 
@@ -27,30 +27,6 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
-
-    /// <summary>The status of a new quota shows at once how much of it is used.</summary>
-    public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
-    {
-        if (!attributes.Is("", "resourcequotas") || attributes.Operation != AdmissionOperation.Create) return;
-        if (attributes.Object?.As<ResourceQuota>() is not { Spec: { Hard: { } hard } spec } quota) return;
-        var used = new Dictionary<string, Quantity>(StringComparer.Ordinal);
-        foreach (var resource in (string[])["pods", "services", "persistentvolumeclaims", "configmaps", "secrets",
-            "replicationcontrollers", "resourcequotas"])
-        {
-            var kind = objects.Resource("", resource);
-            var all = await objects.FreshSnapshotAsync(kind, cancellationToken);
-            foreach (var (name, quantity) in Used(attributes, kind, spec, all)) used[name] = quantity;
-        }
-
-        attributes.Object.Set(quota with
-        {
-            Status = new ResourceQuotaStatus
-            {
-                Hard = hard,
-                Used = hard.Keys.ToDictionary(name => name, name => used.GetValueOrDefault(name, Quantity.Zero).Canonical()),
-            },
-        });
-    }
 
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {

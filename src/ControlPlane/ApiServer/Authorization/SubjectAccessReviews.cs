@@ -13,19 +13,11 @@ public sealed class SubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<SubjectAccessReview>();
-        Demand(review.Spec);
+        AccessReviews.Validate(review.Metadata, review.Spec?.ResourceAttributes, review.Spec?.NonResourceAttributes, review.Spec ?? new());
         var question = AccessReviews.Question(AccessReviews.Subject(review.Spec), review.Spec?.ResourceAttributes,
             review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);
         return ApiObject.Of(review with { Status = AccessReviews.Answer(decision) });
-    }
-
-    internal static void Demand(SubjectAccessReviewSpec? spec)
-    {
-        if (!string.IsNullOrEmpty(spec?.User) || spec?.Groups is { Count: > 0 }) return;
-        throw ApiErrors.Invalid(
-            new GroupKind("authorization.k8s.io", ""), "",
-            [FieldError.Invalid(FieldPath.Of("spec", "user"), spec?.User ?? "", "at least one of user or group must be specified")]);
     }
 }
 
@@ -35,13 +27,8 @@ public sealed class LocalSubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<LocalSubjectAccessReview>();
-        SubjectAccessReviews.Demand(review.Spec);
-        if ((review.Spec?.ResourceAttributes?.Namespace ?? "") != context.Namespace)
-        {
-            throw ApiErrors.BadRequest(
-                $"spec.resourceAttributes.namespace must match namespace: {context.Namespace}");
-        }
-
+        AccessReviews.Validate(review.Metadata, review.Spec?.ResourceAttributes, review.Spec?.NonResourceAttributes, review.Spec ?? new(),
+            context.Namespace);
         var question = AccessReviews.Question(AccessReviews.Subject(review.Spec),
             review.Spec?.ResourceAttributes, review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);
@@ -55,6 +42,7 @@ public sealed class SelfSubjectAccessReviews : VirtualResource
     public override async ValueTask<ApiObject> CreateAsync(RequestContext context, ApiObject obj, CancellationToken cancellationToken)
     {
         var review = obj.As<SelfSubjectAccessReview>();
+        AccessReviews.Validate(review.Metadata, review.Spec?.ResourceAttributes, review.Spec?.NonResourceAttributes);
         var question = AccessReviews.Question(context.User, review.Spec?.ResourceAttributes,
             review.Spec?.NonResourceAttributes);
         var decision = await context.Services.GetRequiredService<IAuthorizer>().AuthorizeAsync(question, cancellationToken);

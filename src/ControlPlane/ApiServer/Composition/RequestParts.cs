@@ -79,6 +79,7 @@ public static class RequestParts
             new PublishedDocuments(served, aggregated, address, VersionHandler.GitVersion),
             new MetricsHandler(metrics),
             new TokenKeysHandler(options.Authentication, address),
+            new RootHandler(served, aggregated),
         ];
     }
 

@@ -11,6 +11,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 public sealed class FlowStatus(IObjectReader objects, IObjectWriter writer, TimeProvider time, ILogger log)
 {
     public const string Dangling = "Dangling";
+    private const string Manager = "api-priority-and-fairness-config-consumer-v1";
     private readonly Lock _gate = new();
     private List<(string Schema, string Level, bool Exists)> _wrong = [];
     private bool _writing;
@@ -59,8 +60,8 @@ public sealed class FlowStatus(IObjectReader objects, IObjectWriter writer, Time
     {
         try
         {
-            await writer.UpdateAsync(null, objects.Resource(FlowConfiguration.Group, "flowschemas"), "", schema,
-                obj => Set(obj, level, exists), CancellationToken.None, "status");
+            await writer.ApplyStatusAsync(objects.Resource(FlowConfiguration.Group, "flowschemas"), Configuration(schema, level, exists),
+                Manager, CancellationToken.None);
         }
         catch (Exception e)
         {
@@ -69,9 +70,8 @@ public sealed class FlowStatus(IObjectReader objects, IObjectWriter writer, Time
         }
     }
 
-    private void Set(ApiObject obj, string level, bool exists)
+    private ApiObject Configuration(string schema, string level, bool exists)
     {
-        var schema = obj.As<FlowSchema>();
         var condition = new FlowSchemaCondition
         {
             Type = Dangling,
@@ -81,14 +81,12 @@ public sealed class FlowStatus(IObjectReader objects, IObjectWriter writer, Time
                 + (exists ? "and it exists" : "but there is no such object"),
             LastTransitionTime = new Time(time.GetUtcNow()),
         };
-        if (schema.Status?.Conditions?.Any(c => c.Type == Dangling && c.Status == condition.Status) == true)
-            return;
-        obj.Set(schema with
+        return ApiObject.Of(new FlowSchema
         {
-            Status = new FlowSchemaStatus
-            {
-                Conditions = [.. (schema.Status?.Conditions ?? []).Where(c => c.Type != Dangling), condition],
-            },
+            ApiVersion = $"{FlowConfiguration.Group}/v1",
+            Kind = nameof(FlowSchema),
+            Metadata = new ObjectMeta { Name = schema },
+            Status = new FlowSchemaStatus { Conditions = [condition] },
         });
     }
 }

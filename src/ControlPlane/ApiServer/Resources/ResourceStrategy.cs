@@ -89,6 +89,9 @@ public class ResourceStrategy
     /// <summary>Advice for the client, sent as Warning headers.</summary>
     public virtual IEnumerable<string> Warn(RequestContext c, ApiObject obj) => [];
 
+    /// <summary>Advice for the client of a delete, whether or not that succeeds.</summary>
+    public virtual string? WarnOnDelete(DeleteOptions options) => null;
+
     /// <summary>Whether a delete removes the object at once or marks it and waits. Pods get a grace period.</summary>
     public virtual DeletePlan PlanDelete(RequestContext c, ApiObject obj, DeleteOptions options) => DeletePlan.AtOnce;
 

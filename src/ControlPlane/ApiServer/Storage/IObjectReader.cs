@@ -42,6 +42,10 @@ public interface IObjectWriter
         RequestContext? cause, ResourceDescriptor resource, string ns, string name, Action<ApiObject> change,
         CancellationToken cancellationToken, string subresource = "");
 
+    /// <summary>Server-side apply of a status, by force.</summary>
+    /// <param name="configuration">The object with what <paramref name="manager"/> wants to own.</param>
+    ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager, CancellationToken cancellationToken);
+
     /// <summary>As the DELETE verb does: finalizers and grace periods are honoured.</summary>
     ValueTask DeleteAsync(
         RequestContext? cause, ResourceDescriptor resource, string ns, string name, Machinery.Api.Meta.DeleteOptions? options,

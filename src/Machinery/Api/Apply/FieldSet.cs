@@ -114,7 +114,7 @@ public sealed partial class FieldSet
     public IEnumerable<string> Paths(string prefix = "")
     {
         if (IsMember) yield return prefix;
-        foreach (var step in SortedSteps())
+        foreach (var step in SortedSteps().OrderBy(step => !_children[step].IsMember))
         {
             foreach (var path in _children[step].Paths(prefix + PathSteps.Print(step))) yield return path;
         }

@@ -44,7 +44,7 @@ public static partial class ApiErrors
             new StatusDetails
             {
                 Group = NullIfEmpty(kind.Group),
-                Kind = kind.Kind,
+                Kind = NullIfEmpty(kind.Kind),
                 Name = NullIfEmpty(name),
                 Causes = told.Count == 0 ? null : [.. told.Select(e => e.ToCause())],
             });

@@ -72,6 +72,9 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
     /// <summary>A double-quoted string with its quotes, backslashes and control characters escaped.</summary>
     internal static string Quote(string text) => JsonSerializer.Serialize(text, Plain);
 
+    /// <summary>Go escapes these characters whenever it writes JSON.</summary>
+    public static string GoJson(string json) => json.Replace("<", @"\u003c").Replace(">", @"\u003e").Replace("&", @"\u0026");
+
     /// <summary>Many errors can show the same long value.</summary>
     private static string Shorten(string text) => text.Length <= LongestValue ? text : $"{text.AsSpan(0, LongestValue)}...";
 
@@ -80,7 +83,8 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
         null => "null",
         string s => Quote(Shorten(s)),
         bool b => b ? "true" : "false",
-        JsonNode node => Shorten(node.ToJsonString(Plain)),
+        JsonValue scalar => Shorten(scalar.ToJsonString(Plain)),
+        JsonNode node => Shorten(GoJson(node.ToJsonString(Plain))),
         IntOrString { Text: null } number => Format(number.Int),
         IEnumerable<string> texts => Shorten($"[{string.Join(',', texts.Select(Quote))}]"),
         Quantities.Quantity or IntOrString or Time or MicroTime => Quote(value.ToString() ?? ""),

@@ -7,10 +7,9 @@ namespace MiniKube.Machinery.Api.Schema;
 /// a client that reads an object and writes it back would change it, which starts a rollout or is refused.</summary>
 public static class ZeroValues
 {
-    /// <summary>Removes omitted members and adds implied ones. Nothing is removed from the status, so that its writer finds
-    /// the counts that it has sent.</summary>
+    /// <summary>Removes omitted members and adds implied ones.</summary>
     /// <returns>Whether anything was changed.</returns>
-    public static bool Normalize(JsonObject document, SchemaNode schema) => !schema.IsStructural && Members(document, schema, omits: true);
+    public static bool Normalize(JsonObject document, SchemaNode schema) => !schema.IsStructural && Members(document, schema);
 
     /// <summary>A new document in which nothing is set.</summary>
     public static JsonObject Empty(SchemaNode schema)
@@ -39,7 +38,7 @@ public static class ZeroValues
         ? parsed.ValueKind == JsonValueKind.String && parsed.ValueEquals(""u8)
         : scalar.TryGetValue(out string? text) && text.Length == 0);
 
-    private static bool Members(JsonObject obj, SchemaNode schema, bool omits)
+    private static bool Members(JsonObject obj, SchemaNode schema)
     {
         var changed = false;
         foreach (var field in schema.ImpliedFields)
@@ -54,21 +53,21 @@ public static class ZeroValues
         {
             var (name, value) = obj.GetAt(i);
             if (schema.Find(name) is not { } field) continue;
-            var omitted = omits && IsOmitted(value, field);
+            var omitted = IsOmitted(value, field);
             if (omitted) obj.RemoveAt(i);
-            changed |= omitted || Below(value, field.Node, omits && (schema.Kind is null || name != "status"));
+            changed |= omitted || Below(value, field.Node);
         }
 
         return changed;
     }
 
-    private static bool Below(JsonNode? value, SchemaNode schema, bool omits)
+    private static bool Below(JsonNode? value, SchemaNode schema)
     {
-        if (value is JsonObject obj && schema.Type == SchemaType.Object) return Members(obj, schema, omits);
+        if (value is JsonObject obj && schema.Type == SchemaType.Object) return Members(obj, schema);
         if (schema.Element is not { IsContainer: true } element) return false;
         var changed = false;
         foreach (var item in value as JsonArray ?? (value as JsonObject)?.Select(m => m.Value) ?? [])
-            changed |= Below(item, element, omits);
+            changed |= Below(item, element);
         return changed;
     }
 }

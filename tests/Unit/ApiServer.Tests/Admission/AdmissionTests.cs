@@ -153,15 +153,13 @@ public class AdmissionTests
             """{"metadata":{"name":"old","namespace":"default"},"spec":{"containers":[{"name":"a","resources":{"requests":{"cpu":"300m"}}}]}}""");
         _objects.With("", "pods",
             """{"metadata":{"name":"done","namespace":"default"},"spec":{"containers":[]},"status":{"phase":"Succeeded"}}""");
-        var quota = await Mutate(plugin, "resourcequotas",
+        _objects.With("", "resourcequotas",
             """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"pods":"2","requests.cpu":"1","services":"1"}}}""");
-        Assert.Equal("""{"pods":"1","requests.cpu":"300m","services":"0"}""", quota["status"]!["used"]!.ToJsonString());
-        _objects.With("", "resourcequotas", quota.ToJsonString());
 
         const string Small = """{"metadata":{"name":"p"},"spec":{"containers":[{"name":"a","resources":{"requests":{"cpu":"500m"}}}]}}""";
         await plugin.ValidateAsync(Attributes("pods", Small), default);
         var stored = await _objects.GetFreshAsync(_objects.Resource("", "resourcequotas"), "default", "q", default);
-        Assert.Equal("""{"pods":"2","requests.cpu":"800m","services":"0"}""", stored!.Document["status"]!["used"]!.ToJsonString());
+        Assert.Equal("""{"pods":"2","requests.cpu":"800m"}""", stored!.Document["status"]!["used"]!.ToJsonString());
         var big = await Assert.ThrowsAsync<StatusException>(
             () => plugin.ValidateAsync(Attributes("pods", Small.Replace("500m", "900m", StringComparison.Ordinal)), default).AsTask());
         Assert.Equal(
@@ -206,9 +204,7 @@ public class AdmissionTests
         _objects.With("", "pods", """
             {"metadata":{"name":"whole","namespace":"default"},"spec":{"resources":{"requests":{"cpu":"1"}},"containers":[{"name":"a","resources":{"requests":{"cpu":"300m"}}}]}}
             """);
-        var quota = await Mutate(new ResourceQuotaPlugin(_objects), "resourcequotas",
-            """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"requests.cpu":"9"}}}""");
-        Assert.Equal("""{"requests.cpu":"2150m"}""", quota["status"]!["used"]!.ToJsonString());
+        Assert.Equal("2150m", await UsedAsync("pods", """{"containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]}""", "requests.cpu"));
     }
 
     [Theory]
@@ -222,10 +218,7 @@ public class AdmissionTests
     public async Task A_quota_counts_what_an_object_asks_for(string resource, string spec, string name, string used)
     {
         _objects.With("", resource, $$"""{"metadata":{"name":"x","namespace":"default"},"spec":{{spec}}}""");
-        var quota = """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"NAME":"9Gi"}}}"""
-            .Replace("NAME", name, StringComparison.Ordinal);
-        var created = await Mutate(new ResourceQuotaPlugin(_objects), "resourcequotas", quota);
-        Assert.Equal(used, (string)created["status"]!["used"]![name]!);
+        Assert.Equal(used, await UsedAsync(resource, spec, name));
     }
 
     [Fact]
@@ -263,9 +256,16 @@ public class AdmissionTests
             """{"metadata":{"name":"ending","namespace":"default","deletionTimestamp":"2025-12-31T23:59:45Z","deletionGracePeriodSeconds":30},"spec":{"containers":[]}}""");
         _objects.With("", "pods",
             """{"metadata":{"name":"lost","namespace":"default","deletionTimestamp":"2025-12-31T23:59:00Z","deletionGracePeriodSeconds":30},"spec":{"containers":[]}}""");
-        var quota = await Mutate(new ResourceQuotaPlugin(_objects), "resourcequotas",
-            """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"pods":"9"}}}""");
-        Assert.Equal("1", (string)quota["status"]!["used"]!["pods"]!);
+        Assert.Equal("1", await UsedAsync("pods", """{"containers":[]}""", "pods"));
+    }
+
+    /// <summary>How much of a quota is in use, according to the refusal of one more object.</summary>
+    private async Task<string> UsedAsync(string resource, string spec, string name)
+    {
+        _objects.With("", "resourcequotas", $$$"""{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"{{{name}}}":"0"} } }""");
+        var write = Attributes(resource, $$"""{"metadata":{"name":"more"},"spec":{{spec}}}""");
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => new ResourceQuotaPlugin(_objects).ValidateAsync(write, default).AsTask());
+        return refusal.Message.Split($"used: {name}=")[1].Split(',')[0];
     }
 
     private AdmissionAttributes Attributes(

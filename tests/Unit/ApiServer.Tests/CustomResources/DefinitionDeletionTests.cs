@@ -102,6 +102,9 @@ public sealed class DefinitionDeletionTests : IDisposable
             Action<ApiObject> change, CancellationToken cancellationToken, string subresource = "") =>
                 objects.UpdateAsync(cause, resource, ns, name, change, cancellationToken, subresource);
 
+        public ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager,
+            CancellationToken cancellationToken) => objects.ApplyStatusAsync(resource, configuration, manager, cancellationToken);
+
         public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name,
             DeleteOptions? options, CancellationToken cancellationToken)
         {

@@ -82,6 +82,10 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
         return obj;
     }
 
+    public async ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager,
+        CancellationToken cancellationToken) => await UpdateAsync(null, resource, configuration.Metadata.Namespace,
+            configuration.Metadata.Name, obj => obj.KeepStatus(configuration), cancellationToken);
+
     public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name, DeleteOptions? options,
         CancellationToken cancellationToken)
     {

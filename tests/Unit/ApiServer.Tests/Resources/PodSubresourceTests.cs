@@ -65,7 +65,7 @@ public sealed class PodSubresourceTests
     [InlineData("""{"podIPs": [{"ip": "somewhere"}]}""", """[{"ip":"somewhere"}]""",
         "status.podIPs[0]: Invalid value: \"somewhere\": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")]
     [InlineData("""{"podIPs": [{"ip": "10.1.2.3"}, {"ip": "10.1.2.4"}]}""", """[{"ip":"10.1.2.3"},{"ip":"10.1.2.4"}]""",
-        "status.podIPs: Invalid value: \"10.1.2.3, 10.1.2.4\": may specify no more than one IP for each IP family")]
+        "status.podIPs: Invalid value: [{\"IP\":\"10.1.2.3\"},{\"IP\":\"10.1.2.4\"}]: may specify no more than one IP for each IP family")]
     public async Task A_pod_has_one_address_of_each_family(string status, string addresses, string expected)
     {
         (JsonObject obj, string errors) = await UpdateAsync("status", $$"""{"status": {{status}}}""");

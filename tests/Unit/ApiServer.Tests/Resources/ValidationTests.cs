@@ -123,6 +123,17 @@ public sealed class ValidationTests
     }
 
     [Fact]
+    public async Task The_profile_of_an_AppArmor_annotation_is_copied_to_its_container()
+    {
+        var pod = await Strategies.CreateAsync(Strategies.Context(StoredObjects.Pods), JsonNode.Parse("""
+            {"metadata":{"name":"p","annotations":{"container.apparmor.security.beta.kubernetes.io/b":"localhost/strict"}},
+             "spec":{"containers":[{"name":"a","image":"i"},{"name":"b","image":"i"}]}}
+            """)!.AsObject());
+        Assert.Equal([null, """{"appArmorProfile":{"type":"Localhost","localhostProfile":"strict"}}"""],
+            pod["spec"]!["containers"]!.AsArray().Select(c => c!["securityContext"]?.ToJsonString()));
+    }
+
+    [Fact]
     public async Task Init_containers_can_use_the_host_ports_of_other_containers()
     {
         var pod = JsonNode.Parse(

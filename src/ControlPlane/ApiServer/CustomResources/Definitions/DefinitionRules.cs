@@ -17,14 +17,15 @@ internal static class DefinitionRules
     private static readonly FieldPath Names = Spec.Child("names");
     private static readonly FieldPath Versions = Spec.Child("versions");
 
-    public static void Check(CustomResourceDefinition definition, FieldErrors errors)
+    /// <param name="old">Null for a new definition.</param>
+    public static void Check(CustomResourceDefinition definition, CustomResourceDefinition? old, FieldErrors errors)
     {
         if (definition.Spec is not { Names: { } names } spec)
             return; // missing members are reported by the schema
-        string name = $"{names.Plural}.{spec.Group}";
-        if (definition.Name.Length > 0 && definition.Name != name)
+        if (old is null && definition.Name.Length > 0 && definition.Name != $"{names.Plural}.{spec.Group}")
             errors.Invalid(FieldPath.Of("metadata", "name"), definition.Metadata?.Name, "must be spec.names.plural+\".\"+spec.group");
         CheckGroup(definition, spec.Group, errors);
+        errors.RequireText(Spec.Child("scope"), spec.Scope);
         if (spec.Scope is not ("" or "Cluster" or "Namespaced"))
             errors.NotSupported(Spec.Child("scope"), spec.Scope, "Cluster", "Namespaced");
         if (spec.PreserveUnknownFields == true)
@@ -32,26 +33,29 @@ internal static class DefinitionRules
             errors.Invalid(Spec.Child("preserveUnknownFields"), true,
                 "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead");
         }
-        CheckNames(names, errors);
         CheckVersions(spec, errors);
+        CheckNames(names, errors);
         ConversionRules.Check(spec.Conversion, Spec.Child("conversion"), errors);
+        if (old?.Spec is { } was)
+            CheckChange(spec, was, old.Status.Has(DefinitionStatus.Established), errors);
         CheckStoredVersions(definition, errors);
     }
 
-    public static void CheckUpdate(CustomResourceDefinition definition, CustomResourceDefinition old, FieldErrors errors)
+    private static void CheckChange(CustomResourceDefinitionSpec now, CustomResourceDefinitionSpec was, bool isEstablished,
+        FieldErrors errors)
     {
-        if (definition.Spec is not { } now || old.Spec is not { } was)
-            return;
+        if (isEstablished)
+        {
+            errors.Same(Spec.Child("scope"), now.Scope, was.Scope);
+            errors.Same(Names.Child("kind"), now.Names?.Kind, was.Names?.Kind);
+        }
         errors.Same(Spec.Child("group"), now.Group, was.Group);
         errors.Same(Names.Child("plural"), now.Names?.Plural, was.Names?.Plural);
-        if (!old.Status.Has(DefinitionStatus.Established))
-            return;
-        errors.Same(Spec.Child("scope"), now.Scope, was.Scope);
-        errors.Same(Names.Child("kind"), now.Names?.Kind, was.Names?.Kind);
     }
 
     private static void CheckGroup(CustomResourceDefinition definition, string group, FieldErrors errors)
     {
+        errors.RequireText(Spec.Child("group"), group);
         if (group.Length == 0)
             return;
         if (NameRules.Dns1123Subdomain(group) is { } complaint)
@@ -67,11 +71,13 @@ internal static class DefinitionRules
 
     private static void CheckNames(CustomResourceDefinitionNames names, FieldErrors errors)
     {
-        Label(Names.Child("plural"), names.Plural, errors);
+        errors.RequireText(Names.Child("plural"), names.Plural);
         errors.RequireText(Names.Child("singular"), names.Singular);
+        errors.RequireText(Names.Child("kind"), names.Kind);
+        errors.RequireText(Names.Child("listKind"), names.ListKind);
+        Label(Names.Child("plural"), names.Plural, errors);
         Label(Names.Child("singular"), names.Singular, errors);
         MixedCase(Names.Child("kind"), names.Kind, errors);
-        errors.RequireText(Names.Child("listKind"), names.ListKind);
         MixedCase(Names.Child("listKind"), names.ListKind, errors);
         if (names.Kind.Length > 0 && names.Kind == names.ListKind)
             errors.Invalid(Names.Child("listKind"), names.ListKind, "kind and listKind may not be the same");
@@ -87,9 +93,9 @@ internal static class DefinitionRules
             return;
         }
         if (spec.Versions.Count > 0 && spec.Versions.DistinctBy(v => v.Name).Count() < spec.Versions.Count)
-            errors.Invalid(Versions, Text(spec), "must contain unique version names");
+            errors.Invalid(Versions, Summary(spec), "must contain unique version names");
         if (spec.Versions.Count(v => v.Storage) != 1)
-            errors.Invalid(Versions, Text(spec), "must have exactly one version marked as storage version");
+            errors.Invalid(Versions, Summary(spec), "must have exactly one version marked as storage version");
         JsonNode?[] documents = spec.Versions.Count > 1 ? [.. spec.Versions.Select(JsonEquality.ToNode)] : [];
         var budget = new DefinitionBudget();
         Dictionary<string, bool> same = new(StringComparer.Ordinal);
@@ -104,6 +110,8 @@ internal static class DefinitionRules
     private static void CheckStoredVersions(CustomResourceDefinition definition, FieldErrors errors)
     {
         IReadOnlyList<string> stored = definition.Status?.StoredVersions ?? [];
+        if (stored.Count == 0)
+            errors.Invalid(FieldPath.Of("status", "storedVersions"), null, "must have at least one stored version");
         for (int i = 0; i < stored.Count; i++)
         {
             string version = stored[i];
@@ -115,7 +123,11 @@ internal static class DefinitionRules
         }
     }
 
-    private static string Text(CustomResourceDefinitionSpec spec) => string.Join(", ", spec.Versions.Select(v => v.Name));
+    /// <summary>The versions without their schemas and other details.</summary>
+    private static JsonArray? Summary(CustomResourceDefinitionSpec spec) => spec.Versions.Count == 0
+        ? null
+        : InternalValue.OfEach(spec.Versions.Select(v =>
+            v with { Schema = null, Subresources = null, AdditionalPrinterColumns = null, SelectableFields = null }));
 
     private static void Labels(FieldPath path, IReadOnlyList<string>? texts, FieldErrors errors)
     {

@@ -36,6 +36,8 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         }
         CheckMapType(schema, path);
         CheckListType(schema, path);
+        if (schema is { ListMapKeys.Count: > 0, ListType: not "map" })
+            Require(schema.ListType, path.Child("x-kubernetes-list-type"), "must be map if x-kubernetes-list-map-keys is non-empty");
     }
 
     private void CheckUnsupported(JSONSchemaProps schema, FieldPath path)
@@ -43,6 +45,7 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         (string Name, bool IsSet)[] members =
         [
             ("id", !string.IsNullOrEmpty(schema.Id)),
+            ("$schema", !string.IsNullOrEmpty(schema.SchemaUri)),
             ("$ref", schema.Ref is not null),
             ("additionalItems", schema.AdditionalItems is not null),
             ("patternProperties", schema.PatternProperties is { Count: > 0 }),
@@ -67,13 +70,6 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
     private void CheckListType(JSONSchemaProps schema, FieldPath path)
     {
         FieldPath type = path.Child("x-kubernetes-list-type");
-        if (schema.ListMapKeys is { Count: > 0 })
-        {
-            if (schema.ListType is null)
-                errors.Required(type, "must be map if x-kubernetes-list-map-keys is non-empty");
-            else if (schema.ListType != "map")
-                errors.Invalid(type, schema.ListType, "must be map if x-kubernetes-list-map-keys is non-empty");
-        }
         if (schema.ListType is not { } list)
             return;
         RequireType(schema, "array", path, "must be array if x-kubernetes-list-type is specified");
@@ -109,7 +105,7 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         if (keys.Count == 0)
             errors.Required(keysPath, "must not be empty if x-kubernetes-list-type is map");
         if (keys.Distinct(StringComparer.Ordinal).Count() < keys.Count)
-            errors.Invalid(keysPath, string.Join(' ', keys), "must not contain duplicate entries");
+            errors.Invalid(keysPath, keys, "must not contain duplicate entries");
         if (schema.Items?.Schema is not { } item)
         {
             errors.Required(itemPath, "must have a schema if x-kubernetes-list-type is map");
@@ -117,7 +113,7 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
         }
         if (item.Type != "object")
         {
-            errors.Invalid(itemPath.Child("type"), item.Type, "must be object if parent array's x-kubernetes-list-type is map");
+            errors.Invalid(itemPath.Child("type"), item.Type ?? "", "must be object if parent array's x-kubernetes-list-type is map");
             return;
         }
         foreach (string key in keys.Distinct(StringComparer.Ordinal))
@@ -125,7 +121,7 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
             if (item.Properties?.GetValueOrDefault(key) is { } property)
                 CheckKey(property, item.Required?.Contains(key) == true, itemPath.Child("properties").Key(key));
             else
-                errors.Invalid(keysPath, string.Join(' ', keys), "entries must all be names of item properties");
+                errors.Invalid(keysPath, keys, "entries must all be names of item properties");
         }
     }
 
@@ -144,9 +140,15 @@ internal sealed class SchemaKeywords(DefinitionBudget budget, FieldErrors errors
 
     private void RequireType(JSONSchemaProps schema, string type, FieldPath path, string rule)
     {
-        if (string.IsNullOrEmpty(schema.Type))
-            errors.Required(path.Child("type"), rule);
-        else if (schema.Type != type)
-            errors.Invalid(path.Child("type"), schema.Type, rule);
+        if (schema.Type != type)
+            Require(schema.Type, path.Child("type"), rule);
+    }
+
+    private void Require(string? found, FieldPath path, string rule)
+    {
+        if (found is null)
+            errors.Required(path, rule);
+        else
+            errors.Invalid(path, found, rule);
     }
 }

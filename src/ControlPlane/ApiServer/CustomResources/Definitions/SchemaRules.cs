@@ -26,10 +26,16 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
     public void CheckRoot(JSONSchemaProps schema, FieldPath path, bool hasStatus)
     {
         if (hasStatus && (schema.AllOf ?? schema.AnyOf ?? schema.OneOf ?? (object?)schema.Not ?? schema.AdditionalProperties
-            ?? schema.Enum ?? (object?)schema.Default ?? schema.EmbeddedResource ?? schema.IntOrString) is not null)
+            ?? schema.Enum ?? (object?)schema.Default ?? schema.EmbeddedResource ?? schema.IntOrString
+            ?? (object?)schema.MaxProperties ?? schema.MinProperties) is not null)
         {
             errors.Invalid(path, schema.Type ?? "",
                 $"only [{string.Join(' ', AllowedWithStatus)}] fields are allowed at the root of the schema if the status subresource is enabled");
+        }
+        if (hasStatus && schema.Type is not (null or "object"))
+        {
+            errors.Invalid(path.Child("type"), schema.Type,
+                "only \"object\" is allowed as the type at the root of the schema if the status subresource is enabled");
         }
         if (schema.Nullable == true)
             errors.Forbidden(path.Child("nullable"), "nullable cannot be true at the root");
@@ -39,11 +45,11 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
     private void Check(JSONSchemaProps schema, FieldPath path, Place place)
     {
         CheckType(schema, path, place);
+        CheckBelow(schema, path, place);
         _keywords.Check(schema, path);
         CheckEmbedded(schema, path);
         if (place == Place.Root || schema.EmbeddedResource == true)
             CheckObjectMembers(schema, path, place);
-        CheckBelow(schema, path, place);
         _nested.CheckAll(schema, schema, path, path);
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
@@ -40,11 +41,12 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
             environment = _plain.With(new CelVariable("oldSelf", old));
             compilation = environment.Compile(rule.Rule, patterns);
         }
-        CelProgram? program = Check(compilation, CelType.Bool, "cel expression", path.Child("rule"), rule.Rule, errors);
+        CelProgram? program = Check(compilation, CelType.Bool, rule, path.Child("rule"), errors);
         CelProgram? message = string.IsNullOrWhiteSpace(rule.MessageExpression)
             ? null
-            : Check(environment.Compile(rule.MessageExpression, patterns), CelType.String, "messageExpression",
-                path.Child("messageExpression"), rule.MessageExpression, errors);
+            : Check(environment.Compile(rule.MessageExpression, patterns), CelType.String, rule, path.Child("messageExpression"), errors);
+        if (program is not null && rule.OptionalOldSelf is { } isOptional && environment == _plain)
+            errors.Add(FieldError.Invalid(path.Child("optionalOldSelf"), isOptional, "may not be set if oldSelf is not used in rule"));
         if (program is not null)
             CheckCost("estimated rule cost", program, cardinality, path.Child("rule"), errors);
         return errors.Count == before ? new CompiledRule(rule, program!, message, environment != _plain) : null;
@@ -74,13 +76,14 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
             errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "must be a valid path"));
     }
 
-    private static CelProgram? Check(CelCompilation compilation, CelType wanted, string name, FieldPath path, string text,
+    private static CelProgram? Check(CelCompilation compilation, CelType wanted, ValidationRule rule, FieldPath path,
         List<FieldError> errors)
     {
+        var (name, failure) = wanted == CelType.Bool ? ("cel expression", "compilation") : ("messageExpression", "messageExpression compilation");
         if (compilation.Program is not { } program)
-            errors.Add(FieldError.Invalid(path, text, $"compilation failed: {compilation.Message}"));
+            errors.Add(FieldError.Invalid(path, InternalValue.Of(rule), $"{failure} failed: {compilation.Message}"));
         else if (!program.ResultType.Matches(wanted))
-            errors.Add(FieldError.Invalid(path, text, $"{name} must evaluate to a {wanted}"));
+            errors.Add(FieldError.Invalid(path, InternalValue.Of(rule), $"{name} must evaluate to a {wanted}"));
         return compilation.Program;
     }
 

@@ -57,13 +57,24 @@ public sealed class ValidatingAdmissionPolicyStrategy : TypedStrategy<Validating
             errors.Required(Spec.Child("auditAnnotations"), Neither);
         }
 
-        MatchRules.CheckNames(spec.AuditAnnotations?.Select(a => a.Key), Spec.Child("auditAnnotations"), "key",
-            key => obj.Name.Length == 0 ? "requires metadata.name be non-empty" : NameRules.QualifiedName(key), errors);
+        CheckKeys(obj.Name, spec.AuditAnnotations, errors);
         if (spec.AuditAnnotations?.Count > MostAnnotations)
             errors.Invalid(Spec.Child("auditAnnotations"), spec.AuditAnnotations.Count,
                 $"must not have more than {MostAnnotations} auditAnnotations");
         for (var i = 0; i < spec.Validations?.Count; i++) Check(spec.Validations[i], Spec.Child("validations").Index(i), errors);
         PolicyRules.CheckExpressions(spec, errors);
+    }
+
+    /// <summary>The name of the policy is the prefix of its audit annotations.</summary>
+    private static void CheckKeys(string policy, IReadOnlyList<AuditAnnotation>? annotations, FieldErrors errors)
+    {
+        var keys = new HashSet<string>(StringComparer.Ordinal);
+        errors.Each(Spec.Child("auditAnnotations"), annotations, (at, annotation) =>
+        {
+            if (policy.Length == 0) errors.Invalid(at.Child("key"), annotation.Key, "requires metadata.name be non-empty");
+            else errors.IfPresent(at.Child("key"), $"{policy}/{annotation.Key}", NameRules.QualifiedName);
+            if (!keys.Add(annotation.Key)) errors.Duplicate(at.Child("key"), annotation.Key);
+        });
     }
 
     private static void Check(Machinery.Api.Types.AdmissionRegistration.Validation validation, FieldPath at, FieldErrors errors)

@@ -68,13 +68,10 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
         });
 
     protected override void Validate(RequestContext c, CustomResourceDefinition obj, FieldErrors errors) =>
-        DefinitionRules.Check(obj, errors);
+        DefinitionRules.Check(obj, null, errors);
 
-    protected override void ValidateUpdate(RequestContext c, CustomResourceDefinition obj, CustomResourceDefinition old, FieldErrors errors)
-    {
-        DefinitionRules.Check(obj, errors);
-        DefinitionRules.CheckUpdate(obj, old, errors);
-    }
+    protected override void ValidateUpdate(RequestContext c, CustomResourceDefinition obj, CustomResourceDefinition old,
+        FieldErrors errors) => DefinitionRules.Check(obj, old, errors);
 
     /// <summary>Objects may be stored in every version that was the storage version once.</summary>
     private static CustomResourceDefinition WithStorageVersion(CustomResourceDefinition obj)

@@ -69,6 +69,24 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 
     protected override void Validate(RequestContext c, StatefulSet obj, FieldErrors errors)
     {
+        CheckSpec(obj, errors);
+        errors.Each(Spec.Child("volumeClaimTemplates"), obj.Spec?.VolumeClaimTemplates, MaxClaimTemplates,
+            (at, claim) => ClaimRules.Check(claim.Spec ?? new PersistentVolumeClaimSpec(), at.Child("spec"), errors));
+        CheckClaimNames(obj.Spec, errors);
+    }
+
+    private static void CheckClaimNames(StatefulSetSpec? spec, FieldErrors errors)
+    {
+        if (spec?.VolumeClaimTemplates?.Any(claim => claim.Name.Length == 0) != true)
+            return;
+        FieldPath volume = FieldPath.Of("spec", "template", "spec", "volumes").Index(0);
+        errors.Required(volume.Child("persistentVolumeClaim").Child("claimName"));
+        errors.Required(volume.Child("name"));
+    }
+
+    /// <summary>All but the claim templates, which an update cannot change.</summary>
+    private static void CheckSpec(StatefulSet obj, FieldErrors errors)
+    {
         if (obj.Spec is not { } spec)
         {
             errors.Required(Spec.Child("selector"));
@@ -79,17 +97,6 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         WorkloadRules.RunsForever(spec.Template, "StatefulSet", errors);
         errors.IfSet(Spec.Child("serviceName"), spec.ServiceName, NameRules.Dns1123Label);
         errors.NonNegative(Spec.Child("ordinals").Child("start"), spec.Ordinals?.Start);
-        for (int i = 0; i < (spec.VolumeClaimTemplates?.Count ?? 0); i++)
-            ClaimRules.Check(spec.VolumeClaimTemplates![i].Spec ?? new PersistentVolumeClaimSpec(),
-                Spec.Child("volumeClaimTemplates").Index(i).Child("spec"), errors);
-        if (spec.VolumeClaimTemplates?.Count > MaxClaimTemplates)
-            errors.Add(FieldError.TooMany(Spec.Child("volumeClaimTemplates"), spec.VolumeClaimTemplates.Count, MaxClaimTemplates));
-        if (spec.VolumeClaimTemplates?.Any(claim => claim.Name.Length == 0) == true)
-        {
-            FieldPath volume = FieldPath.Of("spec", "template", "spec", "volumes").Index(0);
-            errors.Required(volume.Child("persistentVolumeClaim").Child("claimName"));
-            errors.Required(volume.Child("name"));
-        }
         FieldPath rolling = Spec.Child("updateStrategy").Child("rollingUpdate");
         if (spec.UpdateStrategy is { Type: "OnDelete", RollingUpdate: not null } strategy)
             errors.Invalid(rolling, InternalValue.Of(strategy.RollingUpdate), "only allowed for updateStrategy 'RollingUpdate'");
@@ -100,7 +107,8 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 
     protected override void ValidateUpdate(RequestContext c, StatefulSet obj, StatefulSet old, FieldErrors errors)
     {
-        Validate(c, obj, errors);
+        CheckSpec(obj, errors);
+        CheckClaimNames(obj.Spec, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
         StatefulSetSpec allowed = was with

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -25,6 +26,9 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
     private const int MaxNameLength = 52;
 
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.Metadata.Name, obj.As<CronJob>().Spec?.JobTemplate?.Spec?.Template, Spec.Child("jobTemplate").Child("spec"));
 
     protected override CronJob Default(CronJob obj)
     {

@@ -41,7 +41,12 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             : PodWarnings.Of(obj.As<Job>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+        [.. WorkloadRules.StatusCounts(obj), .. JobStatusRules.Check(obj.As<Job>(), old.As<Job>())];
+
+    public override string? WarnOnDelete(DeleteOptions options) => options is { PropagationPolicy: null, OrphanDependents: null }
+        ? "child pods are preserved by default when jobs are deleted; set propagationPolicy=Background to remove them or set "
+            + "propagationPolicy=Orphan to suppress this warning"
+        : null;
 
     protected override Job PrepareForCreate(RequestContext c, Job obj) =>
         obj.Spec is { ManualSelector: not true } ? Default(JobSelector.Generate(obj)) : obj;
@@ -88,6 +93,6 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
             errors.Invalid(Spec.Child("backoffLimitPerIndex"), now.BackoffLimitPerIndex, FieldErrors.Immutable);
         bool mayMove = was.Suspend == true && old.Status?.StartTime is null;
         if (!JsonEquality.Same(now.Template, mayMove ? JobRules.WithPlacement(was.Template, now.Template) : was.Template))
-            errors.Invalid(Spec.Child("template"), JsonEquality.ToNode(now.Template), FieldErrors.Immutable);
+            errors.Invalid(Spec.Child("template"), InternalValue.Of(now.Template), FieldErrors.Immutable);
     }
 }

@@ -11,6 +11,9 @@ public static class ClaimRules
 {
     private static readonly string[] Modes = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
 
+    private static readonly string[] ResizeStates =
+        ["ControllerResizeInProgress", "ControllerResizeInfeasible", "NodeResizeInProgress", "NodeResizeInfeasible", "NodeResizePending"];
+
     /// <summary>A claim without a phase is pending.</summary>
     public static PersistentVolumeClaim WithPhase(PersistentVolumeClaim claim) => string.IsNullOrEmpty(claim.Status?.Phase)
         ? claim with { Status = (claim.Status ?? new PersistentVolumeClaimStatus()) with { Phase = "Pending" } }
@@ -33,6 +36,29 @@ public static class ClaimRules
         errors.IfSet(path.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
         if (!string.IsNullOrEmpty(spec.StorageClassName))
             errors.Rule(path.Child("storageClassName"), spec.StorageClassName, NameRules.Dns1123Subdomain(spec.StorageClassName));
+        if (spec.DataSource is { } source)
+            Source(source.ApiGroup, source.Kind, source.Name, path.Child("dataSource"), errors);
+        if (spec.DataSourceRef is { } reference)
+            Source(reference.ApiGroup, reference.Kind, reference.Name, path.Child("dataSourceRef"), errors);
+    }
+
+    public static FieldErrors CheckStatus(PersistentVolumeClaimStatus? status, FieldPath path)
+    {
+        var errors = new FieldErrors();
+        foreach ((string name, Quantity size) in status?.Capacity ?? new Dictionary<string, Quantity>())
+            NonNegative(size, path.Child("capacity").Key(name), errors);
+        foreach ((string name, Quantity size) in status?.AllocatedResources ?? new Dictionary<string, Quantity>())
+        {
+            ResourceName(name, path.Child("allocatedResources"), errors);
+            NonNegative(size, path.Child("allocatedResources").Key(name), errors);
+        }
+        foreach ((string name, string state) in status?.AllocatedResourceStatuses ?? new Dictionary<string, string>())
+        {
+            ResourceName(name, path.Child("allocatedResourceStatuses"), errors);
+            if (!ResizeStates.Contains(state))
+                errors.NotSupported(path.Child("allocatedResourceStatuses"), name, ResizeStates);
+        }
+        return errors;
     }
 
     public static void AccessMode(string mode, FieldPath path, FieldErrors errors)
@@ -45,5 +71,26 @@ public static class ClaimRules
     {
         if (!Quantity.TryParse(size.Text, out _) || size.Sign <= 0)
             errors.Invalid(path, size, "must be greater than zero");
+    }
+
+    public static void NonNegative(Quantity size, FieldPath path, FieldErrors errors)
+    {
+        if (size.Sign < 0)
+            errors.Invalid(path, size.Value, "must be a valid resource quantity");
+    }
+
+    private static void ResourceName(string name, FieldPath path, FieldErrors errors)
+    {
+        if (name != "storage" && !name.Contains('/', StringComparison.Ordinal))
+            errors.NotSupported(path, name, "storage");
+    }
+
+    private static void Source(string? group, string kind, string name, FieldPath path, FieldErrors errors)
+    {
+        errors.RequireText(path.Child("name"), name);
+        errors.RequireText(path.Child("kind"), kind);
+        if (string.IsNullOrEmpty(group) && kind != "PersistentVolumeClaim")
+            errors.Invalid(path, kind, "must be 'PersistentVolumeClaim' when referencing the default apiGroup");
+        errors.IfSet(path, group, NameRules.Dns1123Subdomain);
     }
 }

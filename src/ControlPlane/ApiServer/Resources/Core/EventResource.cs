@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -34,6 +35,12 @@ public sealed class EventStrategy : TypedStrategy<Event>
             errors.Invalid(FieldPath.Of("involvedObject", "namespace"), about, "does not match event.namespace");
         else if (about.Length == 0 && obj.Namespace is not ("default" or "kube-system"))
             errors.Invalid(FieldPath.Of("involvedObject", "namespace"), about, "does not match event.namespace");
+        if (obj.EventTime is null)
+            return;
+        errors.Require(FieldPath.Of("reportingComponent"), obj.ReportingComponent ?? "", NameRules.QualifiedName);
+        errors.RequireText(FieldPath.Of("reportingInstance"), obj.ReportingInstance);
+        errors.RequireText(FieldPath.Of("action"), obj.Action);
+        errors.RequireText(FieldPath.Of("reason"), obj.Reason);
     }
 
     private static Dictionary<string, Func<JsonObject, string>> Fields()

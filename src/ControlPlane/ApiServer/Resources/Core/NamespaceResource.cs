@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
@@ -44,6 +45,15 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
             obj.KeepStatus(old);
         else
             obj.KeepSpec(old);
+    }
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        string? phase = obj.As<Namespace>().Status?.Phase;
+        var (wanted, deletion) = old.Metadata.IsBeingDeleted ? ("Terminating", "not empty") : ("Active", "empty");
+        return subresource != "status" || phase == wanted
+            ? []
+            : [FieldError.Invalid(FieldPath.Of("status", "Phase"), phase, $"may only be '{wanted}' if `deletionTimestamp` is {deletion}")];
     }
 
     public override bool HasPendingFinalizers(ApiObject obj) =>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -31,6 +32,22 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
 
     /// <summary>The status that a kubelet registers with is kept.</summary>
     public override JsonObject? CreateStatus(RequestContext c) => null;
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        var errors = new FieldErrors();
+        NodeStatus? status = obj.As<Node>().Status;
+        foreach (var (member, amounts) in new[] { ("capacity", status?.Capacity), ("allocatable", status?.Allocatable) })
+            foreach (var (name, amount) in amounts?.Where(amount => amount.Value.Sign < 0) ?? [])
+                errors.Invalid(FieldPath.Of("status", member, name), amount, "must be greater than or equal to 0");
+        var seen = new HashSet<(string, string)>();
+        foreach (var (i, address) in (status?.Addresses ?? []).Index().Where(a => !seen.Add((a.Item.Type, a.Item.Address))))
+            errors.Duplicate(FieldPath.Of("status", "addresses").Index(i), InternalValue.Of(address));
+        return errors;
+    }
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        obj.As<Node>().Spec?.ExternalID is null ? [] : ["spec.externalID: this field is deprecated, and is unused by Kubernetes"];
 
     protected override Node Default(Node obj)
     {
@@ -71,7 +88,10 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
             errors.Rule(at.Child("key"), taints[i].Key, NameRules.QualifiedName(taints[i].Key));
             errors.Rule(at.Child("value"), taints[i].Value ?? "", NameRules.LabelValue(taints[i].Value ?? ""));
             if (!seen.Add((taints[i].Key, taints[i].Effect)))
-                errors.Duplicate(at, InternalValue.Of(taints[i]));
+                errors.Add(FieldError.Duplicate(at, InternalValue.Of(taints[i])) with
+                {
+                    Detail = "taints must be unique by key and effect pair",
+                });
         }
     }
 }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -21,6 +22,11 @@ public static class PersistentVolumeClaimResource
 /// <summary>A bound persistent volume claim can only be expanded.</summary>
 public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<PersistentVolumeClaim>
 {
+    public override bool ValidatesUpdateAsNew => true;
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"));
+
     protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
     {
         // dataSource is the older form of dataSourceRef, for sources in the same namespace.
@@ -62,12 +68,14 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
             };
         if (!JsonEquality.Same(now, allowed))
             errors.Forbidden(Spec,
-                "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims");
+                "spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims"
+                + InternalValue.Difference(allowed, now));
 
         // A request that could not be fulfilled may be lowered again. Volumes do not shrink, so it must stay above the capacity.
         if (obj.RequestedStorage < old.RequestedStorage
             && old.Status?.Capacity?.TryGetValue("storage", out Quantity capacity) == true && obj.RequestedStorage <= capacity)
             errors.Forbidden(Spec.Child("resources").Child("requests").Child("storage"), "field can not be less than status.capacity");
+        errors.Same(FieldPath.Of("volumeMode"), now.VolumeMode, was.VolumeMode);
     }
 
     private static bool HasAnnotation(PersistentVolumeClaim claim) => claim.Annotations.ContainsKey(VolumeAnnotations.StorageClassBeta);

@@ -54,9 +54,12 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         if (spec.Capacity is null or { Count: 0 })
             errors.Required(Spec.Child("capacity"));
         if (spec.Capacity?.ContainsKey("storage") != true || spec.Capacity.Count > 1)
-            errors.NotSupported(Spec.Child("capacity"), JsonEquality.ToNode(spec)!["capacity"], "storage");
+            errors.NotSupported(Spec.Child("capacity"), InternalValue.Of(spec)!["Capacity"], "storage");
         foreach ((string name, Quantity size) in spec.Capacity ?? new Dictionary<string, Quantity>())
+        {
+            ClaimRules.NonNegative(size, Spec.Child("capacity").Key(name), errors);
             ClaimRules.Size(size, Spec.Child("capacity").Key(name), errors);
+        }
         Source(spec, errors);
         errors.IfSet(Spec.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
         if (!string.IsNullOrEmpty(spec.StorageClassName))
@@ -67,7 +70,8 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
     {
         Validate(c, obj, errors);
         if (!JsonEquality.Same(VolumeSourceNames.Only(obj.Spec), VolumeSourceNames.Only(old.Spec)))
-            errors.Forbidden(Spec.Child("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation");
+            errors.Forbidden(Spec.Child("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation"
+                + InternalValue.Difference(old.Spec ?? new(), obj.Spec ?? new(), VolumeSourceNames.Others));
         errors.Same(Spec.Child("volumeMode"), obj.Spec?.VolumeMode, old.Spec?.VolumeMode);
         if (old.Spec?.NodeAffinity is { } affinity)
             errors.SameJson(FieldPath.Of("nodeAffinity"), obj.Spec?.NodeAffinity, affinity);
@@ -78,18 +82,19 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         IReadOnlyList<string> sources = VolumeSourceNames.Of(spec);
         if (sources.Count == 0)
             errors.Required(Spec, "must specify a volume type");
-        foreach (string extra in sources.Skip(1))
-            errors.Forbidden(Spec.Child(extra), "may not specify more than 1 volume type");
         if (spec.HostPath is { } host)
             VolumeRules.HostPath(host, Spec.Child("hostPath"), errors);
         if (spec.Nfs is { } nfs)
             VolumeRules.Nfs(nfs, Spec.Child("nfs"), errors);
+        VendorVolumeRules.Check(spec, Spec, errors);
+        if (spec is { Local: not null, NodeAffinity: null })
+            errors.Required(Spec.Child("nodeAffinity"), "Local volume requires node affinity");
+        foreach (string extra in sources.Skip(1))
+            errors.Forbidden(Spec.Child(extra), "may not specify more than 1 volume type");
         if (spec.Csi is { } csi)
             Csi(csi, Spec.Child("csi"), errors);
         if (spec.NodeAffinity is { Required: null })
             errors.Required(Spec.Child("nodeAffinity").Child("required"), "must specify required node constraints");
-        else if (spec.Local is not null && spec.NodeAffinity?.Required is null)
-            errors.Required(Spec.Child("nodeAffinity"), "Local volume requires node affinity");
         if (spec.NodeAffinity?.Required is { } nodes)
             AffinityRules.Selector(nodes, Spec.Child("nodeAffinity").Child("required"), errors);
     }

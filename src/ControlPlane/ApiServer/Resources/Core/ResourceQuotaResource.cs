@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -23,6 +24,15 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
     private static readonly string[] Scopes =
         ["BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "PriorityClass", "Terminating",
             "VolumeAttributesClass"];
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        var errors = new FieldErrors();
+        ResourceQuotaStatus? status = obj.As<ResourceQuota>().Status;
+        Amounts(status?.Hard, FieldPath.Of("status", "hard"), errors);
+        Amounts(status?.Used, FieldPath.Of("status", "used"), errors);
+        return errors;
+    }
 
     protected override void Validate(RequestContext c, ResourceQuota obj, FieldErrors errors)
     {

@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
 /// <summary>The sources of a persistent volume; it must have exactly one.</summary>
 internal static class VolumeSourceNames
 {
-    private static readonly string[] Others =
+    /// <summary>The members of the spec that are not sources.</summary>
+    public static readonly string[] Others =
         ["capacity", "accessModes", "claimRef", "persistentVolumeReclaimPolicy", "storageClassName", "mountOptions", "volumeMode",
             "nodeAffinity", "volumeAttributesClassName"];
 

@@ -49,6 +49,10 @@ public sealed class ResourceClaimStrategy : DefaultingStrategy<ResourceClaim>
     protected override void Validate(RequestContext c, ResourceClaim obj, FieldErrors errors) =>
         DeviceClaimRules.Check(Spec, obj.Spec?.Devices, errors);
 
-    protected override void ValidateUpdate(RequestContext c, ResourceClaim obj, ResourceClaim old, FieldErrors errors) =>
+    protected override void ValidateUpdate(RequestContext c, ResourceClaim obj, ResourceClaim old, FieldErrors errors)
+    {
+        if (JsonEquality.Same(obj.Spec, old.Spec)) return;
+        Validate(c, obj, errors);
         errors.SameJson(Spec, obj.Spec, old.Spec);
+    }
 }

@@ -35,6 +35,10 @@ public sealed class ResourceClaimTemplateStrategy : DefaultingStrategy<ResourceC
         DeviceClaimRules.Check(Spec.Child("spec"), obj.Spec?.Spec?.Devices, errors);
     }
 
-    protected override void ValidateUpdate(RequestContext c, ResourceClaimTemplate obj, ResourceClaimTemplate old, FieldErrors errors) =>
+    protected override void ValidateUpdate(RequestContext c, ResourceClaimTemplate obj, ResourceClaimTemplate old, FieldErrors errors)
+    {
+        if (JsonEquality.Same(obj.Spec, old.Spec)) return;
+        Validate(c, obj, errors);
         errors.SameJson(Spec, obj.Spec, old.Spec);
+    }
 }

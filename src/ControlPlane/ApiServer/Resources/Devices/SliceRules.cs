@@ -125,11 +125,11 @@ internal static class SliceRules
         if (attribute is not { IntValues: null, BoolValues: null, StringValues: null, VersionValues: null })
             errors.Forbidden(path, "the feature DRAListTypeAttributes is not supported");
         else if (count == 0) errors.Required(path, "exactly one value must be specified");
-        else if (count > 1) errors.Invalid(path, JsonEquality.ToNode(attribute), "exactly one value must be specified");
         if (attribute.StringValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("string"), LongestValue));
         if (attribute.VersionValue?.Length > LongestValue) errors.Add(FieldError.TooLong(path.Child("version"), LongestValue));
         else if (attribute.VersionValue is { } version && !DeviceSelection.IsVersion(version))
             errors.Invalid(path.Child("version"), version, "must be a string compatible with semver.org spec 2.0.0");
+        if (count > 1) errors.Invalid(path, InternalValue.Of(attribute), "exactly one value must be specified");
     }
 
     private static void Policy(FieldPath path, CapacityRequestPolicy? policy, bool isShared, FieldErrors errors)

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Nodes;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Nodes;
@@ -31,6 +32,12 @@ public sealed class RuntimeClassStrategy : TypedStrategy<RuntimeClass>
         ResourceRules.Amounts(obj.Overhead?.PodFixed, FieldPath.Of("overhead", "limits"), errors);
         SelectorRules.Labels(obj.Scheduling?.NodeSelector, FieldPath.Of("scheduling", "nodeSelector"), errors);
         TolerationRules.Check(obj.Scheduling?.Tolerations, FieldPath.Of("scheduling", "tolerations", "tolerations"), errors);
+        var seen = new HashSet<Toleration>();
+        errors.Each(FieldPath.Of("scheduling", "tolerations"), obj.Scheduling?.Tolerations, (at, toleration) =>
+        {
+            if (!seen.Add(toleration with { TolerationSeconds = null }))
+                errors.Duplicate(at, InternalValue.Of(toleration));
+        });
     }
 
     protected override void ValidateUpdate(RequestContext c, RuntimeClass obj, RuntimeClass old, FieldErrors errors)

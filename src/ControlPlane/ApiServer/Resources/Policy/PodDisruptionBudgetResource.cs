@@ -26,8 +26,12 @@ public sealed class PodDisruptionBudgetStrategy : TypedStrategy<PodDisruptionBud
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
 
-    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        FieldErrors errors = WorkloadRules.StatusCounts(obj);
+        ConditionRules.Check(obj.As<PodDisruptionBudget>().Status?.Conditions, FieldPath.Of("status", "conditions"), errors);
+        return errors;
+    }
 
     protected override void Validate(RequestContext c, PodDisruptionBudget obj, FieldErrors errors)
     {

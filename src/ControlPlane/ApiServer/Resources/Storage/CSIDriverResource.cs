@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -21,8 +22,16 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
 {
     private const int MaxName = 63;
     private const int ShortestTokenSeconds = 600;
+    private const int ShortestUpdateSeconds = 10;
 
     public override bool AllowUnconditionalUpdate => false;
+
+    /// <summary>The generation counts the changes of the spec, so a new driver has none.</summary>
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        if (!obj.HasSameBody(old))
+            obj.Metadata.Generation = (old.Metadata.Generation ?? 0) + 1;
+    }
 
     protected override void Validate(RequestContext c, CSIDriver obj, FieldErrors errors)
     {
@@ -31,6 +40,9 @@ public sealed class CSIDriverStrategy : TypedStrategy<CSIDriver>
         for (int i = 0; i < (obj.Spec?.VolumeLifecycleModes?.Count ?? 0); i++)
             if (obj.Spec!.VolumeLifecycleModes![i] is not ("Persistent" or "Ephemeral"))
                 errors.NotSupported(Spec.Child("volumeLifecycleModes"), obj.Spec.VolumeLifecycleModes[i], "Persistent", "Ephemeral");
+        if (obj.Spec?.NodeAllocatableUpdatePeriodSeconds is < ShortestUpdateSeconds and var period)
+            errors.Invalid(Spec.Child("nodeAllocatableUpdatePeriodSeconds"), period,
+                $"must be greater than or equal to {ShortestUpdateSeconds} seconds");
         var audiences = new HashSet<string>(StringComparer.Ordinal);
         errors.Each(Spec.Child("tokenRequests"), obj.Spec?.TokenRequests, (at, request) =>
         {

@@ -15,7 +15,7 @@ public static class CSINodeResource
     };
 }
 
-/// <summary>A CSI node lists each driver once.</summary>
+/// <summary>A CSI node lists each driver once. Only the number of its volumes can change.</summary>
 public sealed class CSINodeStrategy : TypedStrategy<CSINode>
 {
     public override bool AllowUnconditionalUpdate => false;
@@ -30,8 +30,21 @@ public sealed class CSINodeStrategy : TypedStrategy<CSINode>
             if (!names.Add(driver.Name))
                 errors.Duplicate(at.Child("name"), driver.Name);
             errors.NonNegative(at.Child("allocatable").Child("count"), driver.Allocatable?.Count);
+            var keys = new HashSet<string>(StringComparer.Ordinal);
             foreach (string key in driver.TopologyKeys ?? [])
-                errors.Rule(at, key, NameRules.QualifiedName(key));
+            {
+                errors.Require(at, key, NameRules.QualifiedName);
+                if (!keys.Add(key))
+                    errors.Duplicate(at, key);
+            }
         });
+    }
+
+    protected override void ValidateUpdate(RequestContext c, CSINode obj, CSINode old, FieldErrors errors)
+    {
+        Validate(c, obj, errors);
+        foreach (var (now, was) in (obj.Spec?.Drivers ?? []).DistinctBy(d => d.Name)
+            .Join(old.Spec?.Drivers ?? [], d => d.Name, d => d.Name, (now, was) => (now, was)))
+            errors.SameJson(Spec.Child("drivers"), now with { Allocatable = null }, was with { Allocatable = null });
     }
 }

@@ -21,13 +21,14 @@ public sealed class VolumeAttributesClassStrategy : TypedStrategy<VolumeAttribut
 {
     protected override void Validate(RequestContext c, VolumeAttributesClass obj, FieldErrors errors)
     {
-        errors.IfSet(FieldPath.Of("driverName"), obj.DriverName, name => NameRules.QualifiedName(name.ToLowerInvariant()));
+        errors.IfSet(FieldPath.Of("driverName"), obj.DriverName.ToLowerInvariant(), NameRules.QualifiedName);
         if (obj.Parameters is null or { Count: 0 })
             errors.Required(FieldPath.Of("parameters"), "must contain at least one key/value pair");
     }
 
     protected override void ValidateUpdate(RequestContext c, VolumeAttributesClass obj, VolumeAttributesClass old, FieldErrors errors)
     {
+        Validate(c, obj, errors);
         if (obj.DriverName != old.DriverName)
             errors.Forbidden(FieldPath.Of("driverName"), "updates to driverName are forbidden.");
         if (!JsonEquality.Same(old with { Parameters = obj.Parameters }, old))

@@ -24,9 +24,9 @@ public static class WorkloadRules
         if (selector is null)
             errors.Required(at);
         if (selector is not null && SelectorRules.IsEmpty(selector))
-            errors.Invalid(at, JsonEquality.ToNode(selector), $"empty selector is invalid for {kind}");
+            errors.Invalid(at, InternalValue.Of(selector), $"empty selector is invalid for {kind}");
         else if (selector is not null && errors.Count > before)
-            errors.Invalid(at, JsonEquality.ToNode(selector), "invalid label selector");
+            errors.Invalid(at, InternalValue.Of(selector), "invalid label selector");
         else if (selector is null || !Selector.From(selector).Matches(template?.Metadata?.Labels))
             Mismatch(template, errors);
         PodSpecRules.Template(template, Spec.Child("template"), errors);

@@ -24,6 +24,22 @@ public static class DocumentRules
             obj.SetStatus(status);
     }
 
+    /// <summary>Removes owner references that repeat an earlier one exactly.</summary>
+    public static void RemoveRepeatedOwners(RequestContext c, ApiObject obj)
+    {
+        if (obj.Document["metadata"]?["ownerReferences"] is not JsonArray { Count: > 1 } owners)
+            return;
+        var seen = new HashSet<OwnerReference>();
+        HashSet<JsonNode?> repeated = [.. owners.Where(owner => !seen.Add(ApiJson.FromDocument<OwnerReference>(owner!)))];
+        if (repeated.Count == 0)
+            return;
+        c.AddWarning(".metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may reject "
+            + "such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: "
+            + string.Join(", ", repeated.Select(owner => (string?)owner!["uid"])));
+        owners.RemoveAll(repeated.Contains);
+        obj.Edit();
+    }
+
     /// <summary>Also refuses what is too large, because admission and allocation work on an object before it is validated.</summary>
     /// <exception cref="StatusException">413, 422.</exception>
     public static void Default(ResourceDescriptor resource, ApiObject obj)

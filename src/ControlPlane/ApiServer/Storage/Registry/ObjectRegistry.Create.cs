@@ -19,6 +19,7 @@ public sealed partial class ObjectRegistry
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
         DocumentRules.Default(c.Resource, obj);
+        DocumentRules.RemoveRepeatedOwners(c, obj);
         JsonArray? owners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);

@@ -16,6 +16,8 @@ public sealed partial class ObjectRegistry
         RequestContext c, string ns, string name, DeleteOptions options, IAdmissionGate admission, CancellationToken cancellationToken)
     {
         c.DeleteOptions = options;
+        if (c.Resource.Strategy.WarnOnDelete(options) is { } warning)
+            c.AddWarning(warning);
         return DecideAsync(
             c,
             ns,

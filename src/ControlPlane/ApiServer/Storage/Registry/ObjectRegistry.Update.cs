@@ -29,6 +29,7 @@ public sealed partial class ObjectRegistry
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.Default(c.Resource, obj);
+        DocumentRules.RemoveRepeatedOwners(c, obj);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
@@ -37,6 +38,22 @@ public sealed class ServerWriter(ObjectRegistry registry, IObjectReader reader, 
         UpdateResult result = await registry.UpdateAsync(
             Context(cause, "update", resource, ns, name, subresource), request, NoAdmission.Instance, cancellationToken);
         return result.Object;
+    }
+
+    public async ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager,
+        CancellationToken cancellationToken)
+    {
+        RequestContext context = Context(null, "patch", resource, configuration.Metadata.Namespace, configuration.Metadata.Name, "status");
+        FieldWrite write = registry.Fields.Write(context) with { Manager = manager };
+        var request = new UpdateRequest
+        {
+            Namespace = context.Namespace,
+            Name = context.Name,
+            KeepsVersion = true,
+            ManagesFields = true,
+            Change = old => new(new ApiObject(FieldManager.Apply(old!.Document, configuration.Document, write, force: true))),
+        };
+        await registry.UpdateAsync(context, request, NoAdmission.Instance, cancellationToken);
     }
 
     public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name, DeleteOptions? options,

@@ -47,7 +47,7 @@ public static class NodePlan
         if (instance.Addresses.Count == 0) return null;
         var known = node.Status?.Addresses ?? [];
         var hostNames = instance.Addresses.Any(a => a.Type == "Hostname") ? [] : known.Where(a => a.Type == "Hostname");
-        NodeAddress[] wanted = [.. Preferred(node, instance.Addresses), .. hostNames];
+        NodeAddress[] wanted = [.. Preferred(node, instance.Addresses).Concat(hostNames).DistinctBy(a => (a.Type, a.Address))];
         if (known.Select(a => (a.Type, a.Address)).SequenceEqual(wanted.Select(a => (a.Type, a.Address)))) return null;
         return new JsonObject
         {

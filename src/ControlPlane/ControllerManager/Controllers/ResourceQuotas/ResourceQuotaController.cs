@@ -87,5 +87,5 @@ public sealed class ResourceQuotaController : KeyedController
     }
 
     private static bool Same(IReadOnlyDictionary<string, Quantity>? a, IReadOnlyDictionary<string, Quantity> b) =>
-        a?.Count == b.Count && b.All(p => a.TryGetValue(p.Key, out var quantity) && quantity.CompareTo(p.Value) == 0);
+        (a?.Count ?? 0) == b.Count && b.All(p => a!.TryGetValue(p.Key, out var quantity) && quantity.CompareTo(p.Value) == 0);
 }

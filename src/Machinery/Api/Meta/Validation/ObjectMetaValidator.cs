@@ -136,15 +136,15 @@ public static class ObjectMetaValidator
     {
         var orphan = false;
         var foreground = false;
-        foreach (var node in finalizers ?? [])
+        foreach (var (i, node) in (finalizers ?? []).Index())
         {
             var finalizer = Text(node);
             if (NameRules.QualifiedName(finalizer) is { } bad) yield return FieldError.Invalid(path, finalizer, bad);
             orphan |= finalizer == "orphan";
             foreground |= finalizer == "foregroundDeletion";
-            if (!any && !finalizer.Contains('/') && finalizer is not ("orphan" or "foregroundDeletion" or "kubernetes")
-                && NameRules.QualifiedName(finalizer) is null)
-                yield return FieldError.Invalid(path, finalizer, "name is neither a standard finalizer name nor is it fully qualified");
+            if (!any && !finalizer.Contains('/') && finalizer is not ("orphan" or "foregroundDeletion" or "kubernetes"))
+                yield return FieldError.Invalid(path.Index(i), finalizer,
+                    "name is neither a standard finalizer name nor is it fully qualified");
         }
 
         if (orphan && foreground)

@@ -167,7 +167,7 @@ public sealed record ValidationRule : ApiRecord
     public string? MessageExpression { get; init; }
 
     [Doc("The reason of the error: FieldValueInvalid, FieldValueForbidden, FieldValueRequired or FieldValueDuplicate.")]
-    [JsonPropertyName("reason"), Field(4)]
+    [JsonPropertyName("reason"), Field(4, Zero = Zero.Kept)]
     public string? Reason { get; init; }
 
     [Doc("The path of the error, relative to the value.")]

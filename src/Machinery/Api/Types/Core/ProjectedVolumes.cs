@@ -8,7 +8,7 @@ namespace MiniKube.Machinery.Api.Types.Core;
 public sealed record ProjectedVolumeSource : ApiRecord
 {
     [Doc("The sources.")]
-    [JsonPropertyName("sources"), Field(1, List = "atomic")]
+    [JsonPropertyName("sources"), Field(1, Zero = Zero.Null, List = "atomic")]
     public IReadOnlyList<VolumeProjection>? Sources { get; init; }
 
     [Doc("Permission bits of the files.")]

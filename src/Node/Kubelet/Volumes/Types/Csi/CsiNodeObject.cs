@@ -21,6 +21,11 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
         try
         {
             var existing = await resource.GetAsync(null, nodeName, cancellationToken);
+            // The ID and the topology of a driver are immutable, so a driver that reports others is removed first.
+            var known = existing.Spec?.Drivers ?? [];
+            CSINodeDriver[] kept = [.. known.Where(d => !wanted.Drivers.Any(w => w.Name == d.Name && !IsAlike(w, d)))];
+            if (kept.Length < known.Count)
+                existing = await resource.UpdateAsync(existing with { Spec = new CSINodeSpec { Drivers = kept } }, cancellationToken);
             if (!ApiJson.Serialize(wanted).AsSpan().SequenceEqual(ApiJson.Serialize(existing.Spec)))
                 await resource.UpdateAsync(existing with { Spec = wanted }, cancellationToken);
         }
@@ -46,6 +51,9 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
                 : null,
         })],
     };
+
+    private static bool IsAlike(CSINodeDriver a, CSINodeDriver b) =>
+        a.NodeID == b.NodeID && (a.TopologyKeys ?? []).SequenceEqual(b.TopologyKeys ?? []);
 
     private CSINode Create(KubeNode owner, CSINodeSpec spec) => new()
     {
