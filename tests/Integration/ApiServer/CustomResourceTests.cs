@@ -145,6 +145,7 @@ public sealed class CustomResourceTests : IAsyncLifetime
 
     private async Task CheckPublishedAsync(bool isThere)
     {
+        Assert.Equal(isThere, (await _server.Http.GetStringAsync("/")).Contains("\"/apis/example.com/v1\"", StringComparison.Ordinal));
         Assert.Equal(isThere ? 200 : 404, (await _server.GetAsync("/apis/example.com/v1")).Code);
         Assert.Equal(isThere,
             (await _server.SendAsync(HttpMethod.Get, "/apis", accept: Discovery)).Body.ToJsonString().Contains("crontabs",

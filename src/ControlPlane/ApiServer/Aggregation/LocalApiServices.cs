@@ -31,7 +31,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
                 await DeleteAsync(stored, cancellationToken);
     }
 
-    private Dictionary<string, APIService> Wanted(ObjectSnapshot definitions)
+    private static Dictionary<string, APIService> Wanted(ObjectSnapshot definitions)
     {
         IEnumerable<(string Group, string Version)> custom = KnownDefinition.All(definitions)
             .Where(d => d.Object.Status.Has(DefinitionStatus.Established) && !DefinitionServing.IsBuiltIn(d))

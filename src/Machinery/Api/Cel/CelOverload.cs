@@ -15,7 +15,7 @@ public sealed record CelOverload(string Function, bool IsMethod, CelType Result,
     /// <summary>Null for a cost of 1.</summary>
     public CelCostModel? Cost { get; init; }
 
-    /// <summary>False where Kubernetes estimates a cost of 1 whatever the arguments are. An evaluation still counts what it reads.</summary>
+    /// <summary>False where Kubernetes estimates a cost of 1 whatever the arguments are. An evaluation counts the real cost.</summary>
     internal bool IsEstimated { get; init; } = true;
 
     /// <summary>How many of the arguments decide between the overloads. The function itself has to look at the types of the

@@ -204,7 +204,8 @@ public class AdmissionTests
         _objects.With("", "pods", """
             {"metadata":{"name":"whole","namespace":"default"},"spec":{"resources":{"requests":{"cpu":"1"}},"containers":[{"name":"a","resources":{"requests":{"cpu":"300m"}}}]}}
             """);
-        Assert.Equal("2150m", await UsedAsync("pods", """{"containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]}""", "requests.cpu"));
+        const string More = """{"containers":[{"name":"a","resources":{"requests":{"cpu":"1"}}}]}""";
+        Assert.Equal("2150m", await UsedAsync("pods", More, "requests.cpu"));
     }
 
     [Theory]
@@ -264,7 +265,8 @@ public class AdmissionTests
     {
         _objects.With("", "resourcequotas", $$$"""{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"{{{name}}}":"0"} } }""");
         var write = Attributes(resource, $$"""{"metadata":{"name":"more"},"spec":{{spec}}}""");
-        var refusal = await Assert.ThrowsAsync<StatusException>(() => new ResourceQuotaPlugin(_objects).ValidateAsync(write, default).AsTask());
+        var plugin = new ResourceQuotaPlugin(_objects);
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => plugin.ValidateAsync(write, default).AsTask());
         return refusal.Message.Split($"used: {name}=")[1].Split(',')[0];
     }
 

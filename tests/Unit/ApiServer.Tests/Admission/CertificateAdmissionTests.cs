@@ -155,7 +155,8 @@ public sealed class CertificateAdmissionTests
         Assert.Equal("alice", SigningRequest.Parse(Pem()).CommonName);
 
         der[Array.IndexOf(der, (byte)'l')] = (byte)'x';
-        Assert.EndsWith("verification failure", Assert.Throws<FormatException>(() => SigningRequest.Parse(Pem())).Message, StringComparison.Ordinal);
+        FormatException error = Assert.Throws<FormatException>(() => SigningRequest.Parse(Pem()));
+        Assert.EndsWith("verification failure", error.Message, StringComparison.Ordinal);
     }
 
     private static async Task CheckAsync(IValidatingAdmission plugin, AdmissionAttributes write, string? refusal)

@@ -79,7 +79,9 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
     private static CelProgram? Check(CelCompilation compilation, CelType wanted, ValidationRule rule, FieldPath path,
         List<FieldError> errors)
     {
-        var (name, failure) = wanted == CelType.Bool ? ("cel expression", "compilation") : ("messageExpression", "messageExpression compilation");
+        var (name, failure) = wanted == CelType.Bool
+            ? ("cel expression", "compilation")
+            : ("messageExpression", "messageExpression compilation");
         if (compilation.Program is not { } program)
             errors.Add(FieldError.Invalid(path, InternalValue.Of(rule), $"{failure} failed: {compilation.Message}"));
         else if (!program.ResultType.Matches(wanted))

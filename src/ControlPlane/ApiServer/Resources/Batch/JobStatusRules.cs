@@ -36,10 +36,11 @@ internal static class JobStatusRules
 
     private static bool Has(JobStatus status, string type) => status.Conditions?.Any(c => c.Type == type && c.Status == "True") == true;
 
+    private static bool IsNumber(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+
     private static void Indexes(string member, string? text, FieldErrors errors)
     {
-        if (text is { Length: > 0 }
-            && text.Split(',', '-').FirstOrDefault(i => !int.TryParse(i, NumberStyles.None, CultureInfo.InvariantCulture, out _)) is { } bad)
+        if (text is { Length: > 0 } && text.Split(',', '-').FirstOrDefault(index => !IsNumber(index)) is { } bad)
             errors.Invalid(Status.Child(member), text, $"error parsing {member}: cannot convert string to integer for index: \"{bad}\"");
     }
 }
