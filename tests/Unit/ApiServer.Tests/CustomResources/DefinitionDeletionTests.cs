@@ -88,7 +88,7 @@ public sealed class DefinitionDeletionTests : IDisposable
             """);
         ObjectSnapshot all = await SnapshotAsync();
         _serving.Apply(all);
-        return _serving.Find(new DefinitionIndex().Read(all).Single(d => d.Spec.Names!.Plural == plural))!;
+        return _serving.Find(KnownDefinition.All(all).Single(d => d.Spec.Names!.Plural == plural))!;
     }
 
     private ValueTask<ObjectSnapshot> SnapshotAsync() => _objects.SnapshotAsync(_objects.Resource(Group, Definitions), default);
@@ -101,6 +101,9 @@ public sealed class DefinitionDeletionTests : IDisposable
         public ValueTask<ApiObject> UpdateAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name,
             Action<ApiObject> change, CancellationToken cancellationToken, string subresource = "") =>
                 objects.UpdateAsync(cause, resource, ns, name, change, cancellationToken, subresource);
+
+        public ValueTask ApplyStatusAsync(ResourceDescriptor resource, ApiObject configuration, string manager,
+            CancellationToken cancellationToken) => objects.ApplyStatusAsync(resource, configuration, manager, cancellationToken);
 
         public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name,
             DeleteOptions? options, CancellationToken cancellationToken)
