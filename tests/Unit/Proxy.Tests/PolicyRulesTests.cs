@@ -58,6 +58,10 @@ public sealed class PolicyRulesTests
     public void WithoutPoliciesEveryPacketPasses() => Assert.Empty(Rules([], Web, Client).Mangle["MK-NETPOL"]!);
 
     [Fact]
+    public void PodsCannotSendWithTheAddressesOfOthersWhateverTheKernelsSettings() =>
+        Assert.Equal(["-i veth+ -m rpfilter --invert -j DROP"], Rules([], Web).Mangle["MK-NETPOL-SENDERS"]);
+
+    [Fact]
     public void SelectedPodsAreClosedOthersAreOpenAndUnknownOnesWait()
     {
         var rules = Rules([Policy(new() { Ingress = [] })], Web, Pod("open", "10.244.1.3"), Pod("starting", null), Client);

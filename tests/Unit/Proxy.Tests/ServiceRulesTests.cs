@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Node.Proxy.LoadBalancers;
+using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
@@ -177,6 +178,15 @@ public sealed class ServiceRulesTests
         Assert.Equal(
             ["-d 10.96.0.10/32 -p tcp -m comment --comment \"default/web:http has no local endpoints\" -m tcp --dport 80 -j DROP"],
             Chain(rules, "KUBE-SERVICES", "filter"));
+    }
+
+    [Fact]
+    public void SessionAffinityReservesNoKernelMemoryWithNftables()
+    {
+        var ports = new ServiceTable(IpFamily.V4, "node-1").Build(
+            [Service("web", new ServiceSpec { ClusterIP = "10.96.0.10", SessionAffinity = "ClientIP" })], [Slice("web", Ready("10.244.1.2"))]);
+        var script = new NftRules(ClusterCidr).Build(ports, 40000, []).ChangeFrom(null).Update;
+        Assert.Contains("{ type ipv4_addr; flags dynamic,timeout; timeout 10800s; }", script, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -109,7 +109,8 @@ public sealed class NftRules(string clusterCidr)
         var translation = $"meta l4proto {port.Protocol} counter dnat to {endpoint.Address}";
         if (port.AffinitySeconds is not { } seconds) return translation;
         var set = AffinitySet(port, endpoint);
-        table.Declare("set", set, $"type {AddressType}; flags dynamic,timeout; timeout {seconds}s; size 65535");
+        // Without a size, a set starts small and grows to 65,535 clients. With one, the kernel allocates 2 MB at once.
+        table.Declare("set", set, $"type {AddressType}; flags dynamic,timeout; timeout {seconds}s");
         return table.AddChain("endpoint-" + set, $"update @{set} {{ {Ip} saddr }}", translation);
     }
 

@@ -56,7 +56,7 @@ public sealed class PolicyRules
         var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
         var rules = builder._rules;
         Enter(rules, "FORWARD", Entry);
-        if (objects.Family == IpFamily.V6 && podCidrs.Count > 0) CheckSenders(rules);
+        if (podCidrs.Count > 0) CheckSenders(rules);
         if (policies.Count == 0) return rules;
         if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
         if (podCidrs.Count == 0) return rules;
@@ -73,7 +73,8 @@ public sealed class PolicyRules
         rules.Mangle.Add(Entry, new Rule { Destination = LinkLocal, Target = "DROP" });
     }
 
-    /// <summary>Pods must not send with the IPv6 address of another pod. For IPv4, a setting of the kernel prevents that.</summary>
+    /// <summary>Pods must not send with the address of another pod. The setting <c>rp_filter</c> is not enough: IPv6 does not have it, and
+    /// many distributions set its loose mode, which overrides the strict one.</summary>
     private static void CheckSenders(RuleSet rules)
     {
         Enter(rules, "PREROUTING", Senders);
