@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Cel.Syntax;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel;
 

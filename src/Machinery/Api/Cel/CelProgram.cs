@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel;
 

@@ -1,27 +1,27 @@
 using System.Collections.Concurrent;
 
-namespace MiniKube.Machinery.Api.Schema;
+namespace MiniKube.Machinery.Api.Patterns;
 
-/// <summary>The regular expressions of one definition or policy. Each is prepared once, however often it occurs, and together they may cost
-/// as much as a single one. Thread-safe.</summary>
+/// <summary>The regular expressions of one definition or policy. Each is prepared once, however often it occurs, and together they may be
+/// as large as a single one. Thread-safe.</summary>
 /// <param name="isStored">They were accepted when they were written, so the limit for all together does not apply.</param>
 public sealed class PatternSet(bool isStored = false)
 {
     private readonly ConcurrentDictionary<string, ValuePattern> _patterns = new(StringComparer.Ordinal);
-    private long _cost;
+    private long _size;
 
-    /// <summary>Adds a pattern and prepares it.</summary>
+    /// <summary>Adds a pattern.</summary>
     /// <returns>Why it cannot be used; null if it can.</returns>
     public string? Complaint(string text)
     {
-        if (Find(text) is { } known) return known.Complaint();
+        if (Find(text) is { } known) return known.Complaint;
         var pattern = PatternCache.Get(text);
-        if (!isStored && pattern.Cost <= ValuePattern.MostCost && Interlocked.Add(ref _cost, pattern.Cost) > ValuePattern.MostCost)
+        if (!isStored && pattern.Complaint is null && Interlocked.Add(ref _size, pattern.Size) > ValuePattern.MostSize)
             return "error parsing regexp: expression too large: the different regular expressions are too complex together";
-        return _patterns.GetOrAdd(text, pattern).Complaint();
+        return _patterns.GetOrAdd(text, pattern).Complaint;
     }
 
-    /// <summary>Adds a pattern that was checked when it was written. It is prepared when it is first used.</summary>
+    /// <summary>Adds a pattern that was checked when it was written.</summary>
     internal ValuePattern Get(string text) => _patterns.GetOrAdd(text, PatternCache.Get);
 
     internal ValuePattern? Find(string text) => _patterns.GetValueOrDefault(text);

@@ -10,6 +10,8 @@ public sealed class SchemaBudget(long steps = SchemaBudget.MostSteps)
 
     public bool IsExceeded => _left < 0;
 
+    internal long Left => _left;
+
     /// <returns>False if the budget is exceeded.</returns>
     internal bool Spend(long steps) => _left >= 0 && (_left -= steps) >= 0;
 }

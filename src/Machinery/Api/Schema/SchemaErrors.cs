@@ -19,6 +19,8 @@ internal sealed class SchemaErrors
 
     public IReadOnlyList<FieldError> Found => _found ?? (IReadOnlyList<FieldError>)[];
 
+    public long StepsLeft => _budget.Left;
+
     public void Add(FieldError error)
     {
         (_found ??= []).Add(error);

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -9,6 +10,7 @@ namespace MiniKube.Machinery.Api.Schema;
 internal static class ValueChecks
 {
     private const int CharactersPerStep = 32;
+    private const int SearchStepsPerStep = 16;
 
     /// <summary>For a value that is written as JSON to be compared, as numbers are.</summary>
     private const int StepsToWrite = 5;
@@ -67,14 +69,25 @@ internal static class ValueChecks
 
     private static void CheckText(string text, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
-        if (!errors.Spend((text.Length / CharactersPerStep) + ((rules.Pattern?.StepsFor(text) ?? 0) / 16))) return;
+        if (!errors.Spend(text.Length / CharactersPerStep)) return;
         if (rules.MinLength is { } least && TextLength.Of(text) < least) Add(errors, path, text, $"should be at least {least} chars long");
         if (rules.MaxLength is { } most && TextLength.Of(text) > most)
             errors.Add(FieldError.TooLong(path, (int)Math.Min(most, int.MaxValue)));
-        if (rules.Pattern is not { Regex: var regex } pattern) return;
-        var allocated = GC.GetAllocatedBytesForCurrentThread();
-        var isMatch = regex.IsMatch(text);
-        if (errors.Spend(ValuePattern.StepsSince(allocated)) && !isMatch) Add(errors, path, text, $"should match '{pattern}'");
+        if (rules.Pattern is { } pattern) CheckPattern(text, pattern, path, errors);
+    }
+
+    private static void CheckPattern(string text, ValuePattern pattern, FieldPath path, SchemaErrors errors)
+    {
+        if (pattern.Complaint is { } complaint)
+        {
+            Add(errors, path, text, $"should match '{pattern}, but pattern is invalid: {complaint}'");
+            return;
+        }
+
+        var allowed = (errors.StepsLeft + 1) * SearchStepsPerStep;
+        var left = allowed;
+        var isMatch = pattern.Matches(text, ref left);
+        if (errors.Spend((allowed - left) / SearchStepsPerStep) && !isMatch) Add(errors, path, text, $"should match '{pattern}'");
     }
 
     private static void CheckNumber(JsonValue value, ValueRules rules, FieldPath path, SchemaErrors errors)

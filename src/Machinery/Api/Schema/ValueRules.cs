@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api.Patterns;
+
 namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>What a schema demands of a value beyond its type. Numbers are null where there is no bound.</summary>

@@ -29,6 +29,7 @@ public sealed class HostileExpressionTests
     [InlineData("self.numbers.all(n, self.map == self.map)")]
     [InlineData("self.numbers.all(n, !(n in self.texts))")]
     [InlineData("self.text.matches('[ab]*a[ab]{900}c')")]
+    [InlineData("self.text.findAll('a(.*c)?') == []")]
     public void A_long_text_is_not_read_again_and_again(string expression)
     {
         var text = string.Concat(Enumerable.Repeat("ab", 500_000));
@@ -46,8 +47,9 @@ public sealed class HostileExpressionTests
     [Fact]
     public void A_pattern_from_an_object_is_paid_for_before_it_is_prepared()
     {
-        var pattern = string.Concat(Enumerable.Range(0x5E00, 100).Select(c => (char)c));
-        Assert.Contains("cost limit exceeded", Compile("'a'.matches(self)").Evaluate([pattern]).Value.Error, StringComparison.Ordinal);
+        var pattern = string.Concat(Enumerable.Repeat("b{1000}", 100));
+        var outcome = Compile("['1', '2', '3'].exists(n, 'a'.matches(self + n))").Evaluate([pattern]);
+        Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
     }
 
     [Fact]

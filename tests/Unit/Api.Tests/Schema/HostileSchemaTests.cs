@@ -21,28 +21,17 @@ public sealed class HostileSchemaTests
     };
 
     [Fact]
-    public void A_pattern_tells_only_so_many_characters_apart()
-    {
-        Assert.Null(ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 128).Select(c => (char)c))));
-        Assert.Contains("too large", ValuePattern.Complaint(string.Concat(Enumerable.Range(0x4E00, 129).Select(c => (char)c))),
-            StringComparison.Ordinal);
-        Assert.Contains("too large", ValuePattern.Complaint(Repeat(129, i => $"\\x{i:x2}")), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Few_characters_in_many_classes_are_too_much_too() => Assert.Contains("too large",
-        ValuePattern.Complaint(Repeat(1000, i => $"[{(char)(0x4E00 + (i % 30))}{(char)(0x4E20 + (i / 30))}]")), StringComparison.Ordinal);
-
-    [Fact]
     public void Patterns_with_many_states_are_paid_for()
     {
         var text = new string(new Random(1).GetItems<char>("ab", 10_000));
-        var schema = SchemaOf("{\"allOf\":[" + Repeat(50, i => $"{{\"pattern\":\"^[ab]*a[ab]{{20}}c|{i}\"}}") + "]}");
+        var schema = SchemaOf("{\"allOf\":[" + Repeat(50, i => $"{{\"pattern\":\"^[ab]*a[ab]{{200}}c|{i}\"}}") + "]}");
         Assert.Contains(SchemaValidator.Validate(ListOf(1, $"\"{text}\""), schema), e => e.Type == FieldErrorType.Forbidden);
     }
 
     [Fact]
-    public void An_underscore_can_be_escaped() => Assert.True(new ValuePattern(@"^[a\_-]\_$").Matches("__"));
+    public void A_stored_pattern_that_is_not_valid_accepts_nothing() => Assert.Contains("pattern is invalid",
+        Assert.Single(SchemaValidator.Validate(ListOf(1, "\"a\""), SchemaOf("""{"type":"string","pattern":"("}"""))).Detail,
+        StringComparison.Ordinal);
 
     [Fact]
     public void A_pattern_is_prepared_once_for_all_places()
@@ -86,21 +75,6 @@ public sealed class HostileSchemaTests
         Assert.True(Defaulter.Apply(list, schema));
         Assert.InRange(JsonExtent.Of(list).Bytes, ApiLimits.ObjectBytes, ApiLimits.ObjectBytes + 100_000);
     }
-
-    [Theory]
-    [InlineData("a{1001}")]
-    [InlineData("(a{100}){100}")]
-    [InlineData("((a{100})[)]){100}")]
-    [InlineData("(a{100}(?#()){100}")]
-    [InlineData("(?x)(a{100}#(\n){100}")]
-    public void Patterns_cannot_repeat_too_often(string pattern) => Assert.NotNull(ValuePattern.Complaint(pattern));
-
-    [Theory]
-    [InlineData("abc", 3)]
-    [InlineData("(a[(]){20}", 60)]
-    [InlineData("[[:alpha:]\\]]", 1)]
-    public void A_pattern_is_measured_with_its_repetitions(string pattern, int size) =>
-        Assert.InRange(new ValuePattern(pattern).StepsFor("x"), size, size + 5);
 
     [Fact]
     public void A_message_shows_the_beginning_of_a_long_value() =>

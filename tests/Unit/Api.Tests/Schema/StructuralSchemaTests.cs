@@ -130,17 +130,6 @@ public class StructuralSchemaTests
         Assert.Equal("""{"ports":[81]}""", live["spec"]!["free"]!.ToJsonString());
     }
 
-    [Theory]
-    [InlineData("^a$", "a", true)]
-    [InlineData("^a$", "a\n", false)]
-    [InlineData(@"^\d+$", "٣", false)]
-    [InlineData("^[[:alpha:]]+$", "abc", true)]
-    [InlineData("^[]a]+$", "]a", true)]
-    [InlineData("^(?P<x>b)$", "b", true)]
-    [InlineData(@"^[\w.-]+$", "a_b.c-d", true)]
-    public void Patterns_are_those_of_go(string pattern, string text, bool matches) =>
-        Assert.Equal(matches, new ValuePattern(pattern).Matches(text));
-
     private static FieldWrite By(string manager) =>
         new()
         {

@@ -110,7 +110,16 @@ public sealed class ValidatingPolicyTests
     {
         var condition = new MatchCondition { Name = "x", Expression = "true" + new string(' ', CelLimits.PolicyLength / 4) };
         Assert.Equal([true, true, true, false],
-            CompiledPolicy.Of([condition, condition, condition, condition]).All.Select(e => e.Error is null));
+            CompiledPolicy.Of([condition, condition, condition, condition], isStored: false).All.Select(e => e.Error is null));
+    }
+
+    [Fact]
+    public void A_stored_policy_is_not_subject_to_the_limits_for_all_expressions_together()
+    {
+        MatchCondition[] conditions = [.. Enumerable.Range(0, 300)
+            .Select(i => new MatchCondition { Name = "x", Expression = $"''.matches('a{{500}}{i}'){new string(' ', 700)}" })];
+        Assert.Contains(CompiledPolicy.Of(conditions, isStored: false).All, e => e.Error?.Contains("invalid matches argument") == true);
+        Assert.All(CompiledPolicy.Of(conditions, isStored: true).All, e => Assert.Null(e.Error));
     }
 
     [Fact]

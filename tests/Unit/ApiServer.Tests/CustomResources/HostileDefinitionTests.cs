@@ -7,8 +7,8 @@ namespace MiniKube.ApiServer.Tests.CustomResources;
 /// <summary>Definitions whose parts are each acceptable, and together take long to check.</summary>
 public sealed class HostileDefinitionTests
 {
-    /// <summary>Takes a third of what the patterns of a definition may take by the estimate, but little time.</summary>
-    private static readonly string Pattern = $"[{new string('a', 18_000)}]";
+    /// <summary>A third of the size that the patterns of a definition may have.</summary>
+    private static readonly string Pattern = string.Concat(Enumerable.Repeat("a{1000}", 40));
 
     [Theory]
     [InlineData(1, "")]

@@ -61,7 +61,7 @@ internal sealed class BoundPolicies(
             if (RequestMatch.Match(spec.MatchConstraints, a, space.Labels, served()) is not { } resource
                 || RequestMatch.Match(bound.MatchResources, a, space.Labels, served()) is null)
                 continue;
-            var compiled = _compiled.GetValue(source, _ => new CompiledPolicy(spec));
+            var compiled = _compiled.GetValue(source, _ => new CompiledPolicy(spec, isStored: true));
             var (parameters, error) = await ParametersAsync(spec, bound, a, cancellationToken);
             found.Add(new BoundPolicy(name, spec, compiled, stored.Name, bound, resource, space.Object?.Document, parameters, error));
         }

@@ -19,7 +19,7 @@ internal static class PolicyTypeCheck
         var rules = spec.MatchConstraints?.ResourceRules ?? [];
         foreach (var resource in served.Where(r => rules.Any(rule => Names(rule, r))).Take(MostKinds))
         {
-            var policy = new CompiledPolicy(spec, SchemaTypes.TypeOf(resource.Schema, resource.Kind),
+            var policy = new CompiledPolicy(spec, isStored: false, SchemaTypes.TypeOf(resource.Schema, resource.Kind),
                 parameters is null ? null : SchemaTypes.TypeOf(parameters.Schema, parameters.Kind));
             foreach (var expression in policy.All.Where(e => e.Error is not null))
             {

@@ -36,7 +36,7 @@ internal sealed class AdmissionWebhook(string configuration, IAdmissionWebhook s
 
     /// <summary>Null if there are none.</summary>
     public CompiledPolicy? Conditions { get; } =
-        settings.MatchConditions is { Count: > 0 } conditions ? CompiledPolicy.Of(conditions) : null;
+        settings.MatchConditions is { Count: > 0 } conditions ? CompiledPolicy.Of(conditions, isStored: true) : null;
 
     public WebhookClient Client { get; } = clients.For(settings.ClientConfig ?? new AdmissionClientConfig());
 }

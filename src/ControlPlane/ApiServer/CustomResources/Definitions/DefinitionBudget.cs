@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Cel;
+using MiniKube.Machinery.Api.Patterns;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 

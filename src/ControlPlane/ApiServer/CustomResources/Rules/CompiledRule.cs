@@ -1,7 +1,7 @@
 using System.Globalization;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;

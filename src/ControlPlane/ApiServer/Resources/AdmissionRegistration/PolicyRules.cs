@@ -34,7 +34,7 @@ internal static class PolicyRules
     /// <summary>Expressions have to be there, and to compile.</summary>
     public static void CheckExpressions(IPolicySpec spec, FieldErrors errors)
     {
-        foreach (var expression in new CompiledPolicy(spec).All)
+        foreach (var expression in new CompiledPolicy(spec, isStored: false).All)
         {
             var at = PathOf(expression.Field);
             if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at, $"{expression.Field.Split('.')[^1]} is not specified");

@@ -52,7 +52,7 @@ internal static class WebhookRules
     {
         MatchRules.CheckConditionNames(conditions, at, errors);
         if (conditions.Count > MatchRules.MostConditions) return;
-        foreach (var (expression, i) in CompiledPolicy.Of(conditions).All.Select((e, i) => (e, i)))
+        foreach (var (expression, i) in CompiledPolicy.Of(conditions, isStored: false).All.Select((e, i) => (e, i)))
         {
             if (string.IsNullOrWhiteSpace(expression.Text)) errors.Required(at.Index(i).Child("expression"));
             else if (expression.Error is { } error) errors.Invalid(at.Index(i).Child("expression"), expression.Text, error);

@@ -1,5 +1,5 @@
 using MiniKube.Machinery.Api.Cel.Syntax;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel.Checking;
 

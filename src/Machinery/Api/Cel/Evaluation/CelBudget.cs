@@ -1,5 +1,5 @@
 using System.Runtime.CompilerServices;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
@@ -12,8 +12,11 @@ public sealed class CelBudget
 
     public long Cost { get; private set; }
 
-    /// <summary>The regular expressions that the program has as literals. They were prepared with it, and are not paid for again.</summary>
+    /// <summary>The regular expressions that the program has as literals. Their size is limited, and is not paid for.</summary>
     internal PatternSet? Patterns { get; init; }
+
+    /// <summary>What <see cref="Work"/> still accepts.</summary>
+    internal long WorkLeft => _work;
 
     /// <summary>The budget used so far: the cost of the expression or of the text it has created, whichever is higher.</summary>
     public long Spent => Math.Max(Cost, (CelLimits.CreatedCharacters - _work) / CelLimits.WorkPerCost);

@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 

@@ -1,6 +1,5 @@
-using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Cel.Costs;
-using MiniKube.Machinery.Api.Schema;
+using MiniKube.Machinery.Api.Patterns;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 
 namespace MiniKube.Machinery.Api.Cel.Libraries;
@@ -8,6 +7,9 @@ namespace MiniKube.Machinery.Api.Cel.Libraries;
 /// <summary><c>matches</c>, <c>find</c> and <c>findAll</c>.</summary>
 internal static class RegexLibrary
 {
+    private const long WorkPerStep = 2;
+    private const long WorkPerSize = 2 * CelLimits.WorkPerCost;
+
     public static IEnumerable<CelOverload> All =>
     [
         Method("matches", CelType.String, [CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match },
@@ -23,44 +25,53 @@ internal static class RegexLibrary
         },
     ];
 
-    private delegate CelValue Search(CelCall call, Regex regex);
-
-    private static CelValue Matches(CelCall call) => Run(call, static (c, regex) => regex.IsMatch(c[0].AsString));
-
-    private static CelValue Find(CelCall call) => Run(call, static (c, regex) => regex.Match(c[0].AsString).Value);
-
-    private static CelValue FindAll(CelCall call, long limit) => Run(call, (c, regex) => FindAll(c, regex, limit));
-
-    private static CelValue Run(CelCall call, Search search)
+    private static CelValue Matches(CelCall call)
     {
-        if (PatternFor(call) is not { } regex) return Malformed(call[1]);
-        var allocated = GC.GetAllocatedBytesForCurrentThread();
-        var result = search(call, regex);
-        call.Budget.Work(ValuePattern.StepsSince(allocated) * CelLimits.WorkPerCost);
-        return result;
+        if (PatternFor(call) is not { } pattern) return Malformed(call[1]);
+        var steps = StepsLeft(call);
+        var isMatch = pattern.Matches(call[0].AsString, ref steps);
+        Pay(call, steps);
+        return isMatch;
     }
 
-    private static Regex? PatternFor(CelCall call)
-    {
-        var pattern = call.Budget.Patterns?.Find(call[1].AsString) ?? PatternCache.Get(call[1].AsString);
-        if (!pattern.IsPrepared) call.Budget.Work(pattern.Cost * CelLimits.WorkPerCost);
-        if (pattern.Complaint() is not null) return null;
-        call.Budget.Work(pattern.StepsFor(call[0].AsString) / 2);
-        return pattern.Regex;
-    }
+    private static CelValue Find(CelCall call) =>
+        PatternFor(call) is { } pattern ? call[0].AsString[Next(call, pattern, 0) ?? ..0] : Malformed(call[1]);
 
+    /// <summary>As in Go, an empty match directly after another match does not count.</summary>
     /// <param name="limit">Negative for all matches.</param>
-    private static CelValue FindAll(CelCall call, Regex regex, long limit)
+    private static CelValue FindAll(CelCall call, long limit)
     {
-        var found = new List<CelValue>();
-        foreach (var match in regex.EnumerateMatches(call[0].AsString))
+        if (PatternFor(call) is not { } pattern) return Malformed(call[1]);
+        var (text, found, from, lastEnd) = (call[0].AsString, new List<CelValue>(), 0, -1);
+        while (found.Count != limit && from <= text.Length && Next(call, pattern, from) is { } match)
         {
-            if (limit >= 0 && found.Count >= limit) break;
-            call.Budget.Work(16 + match.Length);
-            found.Add(call[0].AsString.Substring(match.Index, match.Length));
+            var (start, end) = (match.Start.Value, match.End.Value);
+            call.Budget.Work(16 + end - start);
+            if (end != lastEnd) found.Add(text[match]);
+            (from, lastEnd) = (end > start ? end : end + (end < text.Length && char.IsSurrogatePair(text, end) ? 2 : 1), end);
         }
 
         return CelValue.ListOf([.. found]);
+    }
+
+    private static Range? Next(CelCall call, ValuePattern pattern, int from)
+    {
+        var steps = StepsLeft(call);
+        var match = pattern.Find(call[0].AsString, from, ref steps);
+        Pay(call, steps);
+        return match;
+    }
+
+    private static long StepsLeft(CelCall call) => call.Budget.WorkLeft / WorkPerStep;
+
+    private static void Pay(CelCall call, long stepsLeft) => call.Budget.Work((StepsLeft(call) - stepsLeft) * WorkPerStep);
+
+    private static ValuePattern? PatternFor(CelCall call)
+    {
+        if (call.Budget.Patterns?.Find(call[1].AsString) is { Complaint: null } literal) return literal;
+        var pattern = PatternCache.Get(call[1].AsString);
+        if (!pattern.IsPrepared) call.Budget.Work(pattern.Size * WorkPerSize);
+        return pattern.Complaint is null ? pattern : null;
     }
 
     private static CelValue Malformed(in CelValue pattern) => CelValue.Fail($"error parsing regexp: `{pattern}`");
