@@ -26,6 +26,7 @@ public sealed class ProxyLoop
     private readonly Uri _server;
     private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
+    private readonly FlowRemoval _flows;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
     private readonly ICommandRunner _commands;
     private readonly HealthCheckPorts _healthChecks;
@@ -48,6 +49,7 @@ public sealed class ProxyLoop
         (_options, _nodeName, _commands, _metrics, _time, _log) = (options, nodeName, commands, metrics, time, log);
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
+        _flows = new FlowRemoval(commands, time, log);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _services = informers.For<Service>(labelSelector: "!service.kubernetes.io/service-proxy-name");
@@ -73,7 +75,7 @@ public sealed class ProxyLoop
         _queue.Add(Routes);
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, cancellationToken);
+        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(_queue, 1, ReconcileAsync, _log, cancellationToken));
     }
 
     private void NodeChanged(KubeNode node) => _queue.Add(node.Name == _nodeName ? Rules : Routes);
@@ -131,7 +133,7 @@ public sealed class ProxyLoop
             PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
             if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
         }, cancellationToken);
-        await ForgetFlowsAsync(ConntrackPlan.Between(before, ports, family), cancellationToken);
+        _flows.Add(ConntrackPlan.Between(before, ports, family));
         return changed;
     }
 
@@ -164,24 +166,5 @@ public sealed class ProxyLoop
         if (!(await Task.WhenAll(_families.Select(f => f.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);
-    }
-
-    /// <summary>Exit code 1 of conntrack means that there was nothing to forget.</summary>
-    private async Task ForgetFlowsAsync(IReadOnlyList<IReadOnlyList<string>> deletions, CancellationToken cancellationToken)
-    {
-        foreach (var arguments in deletions)
-        {
-            try
-            {
-                var result = await _commands.RunAsync("conntrack", arguments, null, cancellationToken);
-                if (result.ExitCode != 0 && !result.Error.Contains("0 flow entries", StringComparison.Ordinal))
-                    _log.ConntrackFailed(result.Error.Trim());
-            }
-            catch (CommandException e)
-            {
-                _log.ConntrackFailed(e.Message);
-                return;
-            }
-        }
     }
 }

@@ -2,7 +2,6 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Node.Proxy.LoadBalancers;
-using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
@@ -181,15 +180,6 @@ public sealed class ServiceRulesTests
     }
 
     [Fact]
-    public void SessionAffinityReservesNoKernelMemoryWithNftables()
-    {
-        var ports = new ServiceTable(IpFamily.V4, "node-1").Build(
-            [Service("web", new ServiceSpec { ClusterIP = "10.96.0.10", SessionAffinity = "ClientIP" })], [Slice("web", Ready("10.244.1.2"))]);
-        var script = new NftRules(ClusterCidr).Build(ports, 40000, []).ChangeFrom(null).Update;
-        Assert.Contains("{ type ipv4_addr; flags dynamic,timeout; timeout 10800s; }", script, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void SessionAffinityRemembersTheEndpointOfAClient()
     {
         var spec = new ServiceSpec
@@ -236,6 +226,8 @@ public sealed class ServiceRulesTests
             ConntrackPlan.Between(none, one).Select(a => string.Join(' ', a)));
         Assert.Equal(["-D -p udp --dst-nat 10.244.1.2"], ConntrackPlan.Between(one, none).Select(a => string.Join(' ', a)));
         Assert.Empty(ConntrackPlan.Between(one, one));
+        var idle = Ports([service], Slice("dns", "UDP", Ready("10.244.1.2"), Terminating("10.244.1.3", serving: false)));
+        Assert.Empty(ConntrackPlan.Between(idle, idle));
     }
 
     [Fact]

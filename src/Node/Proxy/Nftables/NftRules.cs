@@ -5,17 +5,22 @@ using MiniKube.Node.Proxy.Services;
 namespace MiniKube.Node.Proxy.Nftables;
 
 /// <summary>The rules of the Service ports for nftables. They do what <see cref="ServiceRules"/> do, but the port of a new connection is
-/// found with one lookup in a map, however many Services there are. Pure.</summary>
+/// found with one lookup in a map, however many Services there are. Not for concurrent use.</summary>
 /// <param name="clusterCidr">The network of all pods in one family.</param>
 public sealed class NftRules(string clusterCidr)
 {
     private const string MasqueradeBit = "0x4000";
     private const string Masquerade = $"meta mark set meta mark | {MasqueradeBit}";
 
+    /// <summary>Is its offset. A key cannot contain a plain number.</summary>
+    private const string Constant = "numgen random mod 1";
+
     private readonly IpFamily _family = IpFamily.Of(clusterCidr)!;
 
     /// <summary>The rules of a port are made once, so that a change of one Service costs little however many there are.</summary>
     private readonly ConditionalWeakTable<ServicePortState, PortRules> _ofPort = [];
+
+    private readonly AffinityKeys _affinity = new();
 
     private sealed record PortRules(NftTable Internal, NftTable External);
 
@@ -27,8 +32,9 @@ public sealed class NftRules(string clusterCidr)
 
     /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
     /// <param name="answered">The load balancer addresses for which this node answers.</param>
-    public NftTable Build(IEnumerable<ServicePortState> ports, int healthCheckPort, IEnumerable<string> answered)
+    public NftTable Build(IReadOnlyList<ServicePortState> ports, int healthCheckPort, IEnumerable<string> answered)
     {
+        _affinity.Update(ports);
         var table = Base(healthCheckPort);
         foreach (var address in answered) table.AddElement("load-balancer-ips", address);
         var all = ports.Select(port => _ofPort.GetValue(port, p => new PortRules(Internal(p), External(p)))).ToList();
@@ -96,7 +102,7 @@ public sealed class NftRules(string clusterCidr)
         // Traffic from outside the pod network is masqueraded, so that replies return through this node.
         List<string> rules = [$"{Ip} daddr {port.ClusterIP} {Ip} saddr != {clusterCidr} {Masquerade}"];
         if (port.AffinitySeconds is not null)
-            rules.AddRange(endpoints.Select(e => $"{Ip} saddr @{AffinitySet(port, e)} {AddTarget(table, port, e)}"));
+            rules.AddRange(endpoints.Select(e => $"{Client(port, e)} @{AffinitySet(port)} {AddTarget(table, port, e)}"));
         rules.AddRange(endpoints.Select((e, i) =>
             (i < endpoints.Count - 1 ? $"numgen random mod {endpoints.Count - i} == 0 " : "") + AddTarget(table, port, e)));
         table.AddChain(Chain(kind, port), endpoints.Count > 0 ? rules : [hasAny ? "drop" : "reject"]);
@@ -108,14 +114,16 @@ public sealed class NftRules(string clusterCidr)
     {
         var translation = $"meta l4proto {port.Protocol} counter dnat to {endpoint.Address}";
         if (port.AffinitySeconds is not { } seconds) return translation;
-        var set = AffinitySet(port, endpoint);
-        // Without a size, a set starts small and grows to 65,535 clients. With one, the kernel allocates 2 MB at once.
-        table.Declare("set", set, $"type {AddressType}; flags dynamic,timeout; timeout {seconds}s");
-        return table.AddChain("endpoint-" + set, $"update @{set} {{ {Ip} saddr }}", translation);
+        var set = AffinitySet(port);
+        // Without a size, a set starts small and grows to 65,535 elements. With one, the kernel allocates 2 MB at once.
+        table.Declare("set", set, $"typeof {Ip} saddr . {Constant}; flags dynamic,timeout; timeout {seconds}s");
+        return table.AddChain($"endpoint-{_affinity.Of(port, endpoint)}", $"update @{set} {{ {Client(port, endpoint)} }}", translation);
     }
 
-    private static string AffinitySet(ServicePortState port, EndpointInfo endpoint) =>
-        "affinity-" + ChainName.Hash($"{port.Name}/{port.Protocol}/{endpoint.Address}/{port.AffinitySeconds}");
+    /// <summary>One for all ports and endpoints of a Service: the kernel's time for a change grows with the square of the sets.</summary>
+    private static string AffinitySet(ServicePortState port) => $"affinity-{port.Name.Namespace}/{port.Name.Name}/{port.AffinitySeconds}";
+
+    private string Client(ServicePortState port, EndpointInfo endpoint) => $"{Ip} saddr . {Constant} offset {_affinity.Of(port, endpoint)}";
 
     private static string Chain(string kind, ServicePortState port) =>
         $"{kind}-{port.Name.Namespace}/{port.Name.Name}/{port.Protocol}/{port.Name.Port}".TrimEnd('/');

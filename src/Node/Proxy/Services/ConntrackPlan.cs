@@ -5,11 +5,13 @@ namespace MiniKube.Node.Proxy.Services;
 /// <summary>UDP has no connection to close: flows the kernel remembers keep going to endpoints that are gone, or to nowhere
 /// when a Service had none. This names the entries to forget between two states, as arguments of <c>conntrack</c>. Pure.
 /// <para>A flow that is forgotten for nothing only goes to another endpoint. So flows are named by addresses, of which a Service has few,
-/// and not by ports, of which it can have thousands: each name takes a run of the program, and the rules of all Services wait for
-/// it.</para>
+/// and not by ports, of which it can have thousands: each name takes a run of the program.</para>
 /// </summary>
 public static class ConntrackPlan
 {
+    /// <summary>The option for the flows to a node port, which have no address in common.</summary>
+    public const string NodePort = "--orig-port-dst";
+
     public static IReadOnlyList<IReadOnlyList<string>> Between(IReadOnlyList<ServicePortState> before,
         IReadOnlyList<ServicePortState> after, IpFamily? family = null)
     {
@@ -19,7 +21,7 @@ public static class ConntrackPlan
         foreach (var (name, old) in previous)
         {
             var kept = next.TryGetValue(name, out var now) ? Addresses(now) : [];
-            deletions.AddRange(old.Endpoints.Where(e => !kept.Contains(e.Address)).Select(gone => ("--dst-nat", gone.Ip)));
+            deletions.AddRange(EndpointSelection.For(old).Reachable.Where(e => !kept.Contains(e.Address)).Select(e => ("--dst-nat", e.Ip)));
         }
 
         foreach (var (name, now) in next)
@@ -27,7 +29,7 @@ public static class ConntrackPlan
             var servedBefore = previous.TryGetValue(name, out var old) && EndpointSelection.For(old).HasAny;
             if (servedBefore || !EndpointSelection.For(now).HasAny) continue;
             deletions.AddRange(VirtualIPs(now).Select(ip => ("--orig-dst", ip)));
-            if (now.NodePort > 0) deletions.Add(("--orig-port-dst", $"{now.NodePort}"));
+            if (now.NodePort > 0) deletions.Add((NodePort, $"{now.NodePort}"));
         }
 
         string[] command = family == IpFamily.V6 ? ["-D", "-f", "ipv6", "-p", "udp"] : ["-D", "-p", "udp"];
