@@ -6,9 +6,13 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>Converts objects between versions where only a webhook can do that. Nothing happens to objects of other resources. What has
-/// been converted for readers of a cache is remembered for as long as the cache has the object.</summary>
+/// been converted for readers of a cache is remembered for as long as the cache has the object, unless the webhook has made it much larger.
+/// </summary>
 public static class VersionConversion
 {
+    private const int MostGrowthFactor = 2;
+    private const int MostAddedBytes = 4 * 1024;
+
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
     /// <summary>A cached object in the version of its resource.</summary>
@@ -26,11 +30,18 @@ public static class VersionConversion
         StoredObject[] foreign = [.. objects.Where(o => !IsServed(resource, o) && !IsConverted(o))];
         IReadOnlyList<JsonObject> converted =
             await converter.ConvertAsync([.. foreign.Select(o => o.Parse())], resource.GroupVersion, cancellationToken);
-        for (int i = 0; i < foreign.Length; i++)
-            Converted.AddOrUpdate(foreign[i], Task.FromResult(Served(resource, foreign[i], converted[i])));
         var served = new StoredObject[objects.Count];
-        for (int i = 0; i < served.Length; i++)
-            served[i] = await resource.ToServedAsync(objects[i], cancellationToken);
+        for (int i = 0, next = 0; i < served.Length; i++)
+        {
+            if (next == foreign.Length || !ReferenceEquals(objects[i], foreign[next]))
+            {
+                served[i] = await resource.ToServedAsync(objects[i], cancellationToken);
+                continue;
+            }
+            served[i] = Served(resource, objects[i], converted[next++]);
+            if (MayKeep(objects[i], served[i]))
+                Converted.AddOrUpdate(objects[i], Task.FromResult(served[i]));
+        }
         return served;
     }
 
@@ -63,20 +74,30 @@ public static class VersionConversion
 
     private static bool IsConverted(StoredObject obj) => Converted.TryGetValue(obj, out Task<StoredObject>? known) && !known.IsFaulted;
 
+    /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
+    private static bool MayKeep(StoredObject obj, StoredObject converted) =>
+        converted.Json.Length <= (MostGrowthFactor * obj.Json.Length) + MostAddedBytes;
+
     /// <summary>All watches that wait for an object share one conversion. It does not end with the request that was first.</summary>
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,
         CancellationToken cancellationToken)
     {
         Task<StoredObject> conversion = Converted.GetValue(obj, async source =>
             Served(resource, source, (await converter.ConvertAsync([source.Parse()], resource.GroupVersion, CancellationToken.None))[0]));
+        return await ForgetUnlessKeptAsync(obj, conversion).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Also if every request that has waited for the conversion is gone.</summary>
+    private static async Task<StoredObject> ForgetUnlessKeptAsync(StoredObject obj, Task<StoredObject> conversion)
+    {
         try
         {
-            return await conversion.WaitAsync(cancellationToken);
+            return await conversion;
         }
-        catch when (conversion.IsFaulted)
+        finally
         {
-            Converted.Remove(obj);
-            throw;
+            if (!conversion.IsCompletedSuccessfully || !MayKeep(obj, await conversion))
+                Converted.Remove(obj);
         }
     }
 

@@ -49,6 +49,19 @@ public sealed class WebhookTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_reason_that_cannot_be_sent_on_is_left_out()
+    {
+        await _hook.DisposeAsync();
+        _hook = await FakeWebhook.StartAsync(_objects, (http, review) => http.Response.WriteAsync($$"""
+            {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview",
+             "response":{"uid":"{{review["request"]!["uid"]}}","status":{"message":"no","unknown":"\ud800"} } }
+            """));
+        Register("validating", "a");
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(Write()));
+        Assert.Equal($"admission webhook \"{Name}\" denied the request without explanation", refusal.Message);
+    }
+
+    [Fact]
     public async Task Only_so_many_warnings_and_annotations_are_used()
     {
         var numbers = Enumerable.Range(0, 150).ToList();

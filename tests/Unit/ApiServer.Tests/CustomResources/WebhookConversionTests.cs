@@ -62,6 +62,22 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task What_a_webhook_has_made_much_larger_is_not_remembered()
+    {
+        _convert = (obj, version) =>
+        {
+            var converted = Convert(obj, version);
+            converted["mode"] = new string('x', 10_000);
+            return converted;
+        };
+        var stored = Stored("a", "example.com/v1", "\"hostPort\":\"x:1\"");
+        await _v2.ToServedAsync([stored], default);
+        await _v2.ToServedAsync(stored, default);
+        Assert.InRange(Assert.Single(await _v2.ToServedAsync([stored], default)).Json.Length, 10_000, 11_000);
+        Assert.Equal(3, _hook.Requests.Count);
+    }
+
+    [Fact]
     public async Task Fields_are_selected_after_the_conversion()
     {
         var filter = new ObjectFilter(_v2, "", Selector.Everything, FieldSelector.Parse("host=x,metadata.name!=d"));

@@ -1,9 +1,12 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -88,7 +91,9 @@ internal sealed class WebhookCaller(ILogger log)
         var status = new Status();
         try
         {
-            if (response.Status is { ValueKind: JsonValueKind.Object } given) status = given.Deserialize(ApiJson.TypeInfo<Status>())!;
+            // As a tree first, which checks size and texts: the record keeps unknown members unread, and they go to the client.
+            if (response.Status is { } given && JsonTree.Parse(JsonMarshal.GetRawUtf8Value(given)) is JsonObject checkedStatus)
+                status = checkedStatus.Deserialize(ApiJson.TypeInfo<Status>())!;
         }
         catch (JsonException)
         {
