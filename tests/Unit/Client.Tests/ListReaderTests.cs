@@ -35,6 +35,14 @@ public sealed class ListReaderTests
         Assert.Equal(data, list.Items.Single().Name);
     }
 
+    [Fact]
+    public async Task An_object_cannot_be_much_larger_than_the_store_allows()
+    {
+        var text = $$$"""{"items":[{"metadata":{"name":"{{{new string('x', 9_000_000)}}}"}}]}""";
+        var failure = await Assert.ThrowsAsync<JsonException>(() => ReadAsync(text, int.MaxValue));
+        Assert.Contains("is longer than", failure.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("""{"items":null}""", 0)]
     [InlineData("""{"items":[]}""", 0)]

@@ -58,6 +58,8 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private static byte[] Grow(byte[] full)
     {
+        if (full.Length >= WatchReader.LongestObject)
+            throw new JsonException($"an item of the list is longer than {WatchReader.LongestObject} bytes");
         var larger = ArrayPool<byte>.Shared.Rent(full.Length * 2);
         full.CopyTo(larger, 0);
         ArrayPool<byte>.Shared.Return(full);

@@ -11,7 +11,8 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>Decodes a watch, which sends one JSON event per line.</summary>
 internal static class WatchReader
 {
-    private const int LongestEvent = 4 * ApiLimits.ObjectBytes;
+    /// <summary>In an event or a list. Aggregated API servers can send more than the store would hold.</summary>
+    internal const int LongestObject = 4 * ApiLimits.ObjectBytes;
 
     /// <param name="report">Called for each object that cannot be decoded. Its deletion is reported nevertheless. Any other change of it
     /// becomes a bookmark, so that its last known state stays valid and the watch resumes after it.</param>
@@ -33,7 +34,7 @@ internal static class WatchReader
                     if (!line.IsEmpty) yield return Parse(line, format, report);
                 }
 
-                if (buffer.Length > LongestEvent) throw new JsonException($"a watch event is longer than {LongestEvent} bytes");
+                if (buffer.Length > LongestObject) throw new JsonException($"a watch event is longer than {LongestObject} bytes");
 
                 // A line that the end of the stream cuts off is not an event. The watch resumes before it.
                 reader.AdvanceTo(buffer.Start, buffer.End);
