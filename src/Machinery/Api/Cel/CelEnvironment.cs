@@ -27,22 +27,20 @@ public enum CelTyping
 /// <summary>The functions and variables that expressions can use. Immutable and thread-safe; make each environment once.</summary>
 public sealed class CelEnvironment
 {
-    private readonly FrozenDictionary<string, CelOverload[]> _functions;
-    private readonly FrozenDictionary<string, Symbol> _symbols;
+    private static readonly FrozenDictionary<string, Symbol> TypeNames = KubernetesLibraries.Types.GroupBy(t => t.Name)
+        .ToFrozenDictionary(g => g.Key, Symbol (g) => new ConstantSymbol(g.Key, g.Last()) { Type = CelType.Type(g.Last()) });
 
-    private CelEnvironment(
-        FrozenDictionary<string, CelOverload[]> functions, IReadOnlyList<CelVariable> variables, IEnumerable<CelType> types)
+    private readonly FrozenDictionary<string, CelOverload[]> _functions;
+    private readonly Symbol[] _inputs;
+
+    private CelEnvironment(FrozenDictionary<string, CelOverload[]> functions, IReadOnlyList<CelVariable> variables)
     {
-        _functions = functions;
-        Variables = variables;
-        Types = [.. types];
-        var constants = Types.Select(Symbol (t) => new ConstantSymbol(t.Name, t) { Type = CelType.Type(t) });
-        _symbols = constants.Concat(variables.Select((v, i) => new InputVariable(v.Name, i, v.Type) { Type = v.Type }))
-            .GroupBy(s => s.Name).ToFrozenDictionary(g => g.Key, g => g.Last(), StringComparer.Ordinal);
+        (_functions, Variables) = (functions, variables);
+        _inputs = [.. variables.Select((v, i) => new InputVariable(v.Name, i, v.Type) { Type = v.Type })];
     }
 
     /// <summary>What Kubernetes 1.36 offers to all expressions. It has no variables.</summary>
-    public static CelEnvironment Kubernetes { get; } = new(FunctionsOf(KubernetesLibraries.Functions), [], KubernetesLibraries.Types);
+    public static CelEnvironment Kubernetes { get; } = new(FunctionsOf(KubernetesLibraries.Functions), []);
 
     /// <summary>In the order in which <see cref="CelProgram.Evaluate"/> takes their values.</summary>
     public IReadOnlyList<CelVariable> Variables { get; }
@@ -53,22 +51,19 @@ public sealed class CelEnvironment
     /// <summary>Finds the types of which expressions can create objects.</summary>
     internal Func<string, CelType?>? Created { get; private init; }
 
-    private IReadOnlyList<CelType> Types { get; }
-
     /// <summary>The same environment with more variables.</summary>
     public CelEnvironment With(params IEnumerable<CelVariable> variables) =>
-        new(_functions, [.. Variables, .. variables], Types) { Typing = Typing, Created = Created };
+        new(_functions, [.. Variables, .. variables]) { Typing = Typing, Created = Created };
 
     /// <summary>The same environment with more functions.</summary>
     public CelEnvironment With(IEnumerable<CelOverload> functions) =>
-        new(FunctionsOf(_functions.Values.SelectMany(f => f).Concat(functions)), Variables, Types) { Typing = Typing, Created = Created };
+        new(FunctionsOf(_functions.Values.SelectMany(f => f).Concat(functions)), Variables) { Typing = Typing, Created = Created };
 
-    public CelEnvironment With(CelTyping typing) => new(_functions, Variables, Types) { Typing = typing, Created = Created };
+    public CelEnvironment With(CelTyping typing) => new(_functions, Variables) { Typing = typing, Created = Created };
 
     /// <summary>The same environment with objects that expressions can create: <c>Name{field: value}</c>.</summary>
     /// <param name="types">Returns null for a name that is not known.</param>
-    public CelEnvironment WithObjects(Func<string, CelType?> types) =>
-        new(_functions, Variables, Types) { Typing = Typing, Created = types };
+    public CelEnvironment WithObjects(Func<string, CelType?> types) => new(_functions, Variables) { Typing = Typing, Created = types };
 
     /// <summary>Makes a program of the expression, or says what is wrong with it.</summary>
     /// <param name="patterns">Shared by the expressions that are written with one request.</param>
@@ -88,7 +83,7 @@ public sealed class CelEnvironment
         return compilation;
     }
 
-    internal Symbol? Find(string name) => _symbols.GetValueOrDefault(name);
+    internal Symbol? Find(string name) => Array.FindLast(_inputs, v => v.Name == name) ?? TypeNames.GetValueOrDefault(name);
 
     internal IReadOnlyList<CelOverload>? FindFunction(string name) => _functions.GetValueOrDefault(name);
 

@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Patch;
 /// patch can ask for a large and deep result.</summary>
 public static class JsonPatch
 {
-    private const long MostShifted = 50_000_000;
+    private const long MostShifted = 10_000_000;
 
     /// <summary>A changed copy of <paramref name="document"/>.</summary>
     /// <exception cref="PatchException">The patch is malformed, names what is not there, or a test failed.</exception>

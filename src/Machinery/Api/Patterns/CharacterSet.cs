@@ -9,6 +9,9 @@ internal sealed class CharacterSet
 {
     public const int LastCodePoint = 0x10FFFF;
 
+    /// <summary>The categories Lu, Ll and Lt.</summary>
+    public const uint CasedLetters = 0b111;
+
     /// <summary>In the order of <see cref="UnicodeCategory"/>.</summary>
     private static readonly string[] CategoryNames =
         "Lu Ll Lt Lm Lo Mn Mc Me Nd Nl No Zs Zl Zp Cc Cf Cs Co Pc Pd Ps Pe Pi Pf Po Sm Sc Sk So Cn".Split(' ');

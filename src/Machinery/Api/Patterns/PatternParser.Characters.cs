@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace MiniKube.Machinery.Api.Patterns;
@@ -9,12 +10,13 @@ internal sealed partial class PatternParser
     private const string InvalidRange = "invalid character class range";
 
     private readonly List<(int First, int Last)> _ranges = [];
+    private readonly Dictionary<int, AtomNode?> _caseless = [];
     private uint _categories;
 
     private static AtomNode Of(CharacterSet set) => new(new Instruction(Operation.Set, Set: set));
 
     private AtomNode Literal(int c) => Has(Flags.IgnoreCase)
-        ? Of(new CharacterSet([(c, c)], ignoresCase: true))
+        ? CollectionsMarshal.GetValueRefOrAddDefault(_caseless, c, out _) ??= Of(new CharacterSet([(c, c)], ignoresCase: true))
         : new AtomNode(new Instruction(Operation.Character, c));
 
     private AtomNode Characters()
@@ -51,7 +53,9 @@ internal sealed partial class PatternParser
         if (length < 0) return false;
         _at += length + "[::]".Length;
         var isNegated = inner[0] == '^';
-        AddRanges(CharacterSet.Posix(inner.AsSpan()[(isNegated ? 1 : 0)..length]) ?? throw Error(InvalidRange, start), isNegated);
+        var name = inner[(isNegated ? 1 : 0)..length];
+        if (name is "lower" or "upper" && Has(Flags.IgnoreCase)) name = "alpha";
+        AddRanges(CharacterSet.Posix(name) ?? throw Error(InvalidRange, start), isNegated);
         return true;
     }
 
@@ -70,6 +74,7 @@ internal sealed partial class PatternParser
         var name = Skip("{") ? Braced() : Rest.IsEmpty ? [] : text.AsSpan(_at++, 1);
         var bits = CharacterSet.Categories(name is ['^', ..] ? name[1..] : name);
         if (bits == 0) throw Error(InvalidRange, start);
+        if (Has(Flags.IgnoreCase) && (bits & CharacterSet.CasedLetters) != 0) bits |= CharacterSet.CasedLetters;
         _categories |= isNegated == name is ['^', ..] ? bits : ~bits;
     }
 

@@ -147,7 +147,7 @@ internal sealed partial class PatternParser(string text)
         var clears = false;
         while (!Rest.IsEmpty)
         {
-            var c = text[_at++];
+            var c = (char)Math.Min(Next(), char.MaxValue);
             if (c is ':' or ')' && text[_at - 2] != '-') return c;
             var index = FlagLetters.IndexOf(c, StringComparison.Ordinal);
             if (index >= 0) _flags = clears ? _flags & ~(Flags)(1 << index) : _flags | (Flags)(1 << index);

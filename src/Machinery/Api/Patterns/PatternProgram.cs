@@ -1,5 +1,6 @@
 namespace MiniKube.Machinery.Api.Patterns;
 
+/// <summary>In three groups, whose order matters: those at which a path waits, jumps, and conditions for a place in the text.</summary>
 internal enum Operation
 {
     Character,

@@ -1,4 +1,6 @@
 using System.Buffers;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using System.Text;
 
 namespace MiniKube.Machinery.Api.Patterns;
@@ -7,26 +9,41 @@ namespace MiniKube.Machinery.Api.Patterns;
 /// for each character, and nothing is left of a search when it ends.</summary>
 internal ref struct PatternSearch
 {
+    private const int ClearedPerStep = 32;
+
     private readonly Instruction[] _code;
     private readonly string _text;
+
+    /// <summary>For each instruction, the last place in the text at which a path has reached it.</summary>
+    private readonly Span<int> _visited;
     private readonly Span<int> _pending;
-    private Paths _now;
-    private Paths _next;
+
+    /// <summary>The paths that wait for the next character, in the order of preference.</summary>
+    private Span<Path> _paths;
+    private Span<Path> _spare;
+    private int _count;
     private long _steps;
 
     private PatternSearch(Instruction[] code, string text, Span<int> memory, long steps)
     {
-        (_code, _text, _steps) = (code, text, steps);
-        _now = new Paths(memory[..(3 * code.Length)]);
-        _next = new Paths(memory.Slice(3 * code.Length, 3 * code.Length));
-        _pending = memory[(6 * code.Length)..];
+        var size = code.Length;
+        (_code, _text, _steps) = (code, text, steps - (size / ClearedPerStep));
+        _visited = memory[..size];
+        _pending = memory.Slice(size, size);
+        _paths = MemoryMarshal.Cast<int, Path>(memory.Slice(2 * size, 2 * size));
+        _spare = MemoryMarshal.Cast<int, Path>(memory.Slice(4 * size, 2 * size));
+        _visited.Fill(-1);
     }
+
+    /// <param name="Address">The instruction that it has reached.</param>
+    /// <param name="Start">Where in the text it has started.</param>
+    private readonly record struct Path(int Address, int Start);
 
     /// <param name="isAnyEnough">Whether the search ends at the first match, and not at the preferred one.</param>
     /// <inheritdoc cref="ValuePattern.Find"/>
     public static Range? Run(PatternProgram program, string text, int from, bool isAnyEnough, ref long steps)
     {
-        var memory = ArrayPool<int>.Shared.Rent(7 * program.Instructions.Length);
+        var memory = ArrayPool<int>.Shared.Rent(6 * program.Instructions.Length);
         var search = new PatternSearch(program.Instructions, text, memory, steps);
         var match = search.Find(from, isAnyEnough);
         ArrayPool<int>.Shared.Return(memory);
@@ -42,14 +59,11 @@ internal ref struct PatternSearch
         var isAnchored = _code[0].Operation == Operation.StartOfText;
         while ((_steps -= 2) >= 0)
         {
-            if (match is null && (at == 0 || !isAnchored)) Follow(ref _now, 0, start: at, at);
-            if (_now.Count == 0) break;
+            if (match is null && (at == 0 || !isAnchored)) Follow(0, start: at, at);
+            else if (_count == 0) break;
             Rune.DecodeFromUtf16(_text.AsSpan(at), out var c, out var length);
             match = Advance(at, c, length) ?? match;
             if (length == 0 || (isAnyEnough && match is not null)) break;
-            var emptied = _now with { Count = 0 };
-            _now = _next;
-            _next = emptied;
             at += length;
         }
 
@@ -58,76 +72,55 @@ internal ref struct PatternSearch
 
     /// <summary>Takes the paths over one character. A path that has matched ends those that are less preferred.</summary>
     /// <param name="length">0 at the end of the text.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     private Range? Advance(int at, Rune c, int length)
     {
-        for (var i = 0; i < _now.Count; i++)
+        var waiting = _paths;
+        var count = _count;
+        _paths = _spare;
+        _spare = waiting;
+        _count = 0;
+        foreach (var (address, start) in waiting[..count])
         {
-            var (address, start) = (_now.Addresses[i], _now.Starts[i]);
             var (operation, value, set) = _code[address];
             if (operation == Operation.Match) return start..at;
-            _steps -= set?.Steps ?? 0;
-            if (length > 0 && (set?.Contains(c) ?? (operation == Operation.Character && value == c.Value)))
-                Follow(ref _next, address + 1, start, at + length);
+            _steps -= set?.Steps ?? 1;
+            if (length > 0 && (set?.Contains(c) ?? value == c.Value)) Follow(address + 1, start, at + length);
         }
 
         return null;
     }
 
     /// <summary>Adds the paths that lead from an instruction to the next character, the preferred ones first.</summary>
-    private void Follow(scoped ref Paths paths, int address, int start, int at)
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Follow(int address, int start, int at)
     {
-        var pending = 0;
-        while (true)
+        for (var pending = 0; ; _steps--)
         {
-            _steps--;
             var (operation, value, _) = _code[address];
-            if (!paths.TryAdd(address, start) || !Passes(operation, at))
+            var isNew = _visited[address] != at;
+            _visited[address] = at;
+            if (isNew && operation <= Operation.Match) _paths[_count++] = new Path(address, start);
+            if (isNew && operation > Operation.Match && (operation <= Operation.JumpOrNext || Holds(operation, at)))
             {
-                if (pending == 0) return;
-                address = _pending[--pending];
-                continue;
+                if (operation == Operation.NextOrJump) _pending[pending++] = value;
+                if (operation == Operation.JumpOrNext) _pending[pending++] = address + 1;
+                address = operation is Operation.Jump or Operation.JumpOrNext ? value : address + 1;
             }
-
-            if (operation == Operation.NextOrJump) _pending[pending++] = value;
-            if (operation == Operation.JumpOrNext) _pending[pending++] = address + 1;
-            address = operation is Operation.Jump or Operation.JumpOrNext ? value : address + 1;
+            else if (pending > 0) address = _pending[--pending];
+            else return;
         }
     }
 
-    /// <summary>Whether a path continues after an instruction without taking a character.</summary>
-    private readonly bool Passes(Operation operation, int at) => operation switch
+    private readonly bool Holds(Operation condition, int at) => condition switch
     {
-        Operation.Character or Operation.Set or Operation.Match => false,
         Operation.StartOfText => at == 0,
         Operation.EndOfText => at == _text.Length,
         Operation.StartOfLine => at == 0 || _text[at - 1] == '\n',
         Operation.EndOfLine => at == _text.Length || _text[at] == '\n',
         Operation.WordBoundary => IsWord(at - 1) != IsWord(at),
-        Operation.NoWordBoundary => IsWord(at - 1) == IsWord(at),
-        _ => true,
+        _ => IsWord(at - 1) == IsWord(at),
     };
 
     private readonly bool IsWord(int at) => at >= 0 && at < _text.Length && IsWordCharacter(_text[at]);
-
-    /// <summary>The instructions that paths have reached, in the order of preference, and where in the text each path has started. It is a
-    /// sparse set, so its memory may hold anything at first.</summary>
-    private ref struct Paths(Span<int> memory)
-    {
-        private readonly Span<int> _indexes = memory[..(memory.Length / 3)];
-
-        public Span<int> Addresses { get; } = memory.Slice(memory.Length / 3, memory.Length / 3);
-
-        public Span<int> Starts { get; } = memory[(2 * memory.Length / 3)..];
-
-        public int Count { get; set; }
-
-        public bool TryAdd(int address, int start)
-        {
-            var index = _indexes[address];
-            if ((uint)index < (uint)Count && Addresses[index] == address) return false;
-            (_indexes[address], Addresses[Count], Starts[Count]) = (Count, address, start);
-            Count++;
-            return true;
-        }
-    }
 }

@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Api.Patterns;
 /// <param name="isStored">They were accepted when they were written, so the limit for all together does not apply.</param>
 public sealed class PatternSet(bool isStored = false)
 {
+    private const string TooComplex =
+        "error parsing regexp: expression too large: the different regular expressions are too complex together";
+
     private readonly ConcurrentDictionary<string, ValuePattern> _patterns = new(StringComparer.Ordinal);
     private long _size;
 
@@ -15,9 +18,9 @@ public sealed class PatternSet(bool isStored = false)
     public string? Complaint(string text)
     {
         if (Find(text) is { } known) return known.Complaint;
+        if (Interlocked.Read(ref _size) > ValuePattern.MostSize) return TooComplex;
         var pattern = PatternCache.Get(text);
-        if (!isStored && pattern.Complaint is null && Interlocked.Add(ref _size, pattern.Size) > ValuePattern.MostSize)
-            return "error parsing regexp: expression too large: the different regular expressions are too complex together";
+        if (!isStored && Interlocked.Add(ref _size, pattern.Size) > ValuePattern.MostSize) return pattern.Complaint ?? TooComplex;
         return _patterns.GetOrAdd(text, pattern).Complaint;
     }
 

@@ -32,7 +32,7 @@ public sealed class ValuePattern
     /// <summary>Why the pattern cannot be used; null if it can.</summary>
     public string? Complaint { get; }
 
-    /// <summary>Its characters, plus its instructions with the repetitions written out. Each takes up to 100 ns and 50 bytes.</summary>
+    /// <summary>Its characters, plus its instructions with the repetitions written out. Each takes up to 1 µs and 50 bytes.</summary>
     internal long Size { get; }
 
     /// <summary>Whether the time for its <see cref="Size"/> has been spent.</summary>
@@ -42,7 +42,7 @@ public sealed class ValuePattern
         Complaint is null ? new PatternProgram(PatternParser.Parse(_text)) : throw new InvalidOperationException(Complaint);
 
     /// <summary>Whether the pattern matches anywhere in the text.</summary>
-    /// <param name="steps">Those that are left, of about 6 ns each. If they become negative, the search was given up.</param>
+    /// <param name="steps">Those that are left, of about 10 ns each. If they become negative, the search was given up.</param>
     /// <exception cref="InvalidOperationException">There is a <see cref="Complaint"/>.</exception>
     public bool Matches(string text, ref long steps) => PatternSearch.Run(Program, text, 0, isAnyEnough: true, ref steps) is not null;
 

@@ -10,7 +10,7 @@ namespace MiniKube.Machinery.Api.Schema;
 internal static class ValueChecks
 {
     private const int CharactersPerStep = 32;
-    private const int SearchStepsPerStep = 16;
+    private const int SearchStepsPerStep = 10;
 
     /// <summary>For a value that is written as JSON to be compared, as numbers are.</summary>
     private const int StepsToWrite = 5;

@@ -47,7 +47,7 @@ public sealed class HostileExpressionTests
     [Fact]
     public void A_pattern_from_an_object_is_paid_for_before_it_is_prepared()
     {
-        var pattern = string.Concat(Enumerable.Repeat("b{1000}", 100));
+        var pattern = string.Concat(Enumerable.Repeat("b{1000}", 15));
         var outcome = Compile("['1', '2', '3'].exists(n, 'a'.matches(self + n))").Evaluate([pattern]);
         Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
     }

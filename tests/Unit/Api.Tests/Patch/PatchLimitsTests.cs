@@ -39,7 +39,7 @@ public class PatchLimitsTests
     public void Removals_from_a_large_object_are_limited()
     {
         var members = string.Join(',', Enumerable.Range(0, 20_000).Select(i => $"\"{i}\":0"));
-        var removals = Enumerable.Range(17_000, 3000).Reverse().Select(i => $$"""{"op":"remove","path":"/{{i}}"}""");
+        var removals = Enumerable.Range(19_000, 1000).Reverse().Select(i => $$"""{"op":"remove","path":"/{{i}}"}""");
         Refused(422, "removes too many members", $"{{{members}}}", $"[{string.Join(',', removals)}]");
     }
 

@@ -24,6 +24,7 @@ public sealed class ValuePatternTests
     [InlineData(".(?s).", "\na\n", "a\n")]
     [InlineData("(?i:ä[^b])c", "ÄBc ÄaC Äac", "Äac")]
     [InlineData("(?i)a(?-i)b", "AB Ab", "Ab")]
+    [InlineData(@"(?i)\P{Ll}|[[:^upper:]]", "aA1", "1")]
     [InlineData("(?U)a+b+?", "aabb", "aabb")]
     [InlineData("(?U)a+", "aa", "a")]
     [InlineData(@"\Qa.\E+", "ab a..", "a..")]

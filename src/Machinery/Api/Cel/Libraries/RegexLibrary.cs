@@ -7,8 +7,8 @@ namespace MiniKube.Machinery.Api.Cel.Libraries;
 /// <summary><c>matches</c>, <c>find</c> and <c>findAll</c>.</summary>
 internal static class RegexLibrary
 {
-    private const long WorkPerStep = 2;
-    private const long WorkPerSize = 2 * CelLimits.WorkPerCost;
+    private const long WorkPerStep = 3;
+    private const long WorkPerSize = 16 * CelLimits.WorkPerCost;
 
     public static IEnumerable<CelOverload> All =>
     [
