@@ -29,6 +29,16 @@ public sealed class StaticPodTests
     }
 
     [Fact]
+    public void Mirrors_that_users_have_made_up_take_few_requests()
+    {
+        static Pod Named(string name, long? grace = null) =>
+            new() { Metadata = new() { Namespace = "a", Name = name, DeletionGracePeriodSeconds = grace } };
+        Pod[] mirrors = [.. Enumerable.Range(0, 100).Select(i => Named($"{i}", grace: i < 50 ? 0 : null)), Named("static")];
+        Assert.Equal([("static", "static"), ("new", null), .. Enumerable.Range(50, 10).Select(i => ((string?)null, (string?)$"{i}"))],
+            MirrorPods.Pair([Named("static"), Named("new")], mirrors).Select(p => (p.Pod?.Name, p.Mirror?.Name)));
+    }
+
+    [Fact]
     public void A_mirror_names_what_it_mirrors_and_belongs_to_the_node()
     {
         var pod = StaticManifest.Parse(Manifest, "node-1");

@@ -10,6 +10,7 @@ namespace MiniKube.Node.Kubelet.StaticPods;
 public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManager pods, KubeClient client, Func<KubeNode?> node,
     TimeProvider time, ILogger log)
 {
+    private const int OrphansAtOnce = 10;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
     private readonly ResourceClient<Pod> _client = client.Resource<Pod>();
@@ -24,11 +25,22 @@ public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManag
             Pod[] wanted = [.. manifests.Select(pod => known.FirstOrDefault(p => p.Uid == pod.Uid) ?? pod)];
             object?[] state = [manifests, .. mirrors, .. wanted.Select(p => p.Status)];
             if (state.SequenceEqual(shown, ReferenceEqualityComparer.Instance)) continue;
-            var results = await Task.WhenAll(wanted.Concat(mirrors).Select(p => p.Key).Distinct().Select(key => TryAsync(key,
-                ShowAsync(wanted.FirstOrDefault(p => p.Key == key), mirrors.FirstOrDefault(p => p.Key == key), owner, cancellationToken))));
+            var results = await Task.WhenAll(Pair(wanted, mirrors)
+                .Select(p => TryAsync((p.Pod ?? p.Mirror)!.Key, ShowAsync(p.Pod, p.Mirror, owner, cancellationToken))));
             if (results.Contains(false)) await Task.Delay(RetryPause, time, cancellationToken);
             else shown = state;
         }
+    }
+
+    /// <summary>The static pods with their mirrors, and a few mirrors that have no static pod. Users can create any number of those. A
+    /// mirror that only waits for its finalizers needs no request.</summary>
+    public static IEnumerable<(Pod? Pod, Pod? Mirror)> Pair(IReadOnlyList<Pod> wanted, IReadOnlyList<Pod> mirrors)
+    {
+        static bool IsDeleted(Pod? mirror) => mirror?.Metadata?.DeletionGracePeriodSeconds == 0;
+        foreach (var pod in wanted.DistinctBy(p => p.Key))
+            if (mirrors.FirstOrDefault(m => m.Key == pod.Key) is var mirror && !IsDeleted(mirror)) yield return (pod, mirror);
+        foreach (var orphan in mirrors.Where(m => !IsDeleted(m) && wanted.All(p => p.Key != m.Key)).Take(OrphansAtOnce))
+            yield return (null, orphan);
     }
 
     /// <summary>Takes one step. The watch reports its result, which leads to the next one.</summary>
