@@ -9,22 +9,31 @@ public static class NodeSandboxes
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
-    /// <summary>Stops and removes every sandbox. What the runtime fails to remove is left behind.</summary>
+    /// <summary>A hundred at once would share the CPUs until all of them time out.</summary>
+    private const int AtOnce = 4;
+
+    /// <summary>Stops and removes every sandbox. What the runtime fails to remove is left behind, and all the rest if it hangs.</summary>
     /// <returns>How many were removed.</returns>
     public static async Task<int> RemoveAllAsync(string socket, CancellationToken cancellationToken)
     {
         using var channel = GrpcChannels.Open("unix://" + socket);
         var runtime = new RuntimeService.RuntimeServiceClient(channel);
+        var removed = 0;
         try
         {
             var sandboxes = await runtime.ListPodSandboxAsync(new ListPodSandboxRequest(), Options(cancellationToken));
-            var removed = await Task.WhenAll(sandboxes.Items.Select(s => RemoveAsync(runtime, s.Id, cancellationToken)));
-            return removed.Count(done => done);
+            var few = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+            await Parallel.ForEachAsync(sandboxes.Items, few, async (sandbox, _) =>
+            {
+                if (await RemoveAsync(runtime, sandbox.Id, cancellationToken)) Interlocked.Increment(ref removed);
+            });
         }
         catch (RpcException)
         {
-            return 0;
+            // The runtime does not respond.
         }
+
+        return removed;
     }
 
     private static async Task<bool> RemoveAsync(RuntimeService.RuntimeServiceClient runtime, string id, CancellationToken cancellationToken)
@@ -35,7 +44,7 @@ public static class NodeSandboxes
             await runtime.RemovePodSandboxAsync(new RemovePodSandboxRequest { PodSandboxId = id }, Options(cancellationToken));
             return true;
         }
-        catch (RpcException)
+        catch (RpcException e) when (e.StatusCode != StatusCode.DeadlineExceeded)
         {
             return false;
         }
