@@ -54,7 +54,7 @@ internal static class LargeClusterBenchmark
             RedirectStandardError = true,
             RedirectStandardOutput = true,
         };
-        foreach (var (name, value) in RuntimeSettings.Agent) start.Environment[name] = value;
+        foreach (var (name, value) in RuntimeSettings.Server) start.Environment[name] = value;
         var process = Process.Start(start)!;
         process.OutputDataReceived += (_, _) => { };
         process.ErrorDataReceived += (_, line) =>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Tls;
@@ -30,7 +31,7 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
     /// <summary>Null if the node has not reported an address yet.</summary>
     public static Uri? AddressOf(Node node)
     {
-        if (!IPAddress.TryParse(node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP")?.Address, out var ip)) return null;
+        if (!IPAddress.TryParse(node.InternalIPs.FirstOrDefault(), out var ip)) return null;
         var port = node.Status?.DaemonEndpoints?.KubeletEndpoint?.Port is > 0 and var p ? p : DefaultPort;
         var kubelet = new IPEndPoint(ip, Math.Min(port, IPEndPoint.MaxPort));
         return Uri.TryCreate($"https://{kubelet}", UriKind.Absolute, out var uri) ? uri : null;

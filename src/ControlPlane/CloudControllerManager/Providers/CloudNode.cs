@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Providers;
@@ -9,7 +10,7 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Providers;
 public sealed record CloudNode(string Name, string ProviderId, string Address)
 {
     public static CloudNode Of(Node node) => new(node.Name, node.Spec?.ProviderID ?? "",
-        node.Status?.Addresses?.FirstOrDefault(a => a.Type == "InternalIP")?.Address ?? "");
+        node.InternalIPs.FirstOrDefault() ?? "");
 }
 
 public enum InstanceState

@@ -6,8 +6,8 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// measurements behind them.</summary>
 public static class RuntimeSettings
 {
-    /// <summary>For the store and the API servers. Methods that are called often are compiled again, with all
-    /// optimizations, most of them in the first minute.</summary>
+    /// <summary>For the processes whose work grows with the cluster: store, API server, scheduler and controller manager. Methods that are
+    /// called often are compiled again, with all optimizations, most of them in the first minute.</summary>
     public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20, recompiles: true);
 
     /// <summary>For all other processes. They run their precompiled code, and no calls are counted.</summary>
