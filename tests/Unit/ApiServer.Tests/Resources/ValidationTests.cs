@@ -42,7 +42,7 @@ public sealed class ValidationTests
         string errors = await Strategies.UpdateErrorsAsync(context, new ApiObject(MergePatch.Apply((JsonObject)old.DeepClone(), patch)),
             new ApiObject(old));
 
-        Assert.Equal(scenario.Expected, errors);
+        Assert.Equal(scenario.Expected, errors.TrimEnd()); // a diff ends with a line break
     }
 
     [Theory]
