@@ -10,6 +10,8 @@ public sealed class PatternSet(bool isStored = false)
     private const string TooComplex =
         "error parsing regexp: expression too large: the different regular expressions are too complex together";
 
+    public bool IsStored => isStored;
+
     private readonly ConcurrentDictionary<string, ValuePattern> _patterns = new(StringComparer.Ordinal);
     private long _size;
 

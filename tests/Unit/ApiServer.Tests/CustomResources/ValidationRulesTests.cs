@@ -68,6 +68,18 @@ public sealed class ValidationRulesTests
     public void A_constant_rule_has_a_cost() => Assert.Contains("running out of cost budget",
         Assert.Single(CheckList("true", rules: 100, elements: 40_000)).Detail, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("""{"rule":"self > 0","optionalOldSelf":true}""", "failed rule: self > 0")]
+    [InlineData("""{"rule":"self.noSuchFunction()"}""", "rule compile error")]
+    public void A_stored_rule_that_would_be_refused_today_is_not_ignored(string rule, string expected)
+    {
+        var schema = JsonElement.Parse($$"""{"type":"object","properties":{"n":{"type":"integer","x-kubernetes-validations":[{{rule}}]} } }""");
+        List<FieldError> errors = [];
+        RuleTree? tree = RuleTree.Build(OpenApiSchemaReader.ReadKind(schema, new ApiKindAttribute("", "v1", "Any"), ""), FieldPath.Root, errors);
+        Assert.NotEmpty(errors);
+        Assert.Contains(expected, Assert.Single(RuleEvaluation.Check(tree!, new JsonObject { ["n"] = -1 }, null)).Detail, StringComparison.Ordinal);
+    }
+
     private static IReadOnlyList<FieldError> CheckList(string rule, int rules, int elements)
     {
         string all = string.Join(',', Enumerable.Repeat($$"""{"rule":"{{rule}}"}""", rules));

@@ -26,7 +26,7 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
     private readonly CelEnvironment _plain = CelEnvironment.Kubernetes.With(new CelVariable("self", self));
 
     /// <param name="cardinality">How many such values an object can have.</param>
-    /// <returns>Null if there are errors.</returns>
+    /// <returns>Null if there are errors, unless the rule is stored: a newer check must not switch it off.</returns>
     public CompiledRule? Compile(ValidationRule rule, double cardinality, FieldPath path, List<FieldError> errors)
     {
         int before = errors.Count;
@@ -49,7 +49,9 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
             errors.Add(FieldError.Invalid(path.Child("optionalOldSelf"), isOptional, "may not be set if oldSelf is not used in rule"));
         if (program is not null)
             CheckCost("estimated rule cost", program, cardinality, path.Child("rule"), errors);
-        return errors.Count == before ? new CompiledRule(rule, program!, message, environment != _plain) : null;
+        if (errors.Count > before && !patterns.IsStored)
+            return null;
+        return program is null ? Broken(rule, compilation) : new CompiledRule(rule, program, message, environment != _plain);
     }
 
     public static string TooExpensive(string name, double cost, double limit)
@@ -58,6 +60,10 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
         string text = factor > 100 ? "more than 100x" : factor.ToString(factor < 1.5 ? "F6" : "F1", CultureInfo.InvariantCulture) + "x";
         return $"{name} exceeds budget by factor of {text} (try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
     }
+
+    /// <summary>A stored rule that does not compile any more refuses every value, as in Kubernetes.</summary>
+    private CompiledRule Broken(ValidationRule rule, CelCompilation compilation) => new(
+        rule with { Message = $"rule compile error: {compilation.Message}" }, _plain.Compile("false", patterns).Program!, null, false);
 
     private static void CheckTexts(ValidationRule rule, FieldPath path, List<FieldError> errors)
     {

@@ -20,8 +20,8 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
 
     /// <returns>Null if there are no rules.</returns>
     /// <param name="path">Of the schema in its definition.</param>
-    /// <param name="errors">Receives what is wrong with the rules, which are then left out.</param>
-    /// <param name="patterns">Those of the whole definition.</param>
+    /// <param name="errors">Receives what is wrong with the rules.</param>
+    /// <param name="patterns">Those of the whole definition that is being written; null for a stored one.</param>
     public static RuleTree? Build(SchemaNode schema, FieldPath path, List<FieldError> errors, PatternSet? patterns = null)
     {
         double total = 0;
