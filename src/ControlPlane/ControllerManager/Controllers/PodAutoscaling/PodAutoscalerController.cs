@@ -79,7 +79,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         var current = scale.Spec?.Replicas ?? 0;
         _histories.TryAdd(key, ScalingHistory.Start(current, Now));
-        var status = (round.Status with { CurrentReplicas = current }).With(AutoscalerStatus.AbleToScale, true,
+        var status = (round.Status with { CurrentReplicas = current == 0 ? null : current }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
         var min = round.Spec.MinReplicas ?? 1;
         if (current == 0 && min > 0)
