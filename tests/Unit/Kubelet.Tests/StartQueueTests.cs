@@ -38,7 +38,14 @@ public sealed class StartQueueTests
     public void Containers_and_other_namespaces_do_not_wait()
     {
         Assert.True(_queue.ContainerAsync(Pod, () => Task.CompletedTask, default).IsCompletedSuccessfully);
-        Assert.True(Quick(Pod with { Metadata = Pod.Metadata! with { Namespace = "other" } }).IsCompletedSuccessfully);
+        Assert.True(Quick(In("other")).IsCompletedSuccessfully);
+    }
+
+    [Fact]
+    public void Many_namespaces_share_the_turns_of_the_node()
+    {
+        foreach (var name in (string[])["a", "b", "c", "d"]) _ = _queue.SandboxAsync(In(name), () => _slow.Task, default);
+        Assert.False(Quick(In("e")).IsCompleted);
     }
 
     [Fact]
@@ -49,6 +56,8 @@ public sealed class StartQueueTests
         await deleted.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => next);
     }
+
+    private static Pod In(string name) => Pod with { Metadata = Pod.Metadata! with { Namespace = name } };
 
     private Task<string> Quick(Pod pod) => _queue.SandboxAsync(pod, () => Task.FromResult("quick"), default);
 }
