@@ -12,20 +12,24 @@ public static class NodeSandboxes
     /// <summary>A hundred at once would share the CPUs until all of them time out.</summary>
     private const int AtOnce = 4;
 
-    /// <summary>Stops and removes every sandbox. What the runtime fails to remove is left behind, and all the rest if it hangs.</summary>
+    /// <summary>Stops and removes every sandbox. What the runtime fails to remove is left behind. After several timeouts the runtime
+    /// counts as hung, and the remaining sandboxes are skipped.</summary>
     /// <returns>How many were removed.</returns>
     public static async Task<int> RemoveAllAsync(string socket, CancellationToken cancellationToken)
     {
         using var channel = GrpcChannels.Open("unix://" + socket);
         var runtime = new RuntimeService.RuntimeServiceClient(channel);
-        var removed = 0;
+        var (removed, timeouts) = (0, 0);
         try
         {
             var sandboxes = await runtime.ListPodSandboxAsync(new ListPodSandboxRequest(), Options(cancellationToken));
             var few = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(sandboxes.Items, few, async (sandbox, _) =>
             {
-                if (await RemoveAsync(runtime, sandbox.Id, cancellationToken)) Interlocked.Increment(ref removed);
+                if (Volatile.Read(ref timeouts) >= AtOnce) return;
+                var result = await RemoveAsync(runtime, sandbox.Id, cancellationToken);
+                if (result == StatusCode.OK) Interlocked.Increment(ref removed);
+                else if (result == StatusCode.DeadlineExceeded) Interlocked.Increment(ref timeouts);
             });
         }
         catch (RpcException)
@@ -36,17 +40,18 @@ public static class NodeSandboxes
         return removed;
     }
 
-    private static async Task<bool> RemoveAsync(RuntimeService.RuntimeServiceClient runtime, string id, CancellationToken cancellationToken)
+    private static async Task<StatusCode> RemoveAsync(
+        RuntimeService.RuntimeServiceClient runtime, string id, CancellationToken cancellationToken)
     {
         try
         {
             await runtime.StopPodSandboxAsync(new StopPodSandboxRequest { PodSandboxId = id }, Options(cancellationToken));
             await runtime.RemovePodSandboxAsync(new RemovePodSandboxRequest { PodSandboxId = id }, Options(cancellationToken));
-            return true;
+            return StatusCode.OK;
         }
-        catch (RpcException e) when (e.StatusCode != StatusCode.DeadlineExceeded)
+        catch (RpcException e)
         {
-            return false;
+            return e.StatusCode;
         }
     }
 
