@@ -12,7 +12,7 @@ public sealed class FlowRemoval(ICommandRunner commands, TimeProvider time, ILog
     private readonly WorkQueue<string> _addresses = new(time);
     private readonly WorkQueue<string> _nodePorts = new(time);
 
-    /// <summary>What is waiting already is not added again.</summary>
+    /// <summary>Deletions that are already queued are not added again.</summary>
     public void Add(IEnumerable<IReadOnlyList<string>> deletions)
     {
         foreach (var arguments in deletions)

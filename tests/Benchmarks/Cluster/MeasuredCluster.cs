@@ -17,7 +17,8 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
     /// <summary>The shims of the nodes' runtimes, and the first process of each container.</summary>
     public IReadOnlyList<int> PodProcesses()
     {
-        var all = Directory.GetDirectories("/proc").Select(d => int.TryParse(Path.GetFileName(d), out var pid) ? ProcessStat.Read(pid) : null)
+        var all = Directory.GetDirectories("/proc")
+            .Select(d => int.TryParse(Path.GetFileName(d), out var pid) ? ProcessStat.Read(pid) : null)
             .OfType<ProcessStat>().ToList();
         var shims = all.Select(p => p.Pid).Where(IsShim).ToHashSet();
         return [.. shims, .. all.Where(p => shims.Contains(p.ParentPid)).Select(p => p.Pid)];
@@ -88,7 +89,8 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
         try
         {
             var command = File.ReadAllText($"/proc/{pid}/cmdline");
-            return command.Contains("containerd-shim", StringComparison.Ordinal) && command.Contains(options.State, StringComparison.Ordinal);
+            return command.Contains("containerd-shim", StringComparison.Ordinal)
+                && command.Contains(options.State, StringComparison.Ordinal);
         }
         catch (IOException)
         {

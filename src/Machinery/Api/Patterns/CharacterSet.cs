@@ -29,7 +29,7 @@ internal sealed class CharacterSet
         Steps = (1 + (BitOperations.Log2((uint)_ranges.Length) / 2) + (categories == 0 ? 0 : 1)) * (ignoresCase ? 4 : 1);
     }
 
-    /// <summary>What <see cref="Contains"/> takes.</summary>
+    /// <summary>The cost of <see cref="Contains"/>, in steps.</summary>
     public int Steps { get; }
 
     /// <summary>The bits of a category such as <c>Lu</c> or <c>L</c>; 0 if the name is not known.</summary>

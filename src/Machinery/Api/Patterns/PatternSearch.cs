@@ -39,13 +39,13 @@ internal ref struct PatternSearch
     /// <param name="Start">Where in the text it has started.</param>
     private readonly record struct Path(int Address, int Start);
 
-    /// <param name="isAnyEnough">Whether the search ends at the first match, and not at the preferred one.</param>
+    /// <param name="stopAtFirstMatch">Whether the search ends at the first match, and not at the preferred one.</param>
     /// <inheritdoc cref="ValuePattern.Find"/>
-    public static Range? Run(PatternProgram program, string text, int from, bool isAnyEnough, ref long steps)
+    public static Range? Run(PatternProgram program, string text, int from, bool stopAtFirstMatch, ref long steps)
     {
         var memory = ArrayPool<int>.Shared.Rent(6 * program.Instructions.Length);
         var search = new PatternSearch(program.Instructions, text, memory, steps);
-        var match = search.Find(from, isAnyEnough);
+        var match = search.Find(from, stopAtFirstMatch);
         ArrayPool<int>.Shared.Return(memory);
         steps = search._steps;
         return steps < 0 ? null : match;
@@ -53,7 +53,7 @@ internal ref struct PatternSearch
 
     public static bool IsWordCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c == '_';
 
-    private Range? Find(int at, bool isAnyEnough)
+    private Range? Find(int at, bool stopAtFirstMatch)
     {
         Range? match = null;
         var isAnchored = _code[0].Operation == Operation.StartOfText;
@@ -63,7 +63,7 @@ internal ref struct PatternSearch
             else if (_count == 0) break;
             Rune.DecodeFromUtf16(_text.AsSpan(at), out var c, out var length);
             match = Advance(at, c, length) ?? match;
-            if (length == 0 || (isAnyEnough && match is not null)) break;
+            if (length == 0 || (stopAtFirstMatch && match is not null)) break;
             at += length;
         }
 

@@ -44,11 +44,11 @@ public sealed class ValuePattern
     /// <summary>Whether the pattern matches anywhere in the text.</summary>
     /// <param name="steps">Those that are left, of about 10 ns each. If they become negative, the search was given up.</param>
     /// <exception cref="InvalidOperationException">There is a <see cref="Complaint"/>.</exception>
-    public bool Matches(string text, ref long steps) => PatternSearch.Run(Program, text, 0, isAnyEnough: true, ref steps) is not null;
+    public bool Matches(string text, ref long steps) => PatternSearch.Run(Program, text, 0, stopAtFirstMatch: true, ref steps) is not null;
 
     /// <summary>The first match that starts at <paramref name="from"/> or later; null if there is none.</summary>
     /// <inheritdoc cref="Matches"/>
-    public Range? Find(string text, int from, ref long steps) => PatternSearch.Run(Program, text, from, isAnyEnough: false, ref steps);
+    public Range? Find(string text, int from, ref long steps) => PatternSearch.Run(Program, text, from, stopAtFirstMatch: false, ref steps);
 
     public override string ToString() => _text;
 }

@@ -12,7 +12,7 @@ public sealed class NftRules(string clusterCidr)
     private const string MasqueradeBit = "0x4000";
     private const string Masquerade = $"meta mark set meta mark | {MasqueradeBit}";
 
-    /// <summary>Is its offset. A key cannot contain a plain number.</summary>
+    /// <summary>A key cannot contain a plain number. This expression is always 0, so with an offset it stands for that number.</summary>
     private const string Constant = "numgen random mod 1";
 
     private readonly IpFamily _family = IpFamily.Of(clusterCidr)!;

@@ -12,7 +12,7 @@ public static class KernelSettings
     {
         yield return ("net/ipv4/ip_forward", "1", "the node routes for its pods");
         yield return ("net/ipv4/conf/all/route_localnet", options.UsesNftables ? "0" : "1", "node ports answer on 127.0.0.1 with iptables");
-        yield return ("net/ipv4/conf/default/rp_filter", "1", "pods cannot send with the addresses of others");
+        yield return ("net/ipv4/conf/default/rp_filter", "1", "packets with a forged sender are dropped early");
         yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
         if (options.Families.Contains(IpFamily.V6)) yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
     }
