@@ -34,8 +34,8 @@ internal static class IdleMeasurement
         var largest = idle.Readings.MaxBy(p => p.Value.ResidentMegabytes);
         return
         [
-            new Finding($"idle after {after}, {idle.Readings.Count} processes and pods", idle.Percent.Values.Sum(), ProcessorLimit, "% of one core",
-                string.Create(CultureInfo.InvariantCulture, $"in the first minute {settling.Percent.Values.Sum():0.0}")),
+            new Finding($"idle after {after}, {idle.Readings.Count} processes and pods", idle.Percent.Values.Sum(), ProcessorLimit,
+                "% of one core", string.Create(CultureInfo.InvariantCulture, $"in the first minute {settling.Percent.Values.Sum():0.0}")),
             new Finding($"idle after {after}, memory of the largest process", largest.Value.ResidentMegabytes, MemoryLimit, "MB",
                 string.Create(CultureInfo.InvariantCulture,
                     $"{largest.Key}; {idle.Readings.Values.Sum(r => r.ResidentMegabytes):0} MB in all, {idle.Readings.Values.Sum(r => r.AnonymousMegabytes):0} anonymous")),

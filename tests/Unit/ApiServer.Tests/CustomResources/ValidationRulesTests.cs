@@ -73,11 +73,12 @@ public sealed class ValidationRulesTests
     [InlineData("""{"rule":"self.noSuchFunction()"}""", "rule compile error")]
     public void A_stored_rule_that_would_be_refused_today_is_not_ignored(string rule, string expected)
     {
-        var schema = JsonElement.Parse($$"""{"type":"object","properties":{"n":{"type":"integer","x-kubernetes-validations":[{{rule}}]} } }""");
+        string schema = $$"""{"type":"object","properties":{"n":{"type":"integer","x-kubernetes-validations":[{{rule}}]} } }""";
         List<FieldError> errors = [];
-        RuleTree? tree = RuleTree.Build(OpenApiSchemaReader.ReadKind(schema, new ApiKindAttribute("", "v1", "Any"), ""), FieldPath.Root, errors);
+        RuleTree tree = Build(schema, errors);
         Assert.NotEmpty(errors);
-        Assert.Contains(expected, Assert.Single(RuleEvaluation.Check(tree!, new JsonObject { ["n"] = -1 }, null)).Detail, StringComparison.Ordinal);
+        FieldError refusal = Assert.Single(RuleEvaluation.Check(tree, new JsonObject { ["n"] = -1 }, null));
+        Assert.Contains(expected, refusal.Detail, StringComparison.Ordinal);
     }
 
     private static IReadOnlyList<FieldError> CheckList(string rule, int rules, int elements)
@@ -95,9 +96,11 @@ public sealed class ValidationRulesTests
     private static RuleTree Build(string schema)
     {
         List<FieldError> errors = [];
-        RuleTree? tree = RuleTree.Build(OpenApiSchemaReader.ReadKind(JsonElement.Parse(schema), new ApiKindAttribute("", "v1", "Any"), ""),
-            FieldPath.Root, errors);
+        RuleTree tree = Build(schema, errors);
         Assert.Empty(errors);
-        return tree!;
+        return tree;
     }
+
+    private static RuleTree Build(string schema, List<FieldError> errors) => RuleTree.Build(
+        OpenApiSchemaReader.ReadKind(JsonElement.Parse(schema), new ApiKindAttribute("", "v1", "Any"), ""), FieldPath.Root, errors)!;
 }
