@@ -15,7 +15,8 @@ public sealed class LargeServiceTests
 
     [Fact]
     public void Session_affinity_takes_one_set_that_starts_small() => Assert.Equal(
-        "add set ip kube-proxy affinity-default/web/10800 { typeof ip saddr . numgen random mod 1; flags dynamic,timeout; timeout 10800s; }",
+        "add set ip kube-proxy affinity-default/web/10800 "
+            + "{ typeof ip saddr . numgen random mod 1; flags dynamic,timeout; timeout 10800s; }",
         Assert.Single(Sticky("10.244.1.2", "10.244.1.3"), line => line.Contains("dynamic", StringComparison.Ordinal)));
 
     [Fact]

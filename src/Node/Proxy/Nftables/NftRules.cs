@@ -12,7 +12,7 @@ public sealed class NftRules(string clusterCidr)
     private const string MasqueradeBit = "0x4000";
     private const string Masquerade = $"meta mark set meta mark | {MasqueradeBit}";
 
-    /// <summary>Is its offset. A key cannot contain a plain number.</summary>
+    /// <summary>The key of a set cannot contain a plain number. This expression always yields its <c>offset</c>.</summary>
     private const string Constant = "numgen random mod 1";
 
     private readonly IpFamily _family = IpFamily.Of(clusterCidr)!;
