@@ -100,6 +100,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         AggregatedApi now = location.Problem is { } problem ? api with { Availability = problem }
             : before is null || moved || all ? await _check.RunAsync(api, readsOpenApi: before is null || moved, cancellationToken)
             : api;
+        if (now.Availability.Reason != api.Availability.Reason)
+            ApiLog.AvailabilityChanged(log, api.Name, now.Availability.Reason, now.Availability.Message);
         return now == before ? before : now;
     }
 

@@ -46,4 +46,7 @@ internal static partial class ApiLog
 
     [LoggerMessage(114, LogLevel.Information, "refused {Count} more requests with invalid credentials")]
     public static partial void UnauthenticatedOmitted(ILogger log, long count);
+
+    [LoggerMessage(115, LogLevel.Information, "APIService {Name}: {Reason}: {Message}")]
+    public static partial void AvailabilityChanged(ILogger log, string name, string reason, string message);
 }
