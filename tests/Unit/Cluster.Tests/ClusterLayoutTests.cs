@@ -80,7 +80,7 @@ public sealed class ClusterLayoutTests
     {
         var config = LoadBalancerProcess.Config(new ClusterSpec());
         Assert.Contains("timeout connect 4s", config, StringComparison.Ordinal);
-        Assert.Contains("check-ssl verify none inter 6s", config, StringComparison.Ordinal);
+        Assert.Contains("check-ssl verify none inter 4s", config, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -1,15 +1,14 @@
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>A shorter Lease than the default of Kubernetes, so that a killed leader is replaced within 15 seconds. It is renewed less
-/// often, because renewals are most of the work of an idle cluster.</summary>
+/// <summary>Shorter times than the defaults of Kubernetes, so that a killed leader is replaced within 15 seconds.</summary>
 public static class LeaderElection
 {
     public static IReadOnlyList<string> Flags(string identity) =>
     [
         "--leader-elect=true",
         $"--leader-elect-identity={identity}",
-        "--leader-elect-lease-duration=12s",
-        "--leader-elect-renew-deadline=8s",
-        "--leader-elect-retry-period=3s",
+        "--leader-elect-lease-duration=10s",
+        "--leader-elect-renew-deadline=6s",
+        "--leader-elect-retry-period=2s",
     ];
 }

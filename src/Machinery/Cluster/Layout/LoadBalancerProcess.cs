@@ -56,7 +56,7 @@ public static class LoadBalancerProcess
               option httpchk
               http-check send meth GET uri "/readyz?exclude=etcd&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
               http-check expect status 200
-              default-server check check-ssl verify none inter 6s fastinter 500ms downinter 500ms fall 2 rise 1 observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
+              default-server check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1 observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
 
             """);
         for (var n = 1; n <= spec.ApiServers; n++)
