@@ -5,8 +5,8 @@ using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy;
 
-/// <summary>Carries out a <see cref="ConntrackPlan"/> in the background. One Service can have 1,000 node ports, and to forget their flows
-/// takes many seconds. Neither the rules nor the flows to removed endpoints wait for that.</summary>
+/// <summary>Applies a <see cref="ConntrackPlan"/> in the background. Deleting the conntrack entries of 1,000 node ports takes many seconds,
+/// and must not delay rule updates or the deletion of entries for removed endpoints.</summary>
 public sealed class FlowRemoval(ICommandRunner commands, TimeProvider time, ILogger log)
 {
     private readonly WorkQueue<string> _addresses = new(time);

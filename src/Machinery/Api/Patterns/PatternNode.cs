@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Api.Patterns;
 /// <param name="Repetitions">The most that a part of it has, with those of groups within groups multiplied.</param>
 internal abstract record PatternNode(long Size, int Repetitions = 1);
 
-/// <summary>Matches one character, or a place between two.</summary>
+/// <summary>Matches a single character, or a zero-width assertion such as <c>^</c>.</summary>
 internal sealed record AtomNode(Instruction Instruction) : PatternNode(1);
 
 internal sealed record SequenceNode(List<PatternNode> Parts)

@@ -11,7 +11,7 @@ internal enum Operation
     /// <summary>Continues with the next instruction and, less preferred, at the target.</summary>
     NextOrJump,
 
-    /// <summary>Continues at the target and, less preferred, with the next instruction.</summary>
+    /// <summary>Tries the target first, and then the next instruction.</summary>
     JumpOrNext,
     StartOfText,
     EndOfText,

@@ -14,7 +14,7 @@ internal ref struct PatternSearch
     private readonly Instruction[] _code;
     private readonly string _text;
 
-    /// <summary>For each instruction, the last place in the text at which a path has reached it.</summary>
+    /// <summary>The position in the text at which each instruction was last visited.</summary>
     private readonly Span<int> _visited;
     private readonly Span<int> _pending;
 

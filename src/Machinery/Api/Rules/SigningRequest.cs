@@ -63,7 +63,7 @@ public sealed class SigningRequest
         }
     }
 
-    /// <summary>.NET verifies all signatures but those of Ed25519.</summary>
+    /// <summary>Loads the request and verifies its signature. .NET does not support Ed25519, so that is verified separately.</summary>
     private static CertificateRequest Load(byte[] der)
     {
         AsnReader parts = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();

@@ -10,7 +10,7 @@ public static class RuntimeSettings
     /// called often are compiled again, with all optimizations, most of them in the first minute.</summary>
     public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20, recompiles: true);
 
-    /// <summary>For all other processes. They run their precompiled code, and no calls are counted.</summary>
+    /// <summary>For all other processes. Tiered compilation is disabled, so they keep running their precompiled code.</summary>
     public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20, recompiles: false);
 
     /// <param name="newObjects">Bytes allocated between two collections. The default is the size of the last-level cache.</param>

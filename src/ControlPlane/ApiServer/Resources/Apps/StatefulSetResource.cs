@@ -84,7 +84,7 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
         errors.Required(volume.Child("name"));
     }
 
-    /// <summary>All but the claim templates, which an update cannot change.</summary>
+    /// <summary>Validates the spec, except for the claim templates, which are immutable.</summary>
     private static void CheckSpec(StatefulSet obj, FieldErrors errors)
     {
         if (obj.Spec is not { } spec)

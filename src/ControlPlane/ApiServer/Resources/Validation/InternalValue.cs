@@ -11,12 +11,12 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 /// </summary>
 public static class InternalValue
 {
-    /// <summary>With all its members, a value can be thirty times as large.</summary>
+    /// <summary>The largest value that is converted. Adding its unset fields can make it thirty times as large.</summary>
     private const int LargestBytes = 64 * 1024;
 
     private static readonly JsonSerializerOptions Indented = new(ApiJson.Options) { WriteIndented = true, IndentSize = 1, NewLine = "\n" };
 
-    /// <summary>A large value stays as it is.</summary>
+    /// <summary>Converts a record to its internal form. Values larger than <see cref="LargestBytes"/> are not converted.</summary>
     public static JsonNode? Of<T>(T record)
         where T : class?
     {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
-/// <summary>A diff with the hunks that Kubernetes shows. It keeps the longest common run of lines, then does the same on both sides of it
+/// <summary>Creates the same unified diff as Kubernetes. It finds the longest run of common lines and recurses on both sides of it
 /// (Ratcliff and Obershelp). Libraries that look for the shortest diff split the items of a list in other places.</summary>
 public sealed class UnifiedDiff
 {
