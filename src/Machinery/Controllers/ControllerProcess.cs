@@ -36,7 +36,9 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
     {
         await using var client = Connect(Options("shared-informers", elector, limited: false));
         var informers = new InformerFactory(client, logs, TimeProvider.System);
-        await using var context = new ControllerContext(informers, controller => Connect(Options(controller, elector, limited: true)),
+        // The controllers share another connection, so that their writes do not wait behind the lists of informers.
+        await using var shared = Connect(Options("controllers", elector, limited: false));
+        await using var context = new ControllerContext(informers, controller => shared.Share(Options(controller, elector, limited: true)),
             _metrics, TimeProvider.System, logs);
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);
     }

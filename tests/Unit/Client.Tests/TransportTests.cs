@@ -50,6 +50,23 @@ public sealed class TransportTests : IDisposable
     }
 
     [Fact]
+    public async Task Clients_that_share_a_connection_keep_their_user_agents_and_do_not_close_it()
+    {
+        await using var api = await SecureAsync();
+        var seen = new List<(string Connection, string Agent)>();
+        api.Handler = (http, _) =>
+        {
+            seen.Add((http.Connection.Id, http.Request.Headers.UserAgent.ToString()));
+            return FakeApi.JsonAsync(http, "{}");
+        };
+        await using var owner = KubeClient.FromConfig(Config(api, _authority), new KubeClientOptions { UserAgent = "owner" });
+        await using (var guest = owner.Share(new KubeClientOptions { UserAgent = "guest" }))
+            await guest.Resource<Node>().GetAsync(null, "a", default);
+        await owner.Resource<Node>().GetAsync(null, "a", default);
+        Assert.Equal([(seen[0].Connection, "guest"), (seen[0].Connection, "owner")], seen);
+    }
+
+    [Fact]
     public async Task A_certificate_that_is_renewed_in_a_kubeconfig_is_used_for_the_next_request()
     {
         await using var api = await SecureAsync();

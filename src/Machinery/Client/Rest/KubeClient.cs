@@ -43,6 +43,10 @@ public sealed class KubeClient : IAsyncDisposable
     public static KubeClient InCluster(KubeClientOptions? options = null) =>
         new(InClusterConfig.Load(), options ?? new KubeClientOptions());
 
+    /// <summary>A client with its own user agent and rate limit that uses the connections of this one, until this one is disposed.
+    /// </summary>
+    public KubeClient Share(KubeClientOptions options) => new(Config, options with { Handler = _transport.Handler });
+
     /// <summary>The typed client of a built-in kind.</summary>
     public ResourceClient<T> Resource<T>()
         where T : class, IKubeObject => new(Raw, BuiltInResources.Of<T>(), ObjectFormat<T>.Typed);

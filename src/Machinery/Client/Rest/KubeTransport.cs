@@ -13,7 +13,6 @@ internal sealed class KubeTransport : IDisposable
     private readonly RequestIdentity _identity;
     private readonly RequestRate _rate;
     private readonly ILogger _log;
-    private readonly bool _ownsHandler;
 
     public KubeTransport(ClientConfig config, KubeClientOptions options)
     {
@@ -22,11 +21,13 @@ internal sealed class KubeTransport : IDisposable
         _identity = new RequestIdentity(config, options.TimeProvider);
         _rate = new RequestRate(options.Qps, options.Burst, options.TimeProvider);
         _log = options.LoggerFactory.CreateLogger<KubeTransport>();
-        _ownsHandler = options.Handler is null;
-        Invoker = new HttpMessageInvoker(options.Handler ?? Handler(config), disposeHandler: _ownsHandler);
+        Handler = options.Handler ?? NewHandler(config);
+        Invoker = new HttpMessageInvoker(Handler, disposeHandler: options.Handler is null);
     }
 
     public Uri Server { get; }
+
+    public HttpMessageHandler Handler { get; }
 
     public HttpMessageInvoker Invoker { get; }
 
@@ -83,7 +84,7 @@ internal sealed class KubeTransport : IDisposable
         }
     }
 
-    private HttpMessageHandler Handler(ClientConfig config) => config switch
+    private HttpMessageHandler NewHandler(ClientConfig config) => config switch
     {
         { ClientCertificate.Path: { } file } => new RenewedConnections(file, () => Connections(config)),
         { ClientCertificate: not null, Source: { } source } =>
