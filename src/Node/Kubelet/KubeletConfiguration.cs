@@ -25,6 +25,7 @@ public sealed class KubeletConfiguration
         ["logging.verbosity"] = "0",
         ["readOnlyPort"] = "0",
         ["serializeImagePulls"] = "false",
+        ["userNamespaces.idsPerPod"] = "65536",
     };
 
     /// <summary>kubeadm writes these for fields that are not set.</summary>

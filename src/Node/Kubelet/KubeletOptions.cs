@@ -100,6 +100,10 @@ public sealed record KubeletOptions
     [Flag("capacity", "The capacity of the node, if it is less than that of the machine: cpu=2,memory=4Gi")]
     public string? Capacity { get; init; }
 
+    [Flag("userns-id-range",
+        "The IDs for pods with hostUsers: false, as first:count. The default is the range of the user kubelet in /etc/subuid, or all above 65535.")]
+    public string? UserNamespaceIds { get; init; }
+
     [Flag("eviction-hard", "Thresholds below which the node is under pressure: memory.available<100Mi,…")]
     public string[]? EvictionHard { get; init; }
 

@@ -145,6 +145,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Starter = starter,
             Starts = starts,
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
+            UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
             Killer = new ContainerKiller(runtime, hooks, events, time),
             Cgroups = _parts.Cgroups,
             Prober = probers,

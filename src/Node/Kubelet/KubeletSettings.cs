@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Options;
+using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 
 namespace MiniKube.Node.Kubelet;
@@ -75,6 +76,8 @@ public sealed record KubeletSettings
     /// <summary>Resources that the node claims to have, instead of what the machine shows.</summary>
     public IReadOnlyDictionary<string, Quantity> Capacity { get; init; } = new Dictionary<string, Quantity>();
 
+    public HostIdRange UserNamespaceIds { get; init; } = HostIdRange.Default;
+
     public EvictionThresholds Thresholds { get; init; } = EvictionThresholds.Default;
 
     public long LogMaxBytes { get; init; }
@@ -132,12 +135,21 @@ public sealed record KubeletSettings
             StatusFrequency = flags.NodeStatusUpdateFrequency ?? TimeSpan.FromSeconds(10),
             StaticPodPath = flags.PodManifestPath,
             Capacity = NodeFlags.Capacity(flags.Capacity),
+            UserNamespaceIds = HostIds(flags.UserNamespaceIds),
             Thresholds = EvictionThresholds.Parse(flags.EvictionHard),
             LogMaxBytes = NodeFlags.Bytes("container-log-max-size", flags.ContainerLogMaxSize ?? "10Mi"),
             LogMaxFiles = flags.ContainerLogMaxFiles ?? 5,
             ShutdownGrace = flags.ShutdownGracePeriod ?? TimeSpan.Zero,
             ShutdownCriticalGrace = flags.ShutdownGracePeriodCriticalPods ?? TimeSpan.Zero,
         };
+    }
+
+    private static HostIdRange HostIds(string? flag)
+    {
+        static string[] Lines(string file) => File.Exists(file) ? File.ReadAllLines(file) : [];
+        return flag is null
+            ? HostIdRange.FromSubordinateIds(Lines("/etc/subuid"), Lines("/etc/subgid"))
+            : HostIdRange.Parse(flag, "--userns-id-range");
     }
 
     private static KubeletOptions WithFile(KubeletOptions flags)

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
@@ -61,7 +60,7 @@ public sealed class RunningApiServer : IAsyncDisposable
     public string Kubeconfig => _folder["admin.conf"];
 
     /// <summary>The errors that the server has logged.</summary>
-    public ErrorLog Errors { get; } = new();
+    public CollectedLog Errors { get; } = new(LogLevel.Error);
 
     public static async Task<RunningApiServer> StartAsync(string store, Func<ApiServerOptions, ApiServerOptions>? configure = null)
     {
@@ -161,27 +160,4 @@ public sealed record Answer(int Code, JsonObject Body, string Warning)
     public string Reason => (string?)Body["reason"] ?? "";
 
     public IEnumerable<string> Names => Body["items"]!.AsArray().Select(i => (string)i!["metadata"]!["name"]!);
-}
-
-/// <summary>Collects only the errors of a log.</summary>
-public sealed class ErrorLog : ILoggerProvider, ILogger
-{
-    public ConcurrentQueue<string> Lines { get; } = new();
-
-    public ILogger CreateLogger(string categoryName) => this;
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Error;
-
-    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
-        Func<TState, Exception?, string> formatter)
-    {
-        if (IsEnabled(logLevel)) Lines.Enqueue($"{formatter(state, exception)} {exception}");
-    }
-
-    public void Dispose()
-    {
-    }
 }

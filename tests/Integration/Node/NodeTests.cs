@@ -69,6 +69,18 @@ public sealed class NodeTests
     }
 
     [Fact]
+    public async Task A_pod_that_wants_a_user_namespace_is_refused_on_containerd_1_6()
+    {
+        await using var node = await RunningNode.StartAsync("""
+              hostUsers: false
+              containers: [{name: main, image: "busybox:1.35", imagePullPolicy: Never, command: ["true"]}]
+
+            """);
+        await node.HearAsync("Failed to create pod sandbox: can't set `spec.hostUsers: false`, runtime does not support user namespaces");
+        await node.SeeAsync(s => s.ContainerStatuses?[0].State?.Waiting?.Reason == "ContainerCreating");
+    }
+
+    [Fact]
     public async Task Frames_that_would_kill_the_runtime_do_not_reach_it()
     {
         await using var node = await RunningNode.StartAsync("""

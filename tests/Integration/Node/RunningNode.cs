@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Integration.Tests.Parts;
@@ -24,6 +24,7 @@ public sealed class RunningNode : IAsyncDisposable
     private const string NodeName = "node";
     private readonly TemporaryFolder _folder = new();
     private readonly CancellationTokenSource _stop = new();
+    private readonly CollectedLog _log = new(LogLevel.Information);
     private readonly int _port = Ports.Take();
     private ChildProcess? _containerd;
     private GrpcChannel? _channel;
@@ -73,6 +74,10 @@ public sealed class RunningNode : IAsyncDisposable
         if (_kubelet.IsCompleted) await _kubelet;
         return await StatusAsync() is { } status && wanted(status);
     });
+
+    /// <summary>Waits until the kubelet has logged a text, such as the message of an event.</summary>
+    public Task HearAsync(string text) =>
+        _containerd!.WaitUntilAsync(() => Task.FromResult(_log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal))));
 
     public Task<string> LogAsync(string container) => _client!.GetStringAsync($"containerLogs/default/pod-{NodeName}/{container}");
 
@@ -163,7 +168,7 @@ public sealed class RunningNode : IAsyncDisposable
             Address = "127.0.0.1",
             Port = _port,
             HealthzPort = 0,
-        }, NodeName), NullLoggerFactory.Instance, time);
+        }, NodeName), new LoggerFactory([_log]), time);
         _kubelet = Task.Run(RunKubeletAsync);
     }
 

@@ -20,6 +20,12 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public HashSet<string> Images { get; } = ["docker.io/library/busybox:1.36"];
 
+    public IReadOnlyList<Cri.RuntimeHandler> Handlers { get; set; } = [];
+
+    public Cri.PodSandboxConfig? LastSandbox { get; private set; }
+
+    public Cri.ContainerConfig? LastContainer { get; private set; }
+
     /// <summary>Completes when somebody lists the containers again.</summary>
     public Task Listed
     {
@@ -67,7 +73,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public Task<Cri.VersionResponse> VersionAsync(CancellationToken cancellationToken) => Task.FromResult(new Cri.VersionResponse());
 
-    public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) => Task.FromResult(new Cri.StatusResponse());
+    public Task<Cri.StatusResponse> StatusAsync(CancellationToken cancellationToken) =>
+        Task.FromResult(new Cri.StatusResponse { RuntimeHandlers = { Handlers } });
 
     public Task UpdatePodCidrAsync(string podCidr, CancellationToken cancellationToken) => Task.CompletedTask;
 
@@ -85,6 +92,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
             status.Labels.Add(config.Labels);
             status.Annotations.Add(config.Annotations);
             _sandboxes.Add(status);
+            LastSandbox = config;
             return status.Id;
         });
 
@@ -140,6 +148,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
                     Annotations = { config.Annotations },
                 };
                 _containers.Add((status, sandboxId));
+                LastContainer = config;
                 return status.Id;
             });
 

@@ -213,6 +213,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
                 hooks, probes, this, paths, node, ids, NullLogger.Instance),
             Starts = starts,
             Handlers = new RuntimeHandlers(new StoredObjects()),
+            UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = new ContainerKiller(Runtime, hooks, this, Time),
             Cgroups = this,
             Prober = this,

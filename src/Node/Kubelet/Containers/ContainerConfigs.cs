@@ -37,6 +37,9 @@ public sealed record ContainerInputs
 
     /// <summary>The container whose process namespace this one joins.</summary>
     public string? TargetId { get; init; }
+
+    /// <summary>The user namespace of the pod, if it has one.</summary>
+    public Cri.UserNamespace? Users { get; init; }
 }
 
 /// <summary>Makes the CRI description of a container. Pure.</summary>
@@ -61,7 +64,7 @@ public static class ContainerConfigs
             Linux = new Cri.LinuxContainerConfig
             {
                 Resources = CgroupLimits.ForContainer(pod, container, inputs.NodeMemoryBytes),
-                SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles),
+                SecurityContext = SecurityContexts.Build(pod, container, inputs.ImageUser, inputs.SeccompProfiles, inputs.Users),
             },
         };
         if (inputs.TargetId is { } target)
@@ -72,7 +75,7 @@ public static class ContainerConfigs
         config.Command.AddRange(Expand(container.Command, env));
         config.Args.AddRange(Expand(container.Args, env));
         config.Envs.AddRange(inputs.Environment.Select(p => new Cri.KeyValue { Key = p.Key, Value = ByteString.CopyFromUtf8(p.Value) }));
-        config.Mounts.AddRange(inputs.Mounts);
+        config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(mount, inputs.Users)));
         config.Devices.AddRange(inputs.Devices);
         Label(config, inputs);
         return config;
@@ -81,6 +84,11 @@ public static class ContainerConfigs
     /// <summary>Below the pod's log folder.</summary>
     public static string LogPath(string container, int restartCount) =>
         $"{container}/{restartCount.ToString(CultureInfo.InvariantCulture)}.log";
+
+    /// <summary>With these mappings, a file has the same owner in the container as on the node, so volumes need no change of ownership.
+    /// </summary>
+    private static Cri.Mount MapIds(Cri.Mount mount, Cri.UserNamespace? users) =>
+        users is null ? mount : new Cri.Mount(mount) { UidMappings = { users.Uids }, GidMappings = { users.Gids } };
 
     private static IEnumerable<string> Expand(IEnumerable<string>? texts, IReadOnlyDictionary<string, string> env)
     {

@@ -87,6 +87,7 @@ public sealed class ContainerStarter(
                 NodeMemoryBytes = node.MemoryBytes,
                 SeccompProfiles = paths.SeccompProfiles,
                 TargetId = context.TargetOf(container),
+                Users = context.Sandbox.Linux.SecurityContext.NamespaceOptions.UsernsOptions,
             });
         }
         catch (Exception e) when (e is ContainerConfigException or ObjectUnavailableException or IOException)

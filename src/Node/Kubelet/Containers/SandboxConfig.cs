@@ -17,8 +17,9 @@ public static class SandboxConfig
 {
     private const int MaxMetadata = 16 * 1024;
 
-    /// <exception cref="ContainerConfigException">The seccomp profile cannot be named.</exception>
-    public static Cri.PodSandboxConfig Build(Pod pod, uint attempt, SandboxDefaults defaults)
+    /// <param name="users">The user namespace of the pod, if it has one.</param>
+    /// <exception cref="ContainerConfigException">The user namespace is missing, or the seccomp profile cannot be named.</exception>
+    public static Cri.PodSandboxConfig Build(Pod pod, uint attempt, SandboxDefaults defaults, Cri.UserNamespace? users = null)
     {
         var spec = pod.Spec!;
         var hostNetwork = spec.HostNetwork == true;
@@ -29,7 +30,7 @@ public static class SandboxConfig
             Hostname = hostNetwork ? "" : PodHostname.For(pod, defaults.ClusterDomain),
             LogDirectory = LogDirectory(defaults.LogRoot, pod),
             DnsConfig = Dns(DnsConfig.For(pod, defaults.ClusterDns, defaults.ClusterDomain, defaults.NodeResolver)),
-            Linux = Linux(pod, defaults),
+            Linux = Linux(pod, defaults, users),
         };
         foreach (var (key, value) in Shortest(pod.Labels)) config.Labels[key] = value;
         config.Labels[RuntimeLabels.PodName] = pod.Name;
@@ -72,7 +73,7 @@ public static class SandboxConfig
                 Protocol = p.Protocol switch { "UDP" => Cri.Protocol.Udp, "SCTP" => Cri.Protocol.Sctp, _ => Cri.Protocol.Tcp },
             });
 
-    private static Cri.LinuxPodSandboxConfig Linux(Pod pod, SandboxDefaults defaults)
+    private static Cri.LinuxPodSandboxConfig Linux(Pod pod, SandboxDefaults defaults, Cri.UserNamespace? users)
     {
         var spec = pod.Spec!;
         var linux = new Cri.LinuxPodSandboxConfig
@@ -80,7 +81,7 @@ public static class SandboxConfig
             CgroupParent = CgroupPath.ForPod(defaults.CgroupRoot, pod),
             SecurityContext = new Cri.LinuxSandboxSecurityContext
             {
-                NamespaceOptions = Namespaces(spec),
+                NamespaceOptions = Namespaces(spec, users),
                 Privileged = spec.AllContainers().Any(c => c.SecurityContext?.Privileged == true),
             },
         };
@@ -96,8 +97,12 @@ public static class SandboxConfig
         return linux;
     }
 
-    public static Cri.NamespaceOption Namespaces(PodSpec spec) => new()
+    /// <exception cref="ContainerConfigException">The user namespace is missing.</exception>
+    public static Cri.NamespaceOption Namespaces(PodSpec spec, Cri.UserNamespace? users) => new()
     {
+        // Pod Security allows more to pods in a user namespace, so such a pod must never run without one.
+        UsernsOptions = spec.HostUsers != false ? null
+            : users ?? throw new ContainerConfigException("can't set `spec.hostUsers: false`, the pod has no user namespace"),
         Network = spec.HostNetwork == true ? Cri.NamespaceMode.Node : Cri.NamespaceMode.Pod,
         Ipc = spec.HostIPC == true ? Cri.NamespaceMode.Node : Cri.NamespaceMode.Pod,
         Pid = spec.HostPID == true ? Cri.NamespaceMode.Node

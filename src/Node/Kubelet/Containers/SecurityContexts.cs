@@ -14,13 +14,12 @@ public static class SecurityContexts
     private static readonly string[] ReadOnly = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"];
 
     /// <param name="seccompProfiles">The folder of the profiles that pods can name.</param>
-    /// <exception cref="ContainerConfigException">A user namespace is demanded, runAsNonRoot is demanded and the container would run as
+    /// <param name="users">The user namespace of the pod, if it has one.</param>
+    /// <exception cref="ContainerConfigException">The user namespace is missing, runAsNonRoot is demanded and the container would run as
     /// root, or the seccomp profile cannot be named.</exception>
-    public static Cri.LinuxContainerSecurityContext Build(Pod pod, Container container, ImageUser image, string seccompProfiles)
+    public static Cri.LinuxContainerSecurityContext Build(Pod pod, Container container, ImageUser image, string seccompProfiles,
+        Cri.UserNamespace? users = null)
     {
-        // Pod Security allows more to pods in a user namespace, so such a pod must never run without one.
-        if (pod.Spec?.HostUsers == false)
-            throw new ContainerConfigException("can't set `spec.hostUsers: false`, this node does not support user namespaces");
         var podContext = pod.Spec?.SecurityContext;
         var own = container.SecurityContext;
         var result = new Cri.LinuxContainerSecurityContext
@@ -28,7 +27,7 @@ public static class SecurityContexts
             Privileged = own?.Privileged == true,
             ReadonlyRootfs = own?.ReadOnlyRootFilesystem == true,
             NoNewPrivs = own?.AllowPrivilegeEscalation == false,
-            NamespaceOptions = SandboxConfig.Namespaces(pod.Spec!),
+            NamespaceOptions = SandboxConfig.Namespaces(pod.Spec!, users),
             Capabilities = Capabilities(own?.Capabilities),
             Seccomp = Seccomp(own, podContext, seccompProfiles),
             Apparmor = AppArmor(own?.AppArmorProfile ?? podContext?.AppArmorProfile),

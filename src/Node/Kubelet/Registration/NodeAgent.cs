@@ -22,6 +22,7 @@ public sealed class NodeAgent(
     private IReadOnlyList<NodeCondition> _conditions = [];
     private IReadOnlyList<ContainerImage> _images = [];
     private IReadOnlyList<string> _volumes = [];
+    private IReadOnlyList<NodeRuntimeHandler> _handlers = [];
     private DateTimeOffset _reported;
     private bool? _ready;
     private volatile bool _isShuttingDown;
@@ -117,7 +118,7 @@ public sealed class NodeAgent(
             log.NodeReadiness(settings.NodeName, _ready == true ? "Ready" : "NotReady",
                 readiness.Problem ?? "kubelet is posting ready status");
         if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && now - _reported < ReportEvery && !ServerDisagrees()
-            && _volumes.SequenceEqual(volumesInUse()))
+            && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers))
             return _ready == true;
         return await WriteAsync(readiness, conditions, flipped, cancellationToken) && _ready == true;
     }
@@ -135,7 +136,10 @@ public sealed class NodeAgent(
         }
         catch (RuntimeException e)
         {
-            return new RuntimeReadiness($"container runtime is down: {e.Message}", _node?.Status?.NodeInfo?.ContainerRuntimeVersion ?? "");
+            return new RuntimeReadiness($"container runtime is down: {e.Message}", _node?.Status?.NodeInfo?.ContainerRuntimeVersion ?? "")
+            {
+                Handlers = _handlers,
+            };
         }
     }
 
@@ -145,16 +149,18 @@ public sealed class NodeAgent(
         try
         {
             if (readiness.Problem is null || _images.Count == 0) _images = await ImagesAsync(cancellationToken);
-            var status = JsonNode.Parse(ApiJson.Serialize(NodeBuilder.Status(settings, facts, readiness.Version, conditions, _images)))!;
+            var report = NodeBuilder.Status(settings, facts, readiness.Version, conditions, _images);
+            var status = JsonNode.Parse(ApiJson.Serialize(report with { RuntimeHandlers = readiness.Handlers }))!;
             var volumes = volumesInUse();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
+            if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
             var patch = new JsonObject { ["status"] = status };
             _node = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);
-            (_conditions, _volumes, _reported) = (conditions, volumes, time.GetUtcNow());
+            (_conditions, _volumes, _handlers, _reported) = (conditions, volumes, readiness.Handlers, time.GetUtcNow());
             if (flipped) Tell(readiness);
             return true;
         }

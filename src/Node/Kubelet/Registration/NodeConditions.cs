@@ -6,6 +6,9 @@ namespace MiniKube.Node.Kubelet.Registration;
 /// <param name="Problem">Null when runtime and network are ready; else why not.</param>
 public sealed record RuntimeReadiness(string? Problem, string Version)
 {
+    /// <summary>The runtime handlers, sorted by name. Old runtimes report none.</summary>
+    public IReadOnlyList<NodeRuntimeHandler> Handlers { get; init; } = [];
+
     /// <summary>Pure: reads the CRI's status.</summary>
     public static RuntimeReadiness From(Cri.StatusResponse status, Cri.VersionResponse version)
     {
@@ -22,8 +25,18 @@ public sealed record RuntimeReadiness(string? Problem, string Version)
         return new RuntimeReadiness(problems.Count == 0
             ? null
             : $"[{string.Join(", ", problems)}]".Trim(problems.Count == 1 ? ['[', ']'] : []),
-            $"{version.RuntimeName}://{version.RuntimeVersion}");
+            $"{version.RuntimeName}://{version.RuntimeVersion}")
+        {
+            Handlers = [.. status.RuntimeHandlers.OrderBy(h => h.Name, StringComparer.Ordinal).Select(Handler)],
+        };
     }
+
+    // This kubelet refuses recursive read-only mounts, even if the runtime supports them.
+    private static NodeRuntimeHandler Handler(Cri.RuntimeHandler handler) => new()
+    {
+        Name = handler.Name,
+        Features = new() { RecursiveReadOnlyMounts = false, UserNamespaces = handler.Features?.UserNamespaces == true },
+    };
 }
 
 /// <summary>The node's conditions in Kubernetes' words. Pure; transition times stay while the status stays.</summary>

@@ -22,6 +22,9 @@ public sealed record SandboxRecord
 
     public bool HostNetwork { get; init; }
 
+    /// <summary>The runtime handler that runs it; empty for the default.</summary>
+    public string Handler { get; init; } = "";
+
     /// <summary>The pod's addresses; empty for a pod on the node's network, or when the sandbox is not ready.</summary>
     public IReadOnlyList<string> Addresses { get; init; } = [];
 }

@@ -38,6 +38,7 @@ public sealed class RuntimeStateReader(IContainerRuntime runtime)
             Ready = ready,
             CreatedAt = FromNanoseconds(status.CreatedAt) ?? default,
             HostNetwork = status.Linux?.Namespaces?.Options?.Network == Cri.NamespaceMode.Node,
+            Handler = status.RuntimeHandler,
             Addresses = addresses,
         };
     }
