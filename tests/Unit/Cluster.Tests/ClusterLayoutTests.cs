@@ -68,6 +68,18 @@ public sealed class ClusterLayoutTests
     }
 
     [Fact]
+    public void Nodes_have_different_IDs_for_user_namespaces()
+    {
+        var ranges = new[] { 1, 2, ClusterNetwork.ControlPlaneNode(1) }.Select(n => KubeletProcess.Of(n, new ClusterSpec(), Paths).Arguments
+            .Single(a => a.StartsWith("--userns-id-range=", StringComparison.Ordinal)).Split('=')[1]);
+        Assert.Equal(["8388608:8388608", "16777216:8388608", "1686110208:8388608"], ranges);
+    }
+
+    [Fact]
+    public void Runtimes_do_not_share_the_NRI_socket_of_the_machine() =>
+        Assert.Contains("[plugins.\"io.containerd.nri.v1.nri\"]\n  disable = true\n", ContainerdProcess.Config(1, Paths), StringComparison.Ordinal);
+
+    [Fact]
     public void Load_balancer_keeps_API_servers_whose_store_has_no_quorum()
     {
         var config = LoadBalancerProcess.Config(new ClusterSpec { ApiServers = 3 });

@@ -40,6 +40,10 @@ public static class ContainerdProcess
             [grpc]
               address = "{paths.ContainerdSocket(n)}"
 
+            # Since containerd 2.0, this plugin is enabled by default, with one socket for the whole machine.
+            [plugins."io.containerd.nri.v1.nri"]
+              disable = true
+
             [plugins."io.containerd.grpc.v1.cri"]
               sandbox_image = "{Images.PauseImage.Name}"
               netns_mounts_under_state_dir = true

@@ -17,6 +17,9 @@ public static class KubeletProcess
 
     private const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
 
+    /// <summary>Enough for 128 pods with a user namespace. The nodes share a kernel, so each needs IDs of its own.</summary>
+    private const long IdsPerNode = 128 * 65536;
+
     public static TimeSpan ShutdownGrace { get; } = TimeSpan.FromSeconds(30);
 
     public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
@@ -43,6 +46,7 @@ public static class KubeletProcess
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root=/mk/{node}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",
+                $"--userns-id-range={n * IdsPerNode}:{IdsPerNode}",
                 $"--tls-cert-file={paths.PkiFile($"kubelet-{node}.crt")}",
                 $"--tls-private-key-file={paths.PkiFile($"kubelet-{node}.key")}",
                 $"--client-ca-file={paths.PkiFile("ca.crt")}",
