@@ -101,7 +101,7 @@ public sealed record KubeletOptions
     public string? Capacity { get; init; }
 
     [Flag("userns-id-range",
-        "The IDs for pods with hostUsers: false, as first:count. The default is the range of the user kubelet in /etc/subuid, or all above 65535.")]
+        "IDs for pods with hostUsers: false, as first:count. The default is the range of kubelet in /etc/subuid, or all above 65535.")]
     public string? UserNamespaceIds { get; init; }
 
     [Flag("eviction-hard", "Thresholds below which the node is under pressure: memory.available<100Mi,…")]

@@ -77,7 +77,8 @@ public sealed class ClusterLayoutTests
 
     [Fact]
     public void Runtimes_do_not_share_the_NRI_socket_of_the_machine() =>
-        Assert.Contains("[plugins.\"io.containerd.nri.v1.nri\"]\n  disable = true\n", ContainerdProcess.Config(1, Paths), StringComparison.Ordinal);
+        Assert.Contains("[plugins.\"io.containerd.nri.v1.nri\"]\n  disable = true\n", ContainerdProcess.Config(1, Paths),
+            StringComparison.Ordinal);
 
     [Fact]
     public void Load_balancer_keeps_API_servers_whose_store_has_no_quorum()

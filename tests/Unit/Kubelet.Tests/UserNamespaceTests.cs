@@ -71,7 +71,8 @@ public sealed class UserNamespaceTests : IAsyncDisposable
     public async Task A_handler_without_user_namespaces_is_refused_by_name(string handler)
     {
         var refusal = await Assert.ThrowsAsync<ContainerConfigException>(() => FirstIdAsync(Kubelet(1), "a", handler));
-        Assert.Equal($"can't set `spec.hostUsers: false`, RuntimeClass handler \"{handler}\" does not support user namespaces", refusal.Message);
+        Assert.Equal($"can't set `spec.hostUsers: false`, RuntimeClass handler \"{handler}\" does not support user namespaces",
+            refusal.Message);
     }
 
     [Fact]

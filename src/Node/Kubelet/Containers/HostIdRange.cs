@@ -22,7 +22,8 @@ public sealed record HostIdRange(uint First, uint Count)
     /// <exception cref="FlagException">The range does not consist of whole blocks, or includes the users of the machine.</exception>
     public static HostIdRange Parse(string text, string source)
     {
-        if (text.Split(':') is not [var firstText, var countText] || !TryParse(firstText, out var first) || !TryParse(countText, out var count))
+        if (text.Split(':') is not [var firstText, var countText]
+            || !TryParse(firstText, out var first) || !TryParse(countText, out var count))
             throw Invalid("must be first:count");
         if (first % IdsPerPod != 0 || count % IdsPerPod != 0 || count == 0) throw Invalid($"both numbers must be multiples of {IdsPerPod}");
         if (first < IdsPerPod || (long)first + count > End) throw Invalid($"the IDs must be between {IdsPerPod} and {End - 1}");
@@ -44,5 +45,6 @@ public sealed record HostIdRange(uint First, uint Count)
     private static string[] OfKubelet(IEnumerable<string> lines) =>
         [.. lines.Select(line => line.Trim().Split(':', 2)).Where(parts => parts is ["kubelet", _]).Select(parts => parts[1])];
 
-    private static bool TryParse(string text, out uint number) => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
+    private static bool TryParse(string text, out uint number) =>
+        uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number);
 }
