@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Controllers;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -61,7 +62,7 @@ internal sealed class DeploymentWorld(Deployment deployment)
             var before = (Deployment.Status, string.Join(',', Sets.Select(s => s.Metadata!.Name + s.Spec!.Replicas)));
             var actions = Step();
             var same = actions.Create is null && actions.Update.Count == 0 && actions.Delete.Count == 0
-                && DeploymentStatusPlan.Same(before.Status, actions.Status);
+                && Statuses.Same(before.Status, actions.Status);
             quiet = same ? quiet + 1 : 0;
         }
     }

@@ -29,7 +29,7 @@ public sealed class ReplicaSetPlanTests
         Pod[] pods = [Pod("a"), Pod("b", ready: false), Pod("c").Deleting()];
         var set = ReplicaSet(3, minReady: 600);
         var status = ReplicaSetPlan.Status(set, pods, null, false, Now);
-        Assert.Equal((2, 1, null, 1), (status.Replicas, status.ReadyReplicas, status.AvailableReplicas, status.TerminatingReplicas));
+        Assert.Equal((2, 1, 0, 1), (status.Replicas, status.ReadyReplicas, status.AvailableReplicas, status.TerminatingReplicas));
         Assert.Equal(Now.AddMinutes(5), ReplicaSetPlan.NextAvailable(set, pods, Now));
     }
 

@@ -66,17 +66,6 @@ public static class DeploymentStatusPlan
         return status with { Conditions = [.. (status.Conditions ?? []).Where(c => c.Type != type), condition] };
     }
 
-    public static bool Same(DeploymentStatus? a, DeploymentStatus b) =>
-        a is not null && a.ObservedGeneration == b.ObservedGeneration && (a.Replicas ?? 0) == (b.Replicas ?? 0)
-            && (a.UpdatedReplicas ?? 0) == (b.UpdatedReplicas ?? 0)
-        && (a.ReadyReplicas ?? 0) == (b.ReadyReplicas ?? 0) && (a.AvailableReplicas ?? 0) == (b.AvailableReplicas ?? 0)
-        && (a.UnavailableReplicas ?? 0) == (b.UnavailableReplicas ?? 0) && a.CollisionCount == b.CollisionCount
-        && (a.TerminatingReplicas ?? 0) == (b.TerminatingReplicas ?? 0)
-        && (a.Conditions ?? []).Select(Read).SequenceEqual((b.Conditions ?? []).Select(Read));
-
-    private static (string, string, string?, string?, Time?) Read(DeploymentCondition c) =>
-        (c.Type, c.Status, c.Reason, c.Message, c.LastUpdateTime);
-
     private static DeploymentStatus Counted(Deployment deployment, IReadOnlyList<ReplicaSet> sets, ReplicaSet? current)
     {
         var total = sets.Sum(s => s.Status?.Replicas ?? 0);
@@ -84,11 +73,11 @@ public static class DeploymentStatusPlan
         return (deployment.Status ?? new DeploymentStatus()) with
         {
             ObservedGeneration = deployment.Metadata?.Generation,
-            Replicas = OrNone(total),
-            UpdatedReplicas = OrNone(current?.Status?.Replicas ?? 0),
-            ReadyReplicas = OrNone(sets.Sum(s => s.Status?.ReadyReplicas ?? 0)),
-            AvailableReplicas = OrNone(available),
-            UnavailableReplicas = OrNone(Math.Max(0, sets.Sum(s => s.Spec?.Replicas ?? 0) - available)),
+            Replicas = total,
+            UpdatedReplicas = current?.Status?.Replicas ?? 0,
+            ReadyReplicas = sets.Sum(s => s.Status?.ReadyReplicas ?? 0),
+            AvailableReplicas = available,
+            UnavailableReplicas = Math.Max(0, sets.Sum(s => s.Spec?.Replicas ?? 0) - available),
             TerminatingReplicas = sets.Sum(s => s.Status?.TerminatingReplicas ?? 0),
         };
     }
@@ -130,6 +119,4 @@ public static class DeploymentStatusPlan
 
     private static IReadOnlyList<DeploymentCondition> Without(IReadOnlyList<DeploymentCondition>? conditions, string type) =>
         [.. (conditions ?? []).Where(c => c.Type != type)];
-
-    private static int? OrNone(int count) => count == 0 ? null : count;
 }

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
@@ -20,7 +21,7 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
         foreach (var update in actions.Update) await UpdateAsync(deployment, update, cancellationToken);
         foreach (var old in actions.Delete) await DeleteAsync(old, cancellationToken);
         var latest = actions.Revision is { } revision ? await AnnotateAsync(deployment, revision, cancellationToken) : deployment;
-        if (!DeploymentStatusPlan.Same(deployment.Status, actions.Status))
+        if (!Statuses.Same(deployment.Status, actions.Status))
             await WriteStatusAsync(latest, actions.Status, cancellationToken);
     }
 
@@ -59,7 +60,7 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
         var now = client.Options.TimeProvider.GetUtcNow();
         var status = DeploymentStatusPlan.Set(deployment.Status ?? new DeploymentStatus(), DeploymentStatusPlan.Progressing, "False",
             "ReplicaSetCreateError", message, now);
-        if (!DeploymentStatusPlan.Same(deployment.Status, status)) await WriteStatusAsync(deployment, status, cancellationToken);
+        if (!Statuses.Same(deployment.Status, status)) await WriteStatusAsync(deployment, status, cancellationToken);
     }
 
     private async Task UpdateAsync(Deployment deployment, ReplicaSetUpdate update, CancellationToken cancellationToken)

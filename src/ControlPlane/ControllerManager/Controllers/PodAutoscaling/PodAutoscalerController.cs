@@ -48,7 +48,7 @@ public sealed class PodAutoscalerController : KeyedController
         {
             var round = new Round(autoscaler, spec, autoscaler.Status ?? new HorizontalPodAutoscalerStatus());
             var status = await ScaleAsync(key, round, cancellationToken);
-            if (!ApiJson.Serialize(round.Status).AsSpan().SequenceEqual(ApiJson.Serialize(status)))
+            if (!Statuses.Same(round.Status, status))
                 await Client.Resource<HorizontalPodAutoscaler>().UpdateStatusAsync(autoscaler with { Status = status }, cancellationToken);
         }
         catch (StatusException e) when (e.IsConflict || e.IsNotFound)
@@ -79,7 +79,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         var current = scale.Spec?.Replicas ?? 0;
         _histories.TryAdd(key, ScalingHistory.Start(current, Now));
-        var status = (round.Status with { CurrentReplicas = current == 0 ? null : current }).With(AutoscalerStatus.AbleToScale, true,
+        var status = (round.Status with { CurrentReplicas = current }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
         var min = round.Spec.MinReplicas ?? 1;
         if (current == 0 && min > 0)

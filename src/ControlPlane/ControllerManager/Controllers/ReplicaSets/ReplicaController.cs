@@ -48,9 +48,9 @@ public abstract class ReplicaController<T> : KeyedController
             ? await _pods.CreateAsync(owner, [.. Enumerable.Repeat(PodFromTemplate.Create(set.Spec?.Template, owner), plan.Create)],
                 cancellationToken)
             : await _pods.DeleteAsync(owner, plan.Delete, cancellationToken);
-        var status = ReplicaSetPlan.Status(set, pods, failure?.Message, plan.Create > 0, Now);
-        if (!ReplicaSetPlan.Same(set.Status, status))
-            await Client.Resource<T>().UpdateStatusAsync(WithStatus(owner, status), cancellationToken);
+        var updated = WithStatus(owner, ReplicaSetPlan.Status(set, pods, failure?.Message, plan.Create > 0, Now));
+        // The view has only the fields that the kind stores: a ReplicationController does not count terminating pods.
+        if (!Statuses.Same(set.Status, ViewOf(updated).Status!)) await Client.Resource<T>().UpdateStatusAsync(updated, cancellationToken);
         EnqueueAt(key, ReplicaSetPlan.NextAvailable(set, pods, Now));
         if (failure is not null) throw failure;
     }

@@ -34,9 +34,9 @@ public sealed record ReplicaSetPlan(int Create, IReadOnlyList<Pod> Delete)
         return (set.Status ?? new ReplicaSetStatus()) with
         {
             Replicas = active.Length,
-            FullyLabeledReplicas = OrNone(active.Count(p => template.Matches(p.Labels))),
-            ReadyReplicas = OrNone(active.Count(p => p.IsReady)),
-            AvailableReplicas = OrNone(active.Count(p => p.IsAvailable(minReady, now))),
+            FullyLabeledReplicas = active.Count(p => template.Matches(p.Labels)),
+            ReadyReplicas = active.Count(p => p.IsReady),
+            AvailableReplicas = active.Count(p => p.IsAvailable(minReady, now)),
             TerminatingReplicas = owned.Count(p => p.IsBeingDeleted && !p.IsTerminal),
             ObservedGeneration = set.Metadata?.Generation,
             Conditions = Conditions(set, failure, failedCreating, now),
@@ -54,17 +54,6 @@ public sealed record ReplicaSetPlan(int Create, IReadOnlyList<Pod> Delete)
         }
         return next;
     }
-
-    /// <summary>Whether two statuses are equal, apart from the times of conditions.</summary>
-    public static bool Same(ReplicaSetStatus? a, ReplicaSetStatus b) =>
-        a is not null && a.Replicas == b.Replicas && (a.FullyLabeledReplicas ?? 0) == (b.FullyLabeledReplicas ?? 0)
-        && (a.ReadyReplicas ?? 0) == (b.ReadyReplicas ?? 0) && (a.AvailableReplicas ?? 0) == (b.AvailableReplicas ?? 0)
-        && (a.TerminatingReplicas ?? 0) == (b.TerminatingReplicas ?? 0)
-        && a.ObservedGeneration == b.ObservedGeneration
-        && (a.Conditions ?? []).Select(c => (c.Type, c.Status, c.Reason)).SequenceEqual(
-            (b.Conditions ?? []).Select(c => (c.Type, c.Status, c.Reason)));
-
-    private static int? OrNone(int count) => count == 0 ? null : count;
 
     private static IReadOnlyList<ReplicaSetCondition>? Conditions(ReplicaSet set, string? failure, bool failedCreating, DateTimeOffset now)
     {

@@ -57,7 +57,7 @@ public sealed class StatefulSetController : KeyedController
             await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
         foreach (var pod in plan.Delete) await DeleteAsync(set, pod, cancellationToken);
         var status = StatefulSetPlan.Status(set, pods, current, update, Now);
-        if (status != (set.Status ?? new StatefulSetStatus()))
+        if (!Statuses.Same(set.Status, status))
             await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > Now).Min());
     }

@@ -55,10 +55,10 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
         return (set.Status ?? new StatefulSetStatus()) with
         {
             Replicas = live.Count,
-            ReadyReplicas = OrNone(ready),
+            ReadyReplicas = ready,
             AvailableReplicas = live.Count(p => p.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now)),
-            CurrentReplicas = OrNone(onCurrent),
-            UpdatedReplicas = OrNone(onUpdate),
+            CurrentReplicas = onCurrent,
+            UpdatedReplicas = onUpdate,
             CurrentRevision = current,
             UpdateRevision = update,
             ObservedGeneration = set.Metadata?.Generation,
@@ -98,6 +98,4 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
 
     private static bool IsAvailable(StatefulSet set, Pod pod, DateTimeOffset now) =>
         pod.Phase == "Running" && !pod.IsBeingDeleted && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);
-
-    private static int? OrNone(int count) => count == 0 ? null : count;
 }

@@ -1,0 +1,20 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.Machinery.Controllers;
+
+/// <summary>Tells whether a status has to be written.</summary>
+public static class Statuses
+{
+    /// <summary>Whether the API server would store the same for both. It leaves out most zero values, so a plan can simply count.</summary>
+    public static bool Same<T>(T? stored, T wanted)
+        where T : class, new() => JsonNode.DeepEquals(Normalized(stored ?? new T()), Normalized(wanted));
+
+    private static JsonObject Normalized<T>(T status)
+    {
+        var document = ApiJson.ToDocument(status);
+        ZeroValues.Normalize(document, SchemaRegistry.For<T>());
+        return document;
+    }
+}
