@@ -19,10 +19,8 @@ public static class ResourceClaimResource
 }
 
 /// <summary>The spec of a claim is immutable, and so is an allocation until it is removed.</summary>
-public sealed class ResourceClaimStrategy : DefaultingStrategy<ResourceClaim>
+public sealed class ResourceClaimStrategy : ClaimStrategy<ResourceClaim>
 {
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => c.Verb == "create" ? [DeviceRules.NotAllocated] : [];
-
     public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         DeviceClaimRules.AuthorizeAsync(c, DeviceClaimRules.AdminAccess(Spec, obj.As<ResourceClaim>().Spec?.Devices), cancellationToken);
 
@@ -49,10 +47,5 @@ public sealed class ResourceClaimStrategy : DefaultingStrategy<ResourceClaim>
     protected override void Validate(RequestContext c, ResourceClaim obj, FieldErrors errors) =>
         DeviceClaimRules.Check(Spec, obj.Spec?.Devices, errors);
 
-    protected override void ValidateUpdate(RequestContext c, ResourceClaim obj, ResourceClaim old, FieldErrors errors)
-    {
-        if (JsonEquality.Same(obj.Spec, old.Spec)) return;
-        Validate(c, obj, errors);
-        errors.SameJson(Spec, obj.Spec, old.Spec);
-    }
+    protected override object? SpecOf(ResourceClaim obj) => obj.Spec;
 }

@@ -16,10 +16,8 @@ public static class ResourceClaimTemplateResource
 }
 
 /// <summary>The spec of a template is immutable.</summary>
-public sealed class ResourceClaimTemplateStrategy : DefaultingStrategy<ResourceClaimTemplate>
+public sealed class ResourceClaimTemplateStrategy : ClaimStrategy<ResourceClaimTemplate>
 {
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => c.Verb == "create" ? [DeviceRules.NotAllocated] : [];
-
     public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         DeviceClaimRules.AuthorizeAsync(
             c, DeviceClaimRules.AdminAccess(Spec.Child("spec"), obj.As<ResourceClaimTemplate>().Spec?.Spec?.Devices), cancellationToken);
@@ -35,10 +33,5 @@ public sealed class ResourceClaimTemplateStrategy : DefaultingStrategy<ResourceC
         DeviceClaimRules.Check(Spec.Child("spec"), obj.Spec?.Spec?.Devices, errors);
     }
 
-    protected override void ValidateUpdate(RequestContext c, ResourceClaimTemplate obj, ResourceClaimTemplate old, FieldErrors errors)
-    {
-        if (JsonEquality.Same(obj.Spec, old.Spec)) return;
-        Validate(c, obj, errors);
-        errors.SameJson(Spec, obj.Spec, old.Spec);
-    }
+    protected override object? SpecOf(ResourceClaimTemplate obj) => obj.Spec;
 }
