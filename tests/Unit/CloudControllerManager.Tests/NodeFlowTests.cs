@@ -87,6 +87,15 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
+    public void AnAddressThatTheCloudReportsTwiceIsWrittenOnce()
+    {
+        var inner = new NodeAddress { Type = "InternalIP", Address = "192.0.2.1" };
+        var instance = new CloudInstance(InstanceState.Running) { Addresses = [inner, inner with { Type = "ExternalIP" }, inner] };
+        var patch = NodePlan.Addresses(new Node { Metadata = new ObjectMeta() }, instance)!;
+        Assert.Equal(["InternalIP", "ExternalIP"], patch["status"]!["addresses"]!.AsArray().Select(a => CloudWorld.Text(a!["type"])));
+    }
+
+    [Fact]
     public void RoutesStayUntilTheirNodeIsGone()
     {
         var metadata = new ObjectMeta { Name = "node-1", DeletionTimestamp = new Time(DateTimeOffset.UnixEpoch) };

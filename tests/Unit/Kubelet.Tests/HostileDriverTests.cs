@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.CsiDriver;
+using MiniKube.Machinery.Api.Types.Storage;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 using PluginRegistration.V1;
 using NodeInfo = Csi.V1.NodeGetInfoResponse;
@@ -61,6 +62,20 @@ public sealed class HostileDriverTests : IDisposable
         Assert.Single(CsiNodeObject.NewLabels(new Dictionary<string, string>(), InZone("a")));
         Assert.Empty(CsiNodeObject.NewLabels(labels, InZone("a")));
         Assert.Throws<VolumeException>(() => CsiNodeObject.NewLabels(labels, InZone("b")));
+    }
+
+    [Theory]
+    [InlineData("id", "zone", new string[0])]
+    [InlineData("new", "zone", new[] { "other", "other,disks" })]
+    [InlineData("id", "rack", new[] { "other", "other,disks" })]
+    public void A_driver_with_a_new_ID_or_topology_is_removed_before_it_is_written_again(string id, string key, string[] writes)
+    {
+        static CSINodeSpec Spec(string id, string key) => new()
+        {
+            Drivers = [new() { Name = "other", NodeID = "id" }, new() { Name = "disks", NodeID = id, TopologyKeys = [key] }],
+        };
+        var updates = CsiNodeObject.Updates(Spec("id", "zone"), Spec(id, key));
+        Assert.Equal(writes, updates.Select(spec => string.Join(',', spec.Drivers.Select(d => d.Name))));
     }
 
     [Fact]

@@ -93,6 +93,39 @@ public sealed class ValidationTests
         Assert.Equal(expected, await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod));
     }
 
+    [Theory]
+    [InlineData(3, "")]
+    [InlineData(2, "")]
+    [InlineData(1, "status.failed: Invalid value: 1: cannot decrease the failed counter")]
+    public async Task The_failed_counter_of_a_job_never_decreases(int failed, string expected)
+    {
+        ResourceDescriptor jobs = ControlPlane.ApiServer.Resources.Batch.JobResource.Descriptor;
+        JsonObject job = await Strategies.CreateAsync(Strategies.Context(jobs), JsonNode.Parse("""
+            {"metadata": {"name": "j"},
+             "spec": {"template": {"spec": {"restartPolicy": "Never", "containers": [{"name": "a", "image": "x"}]}}}}
+            """)!.AsObject());
+        job["metadata"]!["resourceVersion"] = "1";
+        ApiObject Failed(int count) =>
+            new(MergePatch.Apply((JsonObject)job.DeepClone(), JsonNode.Parse($$"""{"status": {"failed": {{count}} } }""")!));
+
+        Assert.Equal(expected, await Strategies.UpdateErrorsAsync(Strategies.Context(jobs, "status"), Failed(failed), Failed(2)));
+    }
+
+    [Fact]
+    public void A_repeated_owner_is_removed_with_a_warning()
+    {
+        static string Owner(string uid) => $$"""{"apiVersion": "v1", "kind": "Node", "name": "n", "uid": "{{uid}}"}""";
+        RequestContext context = Strategies.Context(StoredObjects.Pods);
+        var pod = new ApiObject(
+            JsonNode.Parse($$"""{"metadata": {"ownerReferences": [{{Owner("a")}}, {{Owner("b")}}, {{Owner("a")}}]} }""")!.AsObject());
+
+        DocumentRules.RemoveRepeatedOwners(context, pod);
+
+        Assert.Equal(["a", "b"], pod.Document["metadata"]!["ownerReferences"]!.AsArray().Select(owner => (string?)owner!["uid"]));
+        Assert.Equal(".metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may reject "
+            + "such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: a", Assert.Single(context.Warnings));
+    }
+
     [Fact]
     public void No_list_is_so_long_that_its_items_cannot_be_compared()
     {

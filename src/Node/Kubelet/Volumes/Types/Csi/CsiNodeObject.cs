@@ -21,13 +21,8 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
         try
         {
             var existing = await resource.GetAsync(null, nodeName, cancellationToken);
-            // The ID and the topology of a driver are immutable, so a driver that reports others is removed first.
-            var known = existing.Spec?.Drivers ?? [];
-            CSINodeDriver[] kept = [.. known.Where(d => !wanted.Drivers.Any(w => w.Name == d.Name && !IsAlike(w, d)))];
-            if (kept.Length < known.Count)
-                existing = await resource.UpdateAsync(existing with { Spec = new CSINodeSpec { Drivers = kept } }, cancellationToken);
-            if (!ApiJson.Serialize(wanted).AsSpan().SequenceEqual(ApiJson.Serialize(existing.Spec)))
-                await resource.UpdateAsync(existing with { Spec = wanted }, cancellationToken);
+            foreach (var spec in Updates(existing.Spec, wanted))
+                existing = await resource.UpdateAsync(existing with { Spec = spec }, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
@@ -51,6 +46,16 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
                 : null,
         })],
     };
+
+    /// <summary>The specs to write, in order. The ID and the topology of a driver are immutable, so a driver that reports others is removed
+    /// first. Pure.</summary>
+    public static IEnumerable<CSINodeSpec> Updates(CSINodeSpec? existing, CSINodeSpec wanted)
+    {
+        var known = existing?.Drivers ?? [];
+        CSINodeDriver[] kept = [.. known.Where(d => !wanted.Drivers.Any(w => w.Name == d.Name && !IsAlike(w, d)))];
+        if (kept.Length < known.Count) yield return new CSINodeSpec { Drivers = kept };
+        if (!ApiJson.Serialize(wanted).AsSpan().SequenceEqual(ApiJson.Serialize(existing))) yield return wanted;
+    }
 
     private static bool IsAlike(CSINodeDriver a, CSINodeDriver b) =>
         a.NodeID == b.NodeID && (a.TopologyKeys ?? []).SequenceEqual(b.TopologyKeys ?? []);
