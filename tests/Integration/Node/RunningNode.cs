@@ -122,6 +122,7 @@ public sealed class RunningNode : IAsyncDisposable
             ["-c", $"grep -o ' {_folder.Path}/[^ ]*' /proc/self/mountinfo | sort -r | xargs -r umount -l; find /sys/fs/cgroup{CgroupRoot} /sys/fs/cgroup/*{CgroupRoot} -depth -type d -exec rmdir {{}} ';'"]);
         _folder.Dispose();
         _stop.Dispose();
+        _log.Dispose();
     }
 
     private async Task StartContainerdAsync(string runc)
