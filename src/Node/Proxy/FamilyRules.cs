@@ -17,6 +17,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     private readonly NftablesSync _nftables = new(commands, NftRules.TableOf(IpFamily.Of(clusterCidr)!));
     private readonly NftRules _nftRules = new(clusterCidr);
     private readonly ConditionalWeakTable<ServicePortState, RuleSet> _rulesOfPort = [];
+    private readonly ChangeBatches _batches = new();
     private bool _isFirstWrite = true;
 
     public IpFamily Family { get; } = IpFamily.Of(clusterCidr)!;
@@ -26,8 +27,12 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     /// <summary>The ports of the last write that succeeded.</summary>
     public IReadOnlyList<ServicePortState> Written { get; private set; } = [];
 
+    /// <summary>Whether the last write left a part of a large change for the next one.</summary>
+    public bool IsBehind => _batches.HasMore;
+
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
+    /// <summary>Writes one batch of the changes. The first write is complete, as the kernel may have the rules of all ports.</summary>
     /// <param name="answered">The load balancer addresses for which this node answers.</param>
     /// <param name="addPodNetwork">Adds the rules that do not depend on Services.</param>
     /// <returns>The number of chains that had to be written or removed.</returns>
@@ -35,6 +40,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     public async Task<int> ApplyAsync(IReadOnlyList<ServicePortState> ports, IReadOnlyList<string> answered, int healthCheckPort,
         Action<RuleSet> addPodNetwork, CancellationToken cancellationToken)
     {
+        if (!_isFirstWrite) ports = _batches.Next(Written, ports);
         var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
         addPodNetwork(rules);
         var changed = 0;

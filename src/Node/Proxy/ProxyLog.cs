@@ -19,6 +19,9 @@ internal static partial class ProxyLog
         Message = "Network policies that allow nothing, because those of their namespace need more than {Most} rules: [{Policies}]")]
     public static partial void PoliciesTooLarge(this ILogger log, string policies, int most);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Service}: {Problem}")]
+    public static partial void ServiceTooLarge(this ILogger log, string service, string problem);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot watch the addresses that the container runtime gives to pods: {Problem}")]
     public static partial void AddressesNotWatched(this ILogger log, string problem);
 

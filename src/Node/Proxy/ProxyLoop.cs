@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
@@ -27,6 +28,7 @@ public sealed class ProxyLoop
     private readonly IReadOnlyList<FamilyRules> _families;
     private readonly LoopbackAddresses _addresses;
     private readonly FlowRemoval _flows;
+    private readonly RefusedServices _refused;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
     private readonly ICommandRunner _commands;
     private readonly HealthCheckPorts _healthChecks;
@@ -43,13 +45,14 @@ public sealed class ProxyLoop
 
     /// <param name="server">The API server that this proxy uses.</param>
     public ProxyLoop(ProxyOptions options, string nodeName, Uri server, InformerFactory informers, ICommandRunner commands,
-        HealthCheckPorts healthChecks, ProxyMetrics metrics, TimeProvider time, ILogger log)
+        HealthCheckPorts healthChecks, ProxyMetrics metrics, IEventRecorder events, TimeProvider time, ILogger log)
     {
         (_healthChecks, _server) = (healthChecks, server);
         (_options, _nodeName, _commands, _metrics, _time, _log) = (options, nodeName, commands, metrics, time, log);
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
         _flows = new FlowRemoval(commands, time, log);
+        _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         _services = informers.For<Service>(labelSelector: "!service.kubernetes.io/service-proxy-name");
@@ -102,6 +105,7 @@ public sealed class ProxyLoop
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
         await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest
         var ports = _families.SelectMany(f => f.Written).ToList();
+        _refused.Report([.. _tables.Values.SelectMany(t => t.TooLarge)]);
         try
         {
             _healthChecks.Apply(LocalEndpoints.Of(ports));
@@ -124,7 +128,7 @@ public sealed class ProxyLoop
     {
         var (family, self) = (rules.Family, _nodes.Lister.Get(null, _nodeName));
         if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self))
-            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self));
+            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit);
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
         var before = rules.Written;
@@ -133,7 +137,8 @@ public sealed class ProxyLoop
             PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
             if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
         }, cancellationToken);
-        _flows.Add(ConntrackPlan.Between(before, ports, family));
+        _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
+        if (rules.IsBehind) _queue.Add(Rules);
         return changed;
     }
 

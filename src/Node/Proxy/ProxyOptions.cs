@@ -43,6 +43,11 @@ public sealed record ProxyOptions
     [Flag("iptables-sync-period", "How often the proxy looks whether somebody else removed its rules or routes.")]
     public TimeSpan IptablesSyncPeriod { get; init; } = TimeSpan.FromSeconds(30);
 
+    [Flag("namespace-size-limit",
+        "The size of the Services of one namespace, beyond which its largest ones get no rules. Each port counts 5 for each of its "
+        + "addresses, and 1 for each endpoint (4 with session affinity).")]
+    public int NamespaceSizeLimit { get; init; } = Services.ServiceTable.DefaultNamespaceLimit;
+
     [Flag("cleanup", "Remove all rules and routes of the proxy, and end.")]
     public bool Cleanup { get; init; }
 
@@ -70,6 +75,7 @@ public sealed record ProxyOptions
         {
             if (address.Length > 0 && !IPEndPoint.TryParse(address, out _)) return $"\"{address}\" is not a valid IP:port";
         }
+        if (NamespaceSizeLimit < 1) return "--namespace-size-limit must be positive";
         if (IptablesSyncPeriod < TimeSpan.FromSeconds(1)) return "--iptables-sync-period must be at least 1s";
         return IptablesMinSyncPeriod < TimeSpan.Zero ? "--iptables-min-sync-period must not be negative" : null;
     }

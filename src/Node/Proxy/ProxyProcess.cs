@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
@@ -34,8 +35,9 @@ internal static class ProxyProcess
         var informers = new InformerFactory(client, logs, TimeProvider.System);
         await using var healthChecks = new HealthCheckPorts();
         await healthChecks.StartAsync(options.Families.Count > 1, logs, cancellationToken);
+        var events = new EventRecorder(client, "kube-proxy", options.NodeName, TimeProvider.System, log);
         var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),
-            TimeProvider.System, log);
+            events, TimeProvider.System, log);
         using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log);
         var checks = new HealthChecks();
         checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => loop.Problem);
@@ -51,7 +53,7 @@ internal static class ProxyProcess
                 BeforeMetrics = connections.RefreshAsync,
             }, checks, registry, logs, cancellationToken);
         await new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("policies", policies.RunAsync)
-            .RunAsync(cancellationToken);
+            .Add("events", events.RunAsync).RunAsync(cancellationToken);
     }
 
     private static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)

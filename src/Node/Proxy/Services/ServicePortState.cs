@@ -40,4 +40,28 @@ public sealed record ServicePortState
     public bool UsesLocalEndpoints => InternalLocal || (ExternalLocal && IsExternallyAccessible);
 
     public string Protocol => Name.Protocol;
+
+    /// <summary>Where the port takes connections. The address of a node port is empty.</summary>
+    public IEnumerable<(string Address, string Protocol, int Port)> Entrances
+    {
+        get
+        {
+            yield return (ClusterIP, Protocol, Port);
+            foreach (var ip in ExternalIPs.Concat(LoadBalancerIPs)) yield return (ip, Protocol, Port);
+            if (NodePort > 0) yield return ("", Protocol, NodePort);
+            if (HealthCheckNodePort > 0) yield return ("", "tcp", HealthCheckNodePort);
+        }
+    }
+
+    /// <summary>Equality that compares the items of the lists.</summary>
+    public bool HasSameRules(ServicePortState? other) => ReferenceEquals(this, other)
+        || (other is not null && Endpoints.SequenceEqual(other.Endpoints) && ExternalIPs.SequenceEqual(other.ExternalIPs)
+            && LoadBalancerIPs.SequenceEqual(other.LoadBalancerIPs) && SourceRanges.SequenceEqual(other.SourceRanges)
+            && this == other with
+            {
+                Endpoints = Endpoints,
+                ExternalIPs = ExternalIPs,
+                LoadBalancerIPs = LoadBalancerIPs,
+                SourceRanges = SourceRanges,
+            });
 }

@@ -12,16 +12,23 @@ namespace MiniKube.Node.Proxy.Services;
 /// cluster IP of the family (headless, ExternalName) have no rules. Addresses and ports that the kernel's tools would refuse, and with
 /// them every rule, are left out.</summary>
 /// <param name="zone">That of the node; null if it has none.</param>
-public sealed class ServiceTable(IpFamily family, string nodeName, string? zone = null)
+/// <param name="namespaceLimit">The size of the Services of a namespace together; see <see cref="PortSize"/>. Every write takes time for
+/// all rules that the kernel has, so the largest Services of a namespace that exceeds it are left out.</param>
+public sealed class ServiceTable(IpFamily family, string nodeName, string? zone = null,
+    int namespaceLimit = ServiceTable.DefaultNamespaceLimit)
 {
+    public const int DefaultNamespaceLimit = 50_000;
     private const string ServiceNameLabel = "kubernetes.io/service-name";
     private const int DefaultAffinitySeconds = 10800;
 
     private readonly ConditionalWeakTable<Service, Joined> _joined = [];
 
-    private sealed record Joined(EndpointSlice[] Slices, ServicePortState[] Ports);
+    private sealed record Joined(Service Service, EndpointSlice[] Slices, long Size, Lazy<ServicePortState[]> Ports);
 
     public string? Zone => zone;
+
+    /// <summary>The Services that the last <see cref="Build"/> left out because their namespace exceeds the limit.</summary>
+    public IReadOnlyList<Service> TooLarge { get; private set; } = [];
 
     /// <summary>The ports of a Service are the same objects as in the last call, unless it or one of its slices has changed.</summary>
     public IReadOnlyList<ServicePortState> Build(IEnumerable<Service> services, IEnumerable<EndpointSlice> slices)
@@ -29,22 +36,48 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         var slicesByService = slices
             .Where(s => s.AddressType == family.Name && s.Labels.ContainsKey(ServiceNameLabel))
             .ToLookup(s => $"{s.Namespace}/{s.Labels[ServiceNameLabel]}", StringComparer.Ordinal);
-        List<ServicePortState> ports = [.. services.SelectMany(s => Join(s, [.. slicesByService[s.Key]]))];
+        List<ServicePortState> ports = [];
+        List<Service> tooLarge = [];
+        foreach (var ns in services.Select(s => Join(s, [.. slicesByService[s.Key]])).GroupBy(j => j.Service.Namespace))
+        {
+            long left = namespaceLimit;
+            foreach (var joined in ns.OrderBy(j => j.Size).ThenBy(j => j.Service.Name, StringComparer.Ordinal))
+            {
+                if ((left -= joined.Size) >= 0) ports.AddRange(joined.Ports.Value);
+                else tooLarge.Add(joined.Service);
+            }
+        }
+        TooLarge = tooLarge;
         ports.Sort((one, other) => one.Name.CompareTo(other.Name));
         return ports;
     }
 
-    private ServicePortState[] Join(Service service, EndpointSlice[] slices)
+    private Joined Join(Service service, EndpointSlice[] slices)
     {
         if (!_joined.TryGetValue(service, out var joined) || !joined.Slices.SequenceEqual(slices, ReferenceEqualityComparer.Instance))
-            _joined.AddOrUpdate(service, joined = new Joined(slices, [.. PortsOf(service, slices)]));
-        return joined.Ports;
+            _joined.AddOrUpdate(service, joined = new(service, slices, SizeOf(service, slices), new(() => [.. PortsOf(service, slices)])));
+        return joined;
     }
+
+    /// <summary>Computed without the ports, which can have millions of endpoints together.</summary>
+    private long SizeOf(Service service, EndpointSlice[] slices)
+    {
+        if (ClusterIPOf(service) is null || service.Spec is not { Ports: { } ports } spec) return 0;
+        var addresses = 1L + (spec.ExternalIPs?.Count ?? 0) + IngressAddresses(service).Count() + (spec.HealthCheckNodePort > 0 ? 1 : 0);
+        return PortSize.Of((ports.Count * addresses) + ports.Count(p => p.NodePort > 0),
+            (long)ports.Count * (spec.LoadBalancerSourceRanges?.Count ?? 0),
+            slices.Sum(s => (long)(s.Ports?.Count ?? 0) * (s.Endpoints?.Count ?? 0)), spec.SessionAffinity == "ClientIP");
+    }
+
+    private string? ClusterIPOf(Service service) =>
+        service.Spec is { Type: not "ExternalName" } spec ? family.First([spec.ClusterIP, .. spec.ClusterIPs ?? []]) : null;
 
     private IEnumerable<ServicePortState> PortsOf(Service service, IReadOnlyList<EndpointSlice> slices)
     {
-        if (service.Spec is not { Type: not "ExternalName" } spec || family.First([spec.ClusterIP, .. spec.ClusterIPs ?? []]) is not { } ip)
-            yield break;
+        if (ClusterIPOf(service) is not { } ip || service.Spec is not { } spec) yield break;
+        var targets = slices.Where(s => s.Endpoints is { Count: > 0 })
+            .SelectMany(s => (s.Ports ?? []).Where(p => IsPort(p.Port)), (slice, port) => (Slice: slice, Port: port))
+            .ToLookup(t => (t.Port.Name ?? "", t.Port.Protocol ?? "TCP"), t => (t.Slice, t.Port.Port!.Value));
         var external = spec.Type is "NodePort" or "LoadBalancer";
         foreach (var port in (spec.Ports ?? []).Where(p => IsPort(p.Port)))
         {
@@ -65,7 +98,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
                 InternalLocal = spec.InternalTrafficPolicy == "Local",
                 ExternalLocal = spec.ExternalTrafficPolicy == "Local" && (external || spec.ExternalIPs is { Count: > 0 }),
                 HealthCheckNodePort = spec is { Type: "LoadBalancer", ExternalTrafficPolicy: "Local" } ? spec.HealthCheckNodePort ?? 0 : 0,
-                Endpoints = EndpointsOf(slices, port),
+                Endpoints = EndpointsOf(targets[(port.Name ?? "", port.Protocol ?? "TCP")]),
             };
         }
     }
@@ -74,23 +107,17 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     private static IEnumerable<string> IngressAddresses(Service service) =>
         (service.Status?.LoadBalancer?.Ingress ?? []).Where(i => i.Ip is not null && i.IpMode is null or "VIP").Select(i => i.Ip!);
 
-    private IReadOnlyList<EndpointInfo> EndpointsOf(IReadOnlyList<EndpointSlice> slices, ServicePort port)
+    private IReadOnlyList<EndpointInfo> EndpointsOf(IEnumerable<(EndpointSlice Slice, int Port)> targets)
     {
         var byAddress = new SortedDictionary<string, EndpointInfo>(StringComparer.Ordinal);
-        foreach (var slice in slices)
+        foreach (var (slice, port) in targets)
         {
-            foreach (var slicePort in slice.Ports ?? [])
+            foreach (var endpoint in slice.Endpoints ?? [])
             {
-                if (!IsPort(slicePort.Port) || (slicePort.Name ?? "") != (port.Name ?? "")
-                    || (slicePort.Protocol ?? "TCP") != (port.Protocol ?? "TCP"))
-                    continue;
-                foreach (var endpoint in slice.Endpoints ?? [])
-                {
-                    if (family.First(endpoint.Addresses.Take(1)) is not { } ip) continue;
-                    var info = Read(endpoint, ip, slicePort.Port.Value);
-                    // An address may sit in two slices for a moment while it moves: the more usable entry counts.
-                    if (!byAddress.TryGetValue(info.Address, out var known) || (!known.Ready && info.Ready)) byAddress[info.Address] = info;
-                }
+                if (family.First(endpoint.Addresses.Take(1)) is not { } ip) continue;
+                var info = Read(endpoint, ip, port);
+                // An address may sit in two slices for a moment while it moves: the more usable entry counts.
+                if (!byAddress.TryGetValue(info.Address, out var known) || (!known.Ready && info.Ready)) byAddress[info.Address] = info;
             }
         }
         return [.. byAddress.Values];

@@ -1,0 +1,25 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Events;
+
+namespace MiniKube.Node.Proxy;
+
+/// <summary>Tells the owner of a Service and the operator when it gets no rules because it is too large. Not for concurrent use.</summary>
+public sealed class RefusedServices(int namespaceLimit, IEventRecorder events, ILogger log)
+{
+    private HashSet<(string Key, string Uid)> _reported = [];
+
+    /// <param name="refused">All that have no rules now. Each is reported once.</param>
+    public void Report(IReadOnlyList<Service> refused)
+    {
+        var message = "The Service gets no traffic, because the Services of its namespace have too many ports and endpoints "
+            + $"(--namespace-size-limit={namespaceLimit})";
+        foreach (var service in refused.Where(s => _reported.Add((s.Key, s.Uid))))
+        {
+            log.ServiceTooLarge(service.Key, message);
+            events.Event(service, "Warning", "TooManyEndpoints", message);
+        }
+        _reported = [.. refused.Select(s => (s.Key, s.Uid))];
+    }
+}
