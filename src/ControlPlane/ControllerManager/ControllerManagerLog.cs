@@ -11,6 +11,14 @@ internal static partial class ControllerManagerLog
         Message = "Garbage collector: not all resource monitors could be synced, proceeding anyways without {Missing}")]
     public static partial void NotSynced(this ILogger log, string missing);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "Not watching {Resource} for {Pause}, because its aggregated API server sends too much: {Reason}")]
+    public static partial void MonitorPaused(this ILogger log, string resource, TimeSpan pause, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "Garbage collector: watching only the first {Most} resources of the aggregated API group {Group}")]
+    public static partial void TooManyResources(this ILogger log, string group, int most);
+
     [LoggerMessage(Level = LogLevel.Information,
         Message = "Deleting {Resource} {Name}, whose owners are gone, with propagation {Propagation}")]
     public static partial void Collecting(this ILogger log, string resource, string name, string propagation);

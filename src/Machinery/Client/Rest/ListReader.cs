@@ -122,7 +122,9 @@ internal sealed class ListReader<T>(ObjectFormat<T> format)
 
     private void Add(ReadOnlySpan<byte> json)
     {
-        if (ObjectHead.TryRead(json, format, out var unreadable) is { } item) _items.Add(item);
+        var item = ObjectHead.TryRead(json, format, out var unreadable);
+        format.Listed?.Invoke(item, json.Length);
+        if (item is not null) _items.Add(item);
         else _unreadable.Add(unreadable!);
     }
 }

@@ -9,6 +9,9 @@ internal sealed record ObjectFormat<T>(Func<ReadOnlySpan<byte>, T> Decode, strin
 {
     public static ObjectFormat<T> Typed { get; } = new(ApiJson.Deserialize<T>);
 
+    /// <summary>See <see cref="ResourceClient{T}.Observing"/>.</summary>
+    public Action<T?, int>? Listed { get; init; }
+
     public string? Accept => AcceptOf(Form);
 
     public string? AcceptList => AcceptOf(Form is null ? null : Form + "List");

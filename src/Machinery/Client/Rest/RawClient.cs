@@ -47,6 +47,7 @@ public sealed class RawClient
                 Headers = headers,
             };
             using var response = await _transport.SendAsync(request, limit.Token);
+            await response.Content.LoadIntoBufferAsync(_options.MaxResponseBytes, limit.Token);
             var bytes = await response.Content.ReadAsByteArrayAsync(limit.Token);
             return new RawResponse(response.StatusCode, response.Headers, bytes)
             {

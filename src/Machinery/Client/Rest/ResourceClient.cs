@@ -25,6 +25,10 @@ public sealed class ResourceClient<T>
     public ResourceClient<TKept> Keeping<TKept>(Func<T, TKept> convert)
         where TKept : class, IKubeObject => new(_raw, Type, new ObjectFormat<TKept>(json => convert(_format.Decode(json)), _format.Form));
 
+    /// <summary>A client that shows each item of a list while the list arrives, so that the caller can end it with an exception.</summary>
+    /// <param name="listed">Gets the item, or null if it cannot be decoded, and the length of its text.</param>
+    public ResourceClient<T> Observing(Action<T?, int> listed) => new(_raw, Type, _format with { Listed = listed });
+
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
 

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Threading.Channels;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
@@ -14,6 +16,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 public sealed class GarbageCollector : KeyedController
 {
     private const string Orphaning = "orphan/";
+    private const int LongestQueueOfGroup = 100_000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
@@ -25,6 +28,10 @@ public sealed class GarbageCollector : KeyedController
     /// <summary>Objects that need many requests have a separate queue with one worker, so that they do not delay all others: users can
     /// refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
+
+    /// <summary>The work that an aggregated API server causes has a queue and a worker for its group, as it may never respond.</summary>
+    private readonly ConcurrentDictionary<string, Lazy<WorkQueue<string>>> _ofGroup = new(StringComparer.Ordinal);
+    private readonly Channel<WorkQueue<string>> _newQueues = Channel.CreateUnbounded<WorkQueue<string>>();
 
     public GarbageCollector(ControllerContext context)
         : base(context, "garbage-collector-controller", workers: 8)
@@ -39,6 +46,9 @@ public sealed class GarbageCollector : KeyedController
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
         .Add("monitors", _monitors.RunAsync)
         .Add("slow worker", stop => ReconcileLoop.RunAsync(_slow, 1, ReconcileAsync, Log, stop))
+        .Add("workers of aggregated groups", stop => Parallel.ForEachAsync(_newQueues.Reader.ReadAllAsync(stop),
+            new ParallelOptions { MaxDegreeOfParallelism = int.MaxValue, CancellationToken = stop },
+            async (queue, _) => await ReconcileLoop.RunAsync(queue, 1, ReconcileAsync, Log, stop)))
         .RunAsync(cancellationToken);
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -69,7 +79,7 @@ public sealed class GarbageCollector : KeyedController
         var reference = node.Reference!;
         var state = await StateOfAsync(reference, node.ReferenceNamespace, cancellationToken);
         if (state == OwnerState.Absent) Enqueue(_graph.RemoveVirtual(node.Uid));
-        else _slow.AddAfter(node.Uid, Unseen);
+        else QueueOf(node.Uid).AddAfter(node.Uid, Unseen);
     }
 
     /// <summary>
@@ -142,7 +152,13 @@ public sealed class GarbageCollector : KeyedController
             : OwnerState.Solid;
     }
 
-    private void Seen(PartialObject now) => Enqueue(_graph.Upsert(now));
+    private void Seen(PartialObject now)
+    {
+        Enqueue(_graph.Upsert(now));
+        // The keys of objects that are gone stay in the queue until the worker reaches them.
+        if (QueueOfGroup(now.Resource.Group) is { Count: > LongestQueueOfGroup })
+            throw new TooMuchMetadataException($"more than {LongestQueueOfGroup} objects are waiting to be checked");
+    }
 
     private void Gone(GroupResource resource, string uid)
     {
@@ -152,12 +168,23 @@ public sealed class GarbageCollector : KeyedController
 
     private void Lost(GroupResource resource, string uid) => Enqueue(_graph.Remove(resource, uid));
 
-    private WorkQueue<string> QueueOf(string uid) => _graph.Find(uid) is { IsSlow: true } ? _slow : Queue;
+    private WorkQueue<string> QueueOf(string uid) =>
+        _graph.Find(uid) is { } node ? QueueOfGroup(node.Group) ?? (node.IsSlow ? _slow : Queue) : Queue;
+
+    private WorkQueue<string>? QueueOfGroup(string group) =>
+        _monitors.IsAggregated(group) ? _ofGroup.GetOrAdd(group, _ => new(StartQueue)).Value : null;
+
+    private WorkQueue<string> StartQueue()
+    {
+        var queue = new WorkQueue<string>(_time);
+        _newQueues.Writer.TryWrite(queue);
+        return queue;
+    }
 
     private void Enqueue(GraphWork work)
     {
         _objects.Set(_graph.Count);
         foreach (var uid in work.Check) QueueOf(uid).Add(uid);
-        foreach (var uid in work.Orphan) Queue.Add(Orphaning + uid);
+        foreach (var uid in work.Orphan) (QueueOfGroup(_graph.Find(uid)?.Group ?? "") ?? Queue).Add(Orphaning + uid);
     }
 }

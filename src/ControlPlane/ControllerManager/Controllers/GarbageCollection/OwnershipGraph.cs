@@ -16,6 +16,9 @@ public sealed record GraphNode
 
     public string ReferenceNamespace { get; init; } = "";
 
+    /// <summary>The API group of the object or, if the node is virtual, of the dependent that has named it.</summary>
+    public string Group { get; init; } = "";
+
     public bool IsVirtual => Object is null;
 
     /// <summary>Whether it takes many requests to find out if the owners exist.</summary>
@@ -90,7 +93,7 @@ public sealed class OwnershipGraph
         {
             if (IsOfAnother(now.Resource.GroupResource, now.Uid)) return work;
             var before = _nodes.GetValueOrDefault(now.Uid);
-            var node = new GraphNode { Uid = now.Uid, Object = now };
+            var node = new GraphNode { Uid = now.Uid, Object = now, Group = now.Resource.Group };
             _nodes[now.Uid] = node;
             Relink(before?.Object?.Owners ?? [], now, work);
             if (before is { IsVirtual: true }) work.Check.AddRange(NamingAnother(now));
@@ -171,7 +174,13 @@ public sealed class OwnershipGraph
             siblings.Add(now.Uid);
             if (!_nodes.TryGetValue(owner.Uid, out var known))
             {
-                _nodes[owner.Uid] = new GraphNode { Uid = owner.Uid, Reference = owner, ReferenceNamespace = now.Namespace };
+                _nodes[owner.Uid] = new GraphNode
+                {
+                    Uid = owner.Uid,
+                    Reference = owner,
+                    ReferenceNamespace = now.Namespace,
+                    Group = now.Resource.Group,
+                };
                 work.Check.Add(owner.Uid);
             }
             else if (known.Object is { } named && !OwnerIdentity.Of(named).IsNamedBy(owner, now.Namespace))

@@ -7,36 +7,50 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
-/// <summary>Reports which objects of one resource exist. It keeps their uids only.</summary>
+/// <summary>Reports which objects of one resource exist. It keeps their uids only. If an aggregated API server sends more than its limits
+/// allow, the monitor pauses. What it has reported stays valid meanwhile.</summary>
 internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 {
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+    private readonly GroupLimits? _limits;
     private readonly Action<PartialObject> _seen;
     private readonly Action<string> _gone;
     private readonly Action? _unserved;
+    private readonly ILogger _log;
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly HashSet<string> _known;
+
+    /// <summary>The uids, and the bytes that each object has taken from the limits.</summary>
+    private readonly Dictionary<string, int> _known;
     private readonly CancellationTokenSource _stop;
     private readonly Task _running;
+    private Action _pause = () => { };
+    private long _arriving;
+    private volatile bool _isPaused;
 
+    /// <param name="limits">Null if the objects are in the store.</param>
     /// <param name="known">The uids of the objects that existed when another monitor of the resource stopped.</param>
-    /// <param name="seen">An object exists, in this state.</param>
+    /// <param name="seen">An object exists, in this state. It can throw <see cref="TooMuchMetadataException"/>.</param>
     /// <param name="gone">The object with this uid was deleted.</param>
     /// <param name="unserved">The server does not serve the resource, or no longer.</param>
-    public ResourceMonitor(KubeClient client, ResourceType resource, IEnumerable<string> known, Action<PartialObject> seen,
-        Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken, Action? unserved = null)
+    public ResourceMonitor(KubeClient client, ResourceType resource, GroupLimits? limits, IEnumerable<string> known,
+        Action<PartialObject> seen, Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken,
+        Action? unserved = null)
     {
-        (Resource, _seen, _gone, _unserved) = (resource, seen, gone, unserved);
-        _known = new HashSet<string>(known, StringComparer.Ordinal);
+        (Resource, _limits, _seen, _gone, _unserved, _log) = (resource, limits, seen, gone, unserved, log);
+        _known = known.ToDictionary(uid => uid, _ => 0, StringComparer.Ordinal);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        _running = new Reflector<PartialObject>(client.Metadata(resource), new ReflectorScope(), this, time, log).RunAsync(_stop.Token);
+        _running = RunAsync(limits is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), Arrived), time);
     }
 
     public ResourceType Resource { get; }
 
     /// <summary>
-    /// Completes with the first list, or when the server refuses to list this resource, so that one resource cannot hold up all others.
+    /// Completes with the first list, or when this resource cannot be listed, so that one resource cannot hold up all others.
     /// </summary>
     public Task Synced => _synced.Task;
+
+    /// <summary>Whether the limits were exceeded, and no complete list has been reported since.</summary>
+    public bool IsPaused => _isPaused;
 
     /// <summary>Stops, and returns the uids of the objects that existed last.</summary>
     public async Task<IReadOnlyCollection<string>> StopAsync()
@@ -44,14 +58,18 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         await _stop.CancelAsync();
         await _running;
         _stop.Dispose();
-        return _known;
+        EndList();
+        _limits?.Held.Take(-_known.Values.Sum());
+        return _known.Keys;
     }
 
     void IReflectorSink<PartialObject>.Replace(IReadOnlyList<PartialObject> items, IReadOnlyCollection<string> unreadable)
     {
+        EndList();
         var present = items.Select(i => i.Uid).ToHashSet(StringComparer.Ordinal);
-        foreach (var uid in _known.Where(k => !present.Contains(k)).ToList()) Remove(uid);
+        foreach (var uid in _known.Keys.Where(k => !present.Contains(k)).ToList()) Remove(uid);
         foreach (var item in items) Add(item);
+        _isPaused = false;
         _synced.TrySetResult();
     }
 
@@ -63,19 +81,58 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     void IReflectorSink<PartialObject>.Failed(Exception error)
     {
-        if (error is StatusException { Code: 403 or 404 or 405 }) _synced.TrySetResult();
+        EndList();
+        if (error is TooMuchMetadataException)
+        {
+            _log.MonitorPaused(Resource.GroupResource.ToString(), Pause, error.Message);
+            _isPaused = true;
+            _pause();
+        }
+
+        if (error is TooMuchMetadataException or StatusException { Code: 403 or 404 or 405 }) _synced.TrySetResult();
         if (error is StatusException { Code: 404 }) _unserved?.Invoke();
+    }
+
+    private async Task RunAsync(ResourceClient<PartialObject> objects, TimeProvider time)
+    {
+        while (!_stop.IsCancellationRequested)
+        {
+            using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
+            _pause = attempt.Cancel;
+            await new Reflector<PartialObject>(objects, new ReflectorScope(), this, time, _log).RunAsync(attempt.Token);
+            await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void Arrived(PartialObject? item, long bytes)
+    {
+        _limits!.Arriving.Take(bytes);
+        _arriving += bytes;
+    }
+
+    private void EndList()
+    {
+        _limits?.Arriving.Take(-_arriving);
+        _arriving = 0;
     }
 
     private void Add(PartialObject item)
     {
-        _known.Add(item.Uid);
+        var bytes = 0;
+        if (_limits is not null)
+        {
+            GroupLimits.CheckNames(item);
+            bytes = (int)MetadataBudget.SizeOf(item);
+            _limits.Held.Take(bytes - _known.GetValueOrDefault(item.Uid));
+        }
+
+        _known[item.Uid] = bytes;
         _seen(item);
     }
 
     private void Remove(string uid)
     {
-        _known.Remove(uid);
+        if (_known.Remove(uid, out var bytes)) _limits?.Held.Take(-bytes);
         _gone(uid);
     }
 }

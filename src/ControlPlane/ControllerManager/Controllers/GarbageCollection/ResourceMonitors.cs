@@ -25,6 +25,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(30);
     private static readonly GroupResource Definitions = BuiltInResources.Of<CustomResourceDefinition>().GroupResource;
     private readonly ApiDiscovery _discovery = new(client);
+    private readonly AggregatedGroups _aggregated = new(client);
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Dictionary<GroupResource, ResourceMonitor> _monitors = [];
     private readonly Channel<bool> _changes =
@@ -37,6 +38,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// <summary>Completes when every resource was listed once, or 30 seconds after the first discovery. One broken aggregated API or
     /// conversion webhook must not stop garbage collection in the whole cluster.</summary>
     public Task Synced => _synced.Task;
+
+    public bool IsAggregated(string group) => _aggregated.LimitsOf(group) is not null;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -80,6 +83,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         try
         {
             var found = await _discovery.ReadAsync(cancellationToken);
+            await _aggregated.ReadAsync(cancellationToken);
             // The resources of a group that could not be described still exist.
             var kept = Resources.All.Where(r => found.Failed.Contains(r.ApiVersion));
             Resources = found with { All = [.. found.All, .. kept] };
@@ -120,7 +124,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     private async Task AdjustAsync(CancellationToken cancellationToken)
     {
-        var wanted = Resources.Preferred.Where(IsCollected).ToDictionary(r => r.GroupResource);
+        var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(Limited).ToDictionary(r => r.GroupResource);
         foreach (var (name, monitor) in _monitors.Where(m => !wanted.ContainsKey(m.Key)).ToList())
         {
             _monitors.Remove(name);
@@ -137,11 +141,20 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         }
     }
 
+    private IEnumerable<ResourceType> Limited(IGrouping<string, ResourceType> group)
+    {
+        if (!IsAggregated(group.Key) || group.Count() <= GroupLimits.Resources) return group;
+        log.TooManyResources(group.Key, GroupLimits.Resources);
+        return group.Take(GroupLimits.Resources);
+    }
+
     private ResourceMonitor Monitor(ResourceType resource, IEnumerable<string> known, CancellationToken cancellationToken)
     {
         if (resource.GroupResource != Definitions)
-            return new ResourceMonitor(client, resource, known, seen, Gone, time, log, cancellationToken);
-        return new ResourceMonitor(client, resource, known, o => Changed(seen, o), uid => Changed(Gone, uid), time, log, cancellationToken);
+            return new ResourceMonitor(client, resource, _aggregated.LimitsOf(resource.Group), known, seen, Gone, time, log,
+                cancellationToken);
+        return new ResourceMonitor(client, resource, null, known, o => Changed(seen, o), uid => Changed(Gone, uid), time, log,
+            cancellationToken);
 
         void Gone(string uid) => gone(resource.GroupResource, uid);
     }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -11,6 +12,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 /// </summary>
 internal sealed class NamespaceContentDeleter(KubeClient client)
 {
+    private const int MostFinalizers = 100;
+    private const int LongestFinalizer = 317;
     private readonly ApiDiscovery _discovery = new(client);
 
     public async Task<NamespaceContent> DeleteAsync(string ns, CancellationToken cancellationToken)
@@ -39,22 +42,45 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         try
         {
             var objects = client.Metadata(resource);
-            var items = (await objects.ListAsync(ns, null, cancellationToken)).Items;
+            var items = await ListAsync(objects, ns, cancellationToken);
             if (items.Count == 0) return;
             if (items.Any(i => !i.IsBeingDeleted)) await DeleteAllAsync(objects, ns, items, cancellationToken);
-            items = (await objects.ListAsync(ns, null, cancellationToken)).Items;
+            items = await ListAsync(objects, ns, cancellationToken);
             if (items.Count == 0) return;
             progress.Remaining[resource.GroupResource + "."] = items.Count;
-            foreach (var finalizer in items.SelectMany(i => i.Finalizers))
-                progress.Finalizers[finalizer] = progress.Finalizers.GetValueOrDefault(finalizer) + 1;
+            foreach (var finalizer in items.SelectMany(i => i.Finalizers).Where(f => f.Length <= LongestFinalizer))
+            {
+                if (progress.Finalizers.TryGetValue(finalizer, out var count) || progress.Finalizers.Count < MostFinalizers)
+                    progress.Finalizers[finalizer] = count + 1;
+            }
         }
         catch (StatusException e) when (e.Code is 404 or 405)
         {
             // The kind was removed after discovery, or cannot be listed: there are no objects of it here.
         }
-        catch (StatusException e)
+        catch (Exception e) when (e is StatusException or TooMuchMetadataException)
         {
             progress.Failures.Add($"{resource.GroupResource}: {e.Message}");
+        }
+    }
+
+    /// <summary>Of a very long list, only the beginning is read. The rest is deleted with it, or in a later round.</summary>
+    private static async Task<IReadOnlyList<PartialObject>> ListAsync(ResourceClient<PartialObject> objects, string ns,
+        CancellationToken cancellationToken)
+    {
+        var (budget, beginning) = (new MetadataBudget(), new List<PartialObject>());
+        var measured = MetadataBudget.Measured(objects, (item, bytes) =>
+        {
+            budget.Take(bytes);
+            if (item is not null) beginning.Add(item);
+        });
+        try
+        {
+            return (await measured.ListAsync(ns, null, cancellationToken)).Items;
+        }
+        catch (TooMuchMetadataException) when (beginning.Count > 0)
+        {
+            return beginning;
         }
     }
 

@@ -20,15 +20,15 @@ internal sealed class CountedResource
 
     /// <param name="changed">The count in this namespace has changed.</param>
     /// <param name="unserved">The server no longer serves the resource.</param>
-    public CountedResource(KubeClient client, ResourceType resource, Action<string> changed, Action unserved, TimeProvider time,
-        ILogger log, CancellationToken cancellationToken)
+    public CountedResource(KubeClient client, ResourceType resource, GroupLimits? limits, Action<string> changed, Action unserved,
+        TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         (_changed, _time, _started) = (changed, time, time.GetTimestamp());
-        _monitor = new ResourceMonitor(client, resource, [], Add, Remove, time, log, cancellationToken, unserved);
+        _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved);
     }
 
     /// <summary>Waits until the objects that existed in the beginning are counted, but only for the first half minute.</summary>
-    /// <returns>Null if they are not counted yet.</returns>
+    /// <returns>Null if they are not counted yet, or are too many to count.</returns>
     public async Task<int?> CountInAsync(string ns, CancellationToken cancellationToken)
     {
         var left = LongestSync - _time.GetElapsedTime(_started);
@@ -41,6 +41,7 @@ internal sealed class CountedResource
             return null;
         }
 
+        if (_monitor.IsPaused) return null;
         lock (_gate) return _counts.GetValueOrDefault(ns);
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
@@ -12,6 +13,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 internal sealed class ObjectCounts(KubeClient client, Action<string> changed, TimeProvider time, ILogger log)
 {
     private readonly ApiDiscovery _discovery = new(client);
+    private readonly AggregatedGroups _aggregated = new(client);
     private readonly ConcurrentDictionary<string, CountedResource> _resources = new(StringComparer.Ordinal);
     private readonly Channel<string> _unserved = Channel.CreateUnbounded<string>();
 
@@ -46,7 +48,8 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ti
         var served = await _discovery.ReadAsync(cancellationToken);
         var resource = served.Preferred.FirstOrDefault(r => r.GroupResource.ToString() == name && r.Can("list", "watch"));
         if (resource is null) return null;
-        return _resources[name] = new CountedResource(client, resource, changed, () => _unserved.Writer.TryWrite(name), time, log,
-            cancellationToken);
+        await _aggregated.ReadAsync(cancellationToken);
+        return _resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed,
+            () => _unserved.Writer.TryWrite(name), time, log, cancellationToken);
     }
 }

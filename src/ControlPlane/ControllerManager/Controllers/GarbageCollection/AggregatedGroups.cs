@@ -1,0 +1,43 @@
+using System.Collections.Concurrent;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.ApiRegistration;
+using MiniKube.Machinery.Client.Rest;
+
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+
+/// <summary>What the monitors of all resources of one aggregated API group may use together.</summary>
+/// <param name="Held">For the objects that exist.</param>
+/// <param name="Arriving">For the lists that are not complete yet.</param>
+internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
+{
+    /// <summary>Each takes a watch, of which a controller can have a limited number, and a buffer.</summary>
+    public const int Resources = 50;
+
+    /// <summary>Uids and names are also kept of objects that are gone.</summary>
+    /// <exception cref="TooMuchMetadataException">One of them is longer than that of any stored object.</exception>
+    public static void CheckNames(PartialObject item)
+    {
+        if (IsLong(item.Uid, item.Namespace, item.Name) || item.Owners.Any(o => IsLong(o.Uid, o.ApiVersion, o.Kind, o.Name)))
+            throw new TooMuchMetadataException("an object or its owner has a uid or a name that is too long");
+
+        static bool IsLong(string uid, params string[] names) => uid.Length > 128 || names.Any(name => name.Length > 1024);
+    }
+}
+
+/// <summary>The API groups that other servers serve. Neither the store nor quotas limit their objects. Safe for concurrent use.</summary>
+internal sealed class AggregatedGroups(KubeClient client)
+{
+    private readonly ConcurrentDictionary<string, GroupLimits> _limits = new(StringComparer.Ordinal);
+
+    /// <summary>Null for a group whose objects are in the store.</summary>
+    public GroupLimits? LimitsOf(string group) => _limits.GetValueOrDefault(group);
+
+    /// <summary>Call it after reading discovery, so that it knows every aggregated group that was discovered.</summary>
+    public async Task ReadAsync(CancellationToken cancellationToken)
+    {
+        var services = await client.Resource<APIService>().ListAsync(null, null, cancellationToken);
+        var groups = services.Items.Where(s => s.Spec?.Service is not null).Select(s => s.Spec!.Group ?? "").ToHashSet();
+        foreach (var group in _limits.Keys.Except(groups)) _limits.TryRemove(group, out _);
+        foreach (var group in groups) _limits.TryAdd(group, new GroupLimits(new MetadataBudget(), new MetadataBudget()));
+    }
+}
