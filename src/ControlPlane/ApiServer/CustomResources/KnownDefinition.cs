@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
@@ -23,8 +24,19 @@ internal sealed record KnownDefinition(StoredObject Stored, CustomResourceDefini
         [.. snapshot.Items.Range().Select(stored => Parsed.GetValue(stored, s => new(() => Parse(s))).Value).OfType<KnownDefinition>()];
 
     /// <summary>Parses the stored object again. Empty if the version has no schema.</summary>
-    public JSONSchemaProps ReadSchema(string version) => ApiJson.Deserialize<CustomResourceDefinition>(Stored.Json).Spec!.Versions
-        .First(v => v.Name == version).Schema?.OpenAPIV3Schema ?? new JSONSchemaProps();
+    /// <exception cref="StatusException">500: another program has stored a schema that cannot be decoded.</exception>
+    public JSONSchemaProps ReadSchema(string version)
+    {
+        try
+        {
+            return ApiJson.Deserialize<CustomResourceDefinition>(Stored.Json).Spec!.Versions
+                .First(v => v.Name == version).Schema?.OpenAPIV3Schema ?? new JSONSchemaProps();
+        }
+        catch (JsonException e)
+        {
+            throw ApiErrors.InternalError($"the server could not properly serve the CR schema of {Name}: {e.Message}", e);
+        }
+    }
 
     private static KnownDefinition? Parse(StoredObject stored)
     {

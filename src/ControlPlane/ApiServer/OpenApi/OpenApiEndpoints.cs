@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Discovery;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
@@ -45,6 +46,9 @@ public sealed class OpenApiEndpoints
         }
     }
 
+    /// <summary>A custom resource whose schema cannot be read is left out. Its own requests fail with the reason.</summary>
+    private IReadOnlyList<ResourceType> Described => field ??= [.. _resources.Where(HasSchema)];
+
     public bool Knows(string path) =>
         path is "/openapi/v2" or "/openapi/v3" || (path.StartsWith(Prefix, StringComparison.Ordinal)
             && _groupVersions.Contains(path[Prefix.Length..]));
@@ -77,8 +81,8 @@ public sealed class OpenApiEndpoints
 
     private JsonObject V2()
     {
-        var schemas = new OpenApiSchemas(v3: false, _resources);
-        var (paths, definitions) = (new OpenApiPaths(schemas, v3: false).Of(_resources), schemas.All());
+        var schemas = new OpenApiSchemas(v3: false, Described);
+        var (paths, definitions) = (new OpenApiPaths(schemas, v3: false).Of(Described), schemas.All());
         foreach (var api in _aggregated)
         {
             foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, value?.DeepClone());
@@ -102,8 +106,8 @@ public sealed class OpenApiEndpoints
 
     private JsonObject V3(string path)
     {
-        var schemas = new OpenApiSchemas(v3: true, _resources);
-        List<ResourceType> rows = [.. Rows(path)];
+        var schemas = new OpenApiSchemas(v3: true, Described);
+        List<ResourceType> rows = [.. Rows(path).Where(HasSchema)];
         string[] always = [OpenApiSchemas.DeleteOptions, OpenApiSchemas.Status, OpenApiSchemas.WatchEvent];
         var types = rows.SelectMany(r => r.Subresources.Select(s => s.Schema).Append(r.Schema)).Select(s => s?.ApiName).OfType<string>();
         var lists = rows.Where(r => r.Verbs.Contains("list")).Select(OpenApiSchemas.ListName);
@@ -118,6 +122,18 @@ public sealed class OpenApiEndpoints
 
     private IEnumerable<ResourceType> Rows(string path) =>
         _resources.Where(r => path.Length + 1 == r.Root.Length && r.Root.EndsWith(path, StringComparison.Ordinal));
+
+    private static bool HasSchema(ResourceType resource)
+    {
+        try
+        {
+            return resource.Schema is not null;
+        }
+        catch (StatusException)
+        {
+            return false;
+        }
+    }
 
     private JsonObject Info() => new() { ["title"] = "Kubernetes", ["version"] = _version };
 }
