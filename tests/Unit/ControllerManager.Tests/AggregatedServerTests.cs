@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -7,14 +8,21 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControllerManager.Tests;
 
-/// <summary>An aggregated API server cannot fill the memory of the controller manager.</summary>
+/// <summary>An aggregated API server can neither fill the memory of the controller manager nor occupy its workers.</summary>
 public sealed class AggregatedServerTests
 {
     private const int Many = 100_000;
+    private const string ApiServices = "/apis/apiregistration.k8s.io/v1/apiservices";
+    private const string ApiServiceList = """{"items":[{"spec":{"group":"example.com","service":{}}}]}""";
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
     private static readonly ResourceType Things = new() { Group = "example.com", Version = "v1", Kind = "Thing", Plural = "things" };
 
@@ -59,7 +67,62 @@ public sealed class AggregatedServerTests
         await Assert.ThrowsAsync<HttpRequestException>(() => client.Metadata(Things).GetAsync(null, "a", default));
     }
 
+    [Fact]
+    public async Task A_server_with_many_resources_and_owners_that_it_never_sends_does_not_stop_garbage_collection()
+    {
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        using var server = new Silent(api);
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), time, logs);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
+        await server.Asked.Task.WaitAsync(Patience);
+
+        var owner = new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "gone" };
+        await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "left", OwnerReferences = [owner] } }, default);
+        await api.UntilAsync(() => api.All("configmaps").Count == 0, "the ConfigMap is collected");
+        await stop.CancelAsync();
+        await running;
+        Assert.Equal(GroupLimits.Resources, server.Listed.Distinct().Count());
+    }
+
     private static string List(IEnumerable<string> items) => $$"""{"items":[{{string.Join(',', items)}}]}""";
+
+    /// <summary>Adds a group of 60 resources with one object each. It answers neither watches nor requests for their owners.</summary>
+    private sealed class Silent(InMemoryApi api) : DelegatingHandler(api)
+    {
+        public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ConcurrentQueue<string> Listed { get; } = new();
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var (path, isWatch) = (request.RequestUri!.AbsolutePath, request.RequestUri.Query.Contains("watch", StringComparison.Ordinal));
+            if (path == "/apis") return Answer(Groups());
+            if (path == ApiServices) return Answer(ApiServiceList);
+            if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            if (path.EndsWith("/owner", StringComparison.Ordinal)) Asked.TrySetResult();
+            if (isWatch || path.EndsWith("/owner", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
+            Listed.Enqueue(path);
+            return Answer(List([$$$"""
+                {"metadata":{"uid":"{{{path}}}",
+                  "ownerReferences":[{"apiVersion":"example.com/v1","kind":"Thing","name":"owner","uid":"owner of {{{path}}}"}]}}
+                """]));
+        }
+
+        private static HttpResponseMessage Answer(string json) => new(HttpStatusCode.OK) { Content = new StringContent(json) };
+
+        private static string Groups()
+        {
+            var resources = Enumerable.Range(0, 60)
+                .Select(i => $$"""{"resource":"things{{i}}","responseKind":{"kind":"Thing"},"verbs":["list","watch","delete"]}""");
+            return List([$$"""
+                {"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[{{string.Join(',', resources)}}]}]}
+                """]);
+        }
+    }
 
     private sealed class Server(string list, string watch) : HttpMessageHandler
     {
@@ -75,7 +138,7 @@ public sealed class AggregatedServerTests
                 {
                     "/api" => "{}",
                     "/apis" => Groups,
-                    "/apis/apiregistration.k8s.io/v1/apiservices" => List(["""{"spec":{"group":"example.com","service":{}}}"""]),
+                    ApiServices => ApiServiceList,
                     _ => request.RequestUri.Query.Contains("watch", StringComparison.Ordinal) ? watch : list,
                 }, Encoding.UTF8),
             });

@@ -41,7 +41,8 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         foreach (var ns in services.Select(s => Join(s, [.. slicesByService[s.Key]])).GroupBy(j => j.Service.Namespace))
         {
             long left = namespaceLimit;
-            foreach (var joined in ns.OrderBy(j => j.Size).ThenBy(j => j.Service.Name, StringComparer.Ordinal))
+            var fits = ns.Sum(j => j.Size) <= left;
+            foreach (var joined in fits ? ns : ns.OrderBy(j => j.Size).ThenBy(j => j.Service.Name, StringComparer.Ordinal).AsEnumerable())
             {
                 if ((left -= joined.Size) >= 0) ports.AddRange(joined.Ports.Value);
                 else tooLarge.Add(joined.Service);
