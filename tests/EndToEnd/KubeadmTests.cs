@@ -28,6 +28,7 @@ public sealed class KubeadmTests : IAsyncLifetime
     {
         await TheControlPlaneIsPodsAsync();
         await ServicesHaveBothFamiliesAsync();
+        await WorkersCannotConnectToTheStoreAsync();
         await NodesCanBeExaminedWithoutTheApiAsync();
         await ANodeShutsDownInOrderAsync();
     }
@@ -54,6 +55,10 @@ public sealed class KubeadmTests : IAsyncLifetime
             await UntilAsync($"curl -s --noproxy '*' -m 5 'http://{host}/'", " from web-");
         await UntilAsync("kubectl exec deployment/web -- nslookup -type=aaaa web.default.svc.cluster.local", address);
     }
+
+    private async Task WorkersCannotConnectToTheStoreAsync() =>
+        (await RunAsync($"{Mk} ssh node-1 -- 'for port in 6443 2379 2380; do busybox nc 10.89.0.211 $port -e true; printf $?; done'"))
+            .MustSay("011");
 
     private async Task NodesCanBeExaminedWithoutTheApiAsync()
     {

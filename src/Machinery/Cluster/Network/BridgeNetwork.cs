@@ -101,7 +101,6 @@ internal static class BridgeNetwork
     {
         var (ns, machine) = (ClusterNetwork.NodeNamespace(n), spec.Network.ControlPlane);
         if (Exists(ns)) return false;
-        var open = string.Join(',', ControlPlaneAddresses.OpenPorts);
         string[] node =
         [
             $"netns add {ns}",
@@ -110,15 +109,29 @@ internal static class BridgeNetwork
             .. In(ns, Addresses(spec, spec.Network.NodeIp(n), NodeDevice)),
             .. In(ns, $"link set {NodeDevice} up", $"route add default via {machine}"),
             .. spec.DualStack ? In(ns, $"route add ::/0 via {NodeNetwork.V6(machine)}") : [],
-            // The metrics of the control plane need no credentials, so only the node itself and this machine may ask for them.
-            .. ClusterNetwork.IsControlPlaneNode(n)
-                ? [$"netns exec {ns} iptables -A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT"]
-                : Array.Empty<string>(),
+            .. ClusterNetwork.IsControlPlaneNode(n) ? Firewall(spec).Select(rule => $"netns exec {ns} iptables {rule}") : [],
         ];
         await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);
         (await Tool.RunAsync("nsenter", [$"--net=/run/netns/{ns}", "/bin/sh", "-c", Settings],
             cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
         return true;
+    }
+
+    /// <summary>The rules of a control-plane node. The metrics need no credentials, so only the node itself and this machine may ask for
+    /// them. The store limits neither connections nor handshakes, so only this machine and the control-plane nodes may reach it.</summary>
+    private static string[] Firewall(ClusterSpec spec)
+    {
+        var (machine, open) = (spec.Network.ControlPlane, string.Join(',', ControlPlaneAddresses.OpenPorts));
+        var nodes = spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).ToList();
+        var range = $"{spec.Network.NodeIp(nodes.Min())}-{spec.Network.NodeIp(nodes.Max())}";
+        var store = $"-p tcp -m multiport --dports {ControlPlaneAddresses.StoreClientPort},{ControlPlaneAddresses.StorePeerPort}";
+        return
+        [
+            $"-A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT",
+            $"-A INPUT ! -i lo ! -s {machine} {store} -m iprange ! --src-range {range} -j REJECT",
+            // What the node forwards for pods and Services would arrive with the node's own address.
+            $"-t mangle -A POSTROUTING {store} -m iprange --dst-range {range} -m addrtype ! --src-type LOCAL -j DROP",
+        ];
     }
 
     /// <summary>Runs all commands, or undoes them: what was interrupted halfway would count as complete the next time.</summary>
