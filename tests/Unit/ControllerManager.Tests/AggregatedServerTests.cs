@@ -63,8 +63,9 @@ public sealed class AggregatedServerTests
     public async Task A_response_that_is_read_as_a_whole_is_limited()
     {
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://cluster") },
-            new KubeClientOptions { Handler = new Server(List(["{}"]), ""), MaxResponseBytes = 10 });
+            new KubeClientOptions { Handler = new Server(List(Enumerable.Repeat("{}", 500)), ""), MaxResponseBytes = 1000 });
         await Assert.ThrowsAsync<HttpRequestException>(() => client.Metadata(Things).GetAsync(null, "a", default));
+        Assert.Empty((await new NamespaceContentDeleter(client).DeleteAsync("default", default)).Failures);
     }
 
     [Fact]

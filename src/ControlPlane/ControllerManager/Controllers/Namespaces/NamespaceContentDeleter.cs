@@ -90,7 +90,15 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
     {
         if (objects.Type.Can("deletecollection"))
         {
-            await objects.DeleteCollectionAsync(ns, null, new DeleteOptions { PropagationPolicy = "Background" }, cancellationToken);
+            try
+            {
+                await objects.DeleteCollectionAsync(ns, null, new DeleteOptions { PropagationPolicy = "Background" }, cancellationToken);
+            }
+            catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+            {
+                // The response is the list of all deleted objects, which is not needed.
+            }
+
             return;
         }
 
