@@ -24,7 +24,7 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 internal sealed record NodeView(string Name, string Ready, bool Unschedulable, string Address)
 {
     public static NodeView Of(Node node) => new(node.Name,
-        node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown", node.Spec?.Unschedulable == true,
+        ShownText.Of(node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown"), node.Spec?.Unschedulable == true,
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
             .FirstOrDefault(a => a is not null) ?? "");
 
@@ -39,7 +39,7 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 /// <param name="State">The phase, or what happens to it: <c>Terminating</c>, <c>CrashLoopBackOff</c>.</param>
 internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, long Restarts)
 {
-    public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", StateOf(pod),
+    public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", ShownText.Of(StateOf(pod)),
         pod.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true,
         pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0);
 

@@ -17,9 +17,9 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
     public static TimelineEntry? Of(Event happened) =>
         happened.Type == "Warning" || Reasons.Contains(happened.Reason ?? "") || Evictions.Contains(happened.Reason ?? "")
             ? new TimelineEntry(TimeOf(happened), Evictions.Contains(happened.Reason ?? "") ? "eviction" : "event",
-                NodeOf(happened) is { Length: > 0 } node ? "kubelet-" + node : "",
-                $"{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}",
-                happened.Source?.Component ?? happened.ReportingComponent ?? "")
+                NodeOf(happened) is { Length: > 0 } node ? ShownText.Of("kubelet-" + node) : "",
+                ShownText.Of($"{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}"),
+                ShownText.Of(happened.Source?.Component ?? happened.ReportingComponent ?? ""))
             : null;
 
     private static string? NodeOf(Event happened) => happened.InvolvedObject is { Kind: "Node" } node ? node.Name : happened.Source?.Host;
