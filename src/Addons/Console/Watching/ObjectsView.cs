@@ -24,7 +24,8 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 internal sealed record NodeView(string Name, string Ready, bool Unschedulable, string Address)
 {
     public static NodeView Of(Node node) => new(node.Name,
-        ShownText.Of(node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown"), node.Spec?.Unschedulable == true,
+        ShownText.Of(node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown"),
+        node.Spec?.Unschedulable == true,
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
             .FirstOrDefault(a => a is not null) ?? "");
 
