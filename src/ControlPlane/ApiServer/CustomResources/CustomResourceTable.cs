@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.Machinery.Api;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -31,8 +31,7 @@ public sealed class CustomResourceTable : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        JsonNode obj = JsonNode.Parse(ref reader)!;
+        JsonNode obj = ObjectCodec.Parse(json);
         cells.Add((string?)obj["metadata"]?["name"]);
         foreach (var (type, path) in _cells)
             cells.Add(path.Select(obj, obj).FirstOrDefault() is { } value ? Cell(value, type, cells.Now) : null);

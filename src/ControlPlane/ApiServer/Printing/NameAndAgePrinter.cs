@@ -1,6 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
+using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Printing;
 
@@ -14,8 +13,7 @@ internal sealed class NameAndAgePrinter : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        JsonNode? metadata = JsonNode.Parse(ref reader)?["metadata"];
+        JsonNode? metadata = ObjectCodec.Parse(json)["metadata"];
         cells.Add((string?)metadata?["name"]);
         cells.Add((string?)metadata?["creationTimestamp"]);
     }

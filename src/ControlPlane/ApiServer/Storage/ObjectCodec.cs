@@ -76,11 +76,8 @@ public static class ObjectCodec
         metadata["resourceVersion"] = revision.ToString(CultureInfo.InvariantCulture);
     }
 
-    public static JsonObject Parse(ReadOnlySpan<byte> json)
-    {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        return JsonNode.Parse(ref reader) as JsonObject ?? throw new JsonException("the stored value is not a JSON object");
-    }
+    public static JsonObject Parse(ReadOnlySpan<byte> json) => JsonNode.Parse(json, documentOptions: ApiJson.ReadingDocuments) as JsonObject
+        ?? throw new JsonException("the stored value is not a JSON object");
 
     public static byte[] ToBytes(JsonObject obj)
     {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
@@ -38,11 +37,7 @@ public sealed class StoredObject : ITypedObject
     public ApiObject ToObject() => new(Json);
 
     /// <summary>A private copy of the document.</summary>
-    public JsonObject Parse()
-    {
-        var reader = new Utf8JsonReader(Json, ApiJson.Reading);
-        return (JsonObject)JsonNode.Parse(ref reader)!;
-    }
+    public JsonObject Parse() => ObjectCodec.Parse(Json);
 
     /// <summary>The typed record, decoded once and kept. For kinds that are read frequently (roles, service accounts).</summary>
     public T As<T>()

@@ -70,6 +70,8 @@ internal sealed class DocumentComparison
     /// <param name="wasThere">The member existed before, if only as null.</param>
     private void Member(string name, JsonNode? before, JsonNode? after, Shape shape, Level level, bool wasThere)
     {
+        // Most writes leave the spec or the status as it is. Further down, this check would visit the same values again and again.
+        if (level == Level.Root && JsonNode.DeepEquals(before, after)) return;
         _path.Add(PathSteps.Field(name));
         var member = shape.Member(name);
         if (level == Level.Root && name == "metadata") Members(before as JsonObject, after as JsonObject, member, Level.Metadata);

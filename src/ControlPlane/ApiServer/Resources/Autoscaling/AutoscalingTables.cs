@@ -1,8 +1,7 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Printing;
-using MiniKube.Machinery.Api;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;
@@ -71,8 +70,7 @@ public sealed class HorizontalPodAutoscalerV1Table : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        JsonObject converted = HorizontalPodAutoscalerForm.ToV2(JsonNode.Parse(ref reader)!.AsObject());
+        JsonObject converted = HorizontalPodAutoscalerForm.ToV2(ObjectCodec.Parse(json));
         _table.Print(Encoding.UTF8.GetBytes(converted.ToJsonString()), cells);
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Printing;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -13,8 +14,7 @@ public sealed class EventTable : TablePrinter
 
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
-        var reader = new Utf8JsonReader(json, ApiJson.Reading);
-        JsonObject core = EventForm.ToCore(JsonNode.Parse(ref reader)!.AsObject());
+        JsonObject core = EventForm.ToCore(ObjectCodec.Parse(json));
         Core.EventTable.PrintEvent(core.Deserialize(ApiJson.TypeInfo<Event>())!, cells);
     }
 }
