@@ -11,28 +11,47 @@ namespace MiniKube.Machinery.Api;
 public sealed class ObjectReader
 {
     private readonly ApiJsonContext _context;
+    private readonly Delegate? _keep;
 
     /// <param name="skipped">Record types whose values read as null, alone, in lists and in dictionaries, such as
     /// <see cref="ManagedFieldsEntry"/>. Objects read without them must not be written back as a whole.</param>
-    public ObjectReader(params IEnumerable<Type> skipped) =>
-        _context = new ApiJsonContext(new JsonSerializerOptions(ApiJsonContext.Default.Options)
-        {
-            MaxDepth = ApiLimits.ReaderDepth,
-            Converters = { new SharedStringConverter(), new SkippingConverters([.. skipped]) },
-        });
+    public ObjectReader(params IEnumerable<Type> skipped)
+        : this([new SharedStringConverter(text => text), new SkippingConverters([.. skipped])], null)
+    {
+    }
+
+    private ObjectReader(JsonConverter[] converters, Delegate? keep)
+    {
+        var options = new JsonSerializerOptions(ApiJsonContext.Default.Options) { MaxDepth = ApiLimits.ReaderDepth };
+        foreach (var converter in converters) options.Converters.Add(converter);
+        (_context, _keep) = (new ApiJsonContext(options), keep);
+    }
 
     /// <summary>Skips managed fields only. An update without them leaves those of the server as they are.</summary>
     public static ObjectReader Default { get; } = new(typeof(ManagedFieldsEntry));
 
+    /// <summary>
+    /// Reads the same as <see cref="Default"/>, but all strings, lists and dictionaries are <see cref="SharedValues"/>. This takes more
+    /// time, and much less memory if many objects are alike.
+    /// </summary>
+    /// <param name="keep">Returns what is kept of an object of this one kind.</param>
+    public static ObjectReader Sharing<T>(Func<T, T> keep) => new(
+        [new SharedStringConverter(text => SharedValues.Of(text)), new SkippingConverters([typeof(ManagedFieldsEntry)]),
+            new SharingConverters()],
+        keep);
+
     /// <exception cref="JsonException">The text does not fit the type.</exception>
-    public T Read<T>(ReadOnlySpan<byte> utf8) =>
-        (T?)JsonSerializer.Deserialize(utf8, _context.Options.GetTypeInfo(typeof(T)))
+    public T Read<T>(ReadOnlySpan<byte> utf8)
+    {
+        var read = (T?)JsonSerializer.Deserialize(utf8, _context.Options.GetTypeInfo(typeof(T)))
             ?? throw new JsonException($"null is not a {typeof(T).Name}");
+        return _keep is Func<T, T> keep ? keep(read) : read;
+    }
 
     /// <summary>
     /// Finds strings that were read before by their hash. Of two strings with the same hash, the later one replaces the earlier.
     /// </summary>
-    private sealed class SharedStringConverter : JsonConverter<string>
+    private sealed class SharedStringConverter(Func<string, string> share) : JsonConverter<string>
     {
         private const int LongestShared = 128;
         private readonly string?[] _known = new string?[8192];
@@ -46,12 +65,13 @@ public sealed class ObjectReader
 
         private string? Share(ref Utf8JsonReader reader)
         {
-            if (reader.HasValueSequence || reader.ValueIsEscaped || reader.ValueSpan.Length > LongestShared) return reader.GetString();
+            if (reader.HasValueSequence || reader.ValueIsEscaped || reader.ValueSpan.Length > LongestShared)
+                return share(reader.GetString()!);
             var hash = default(HashCode);
             hash.AddBytes(reader.ValueSpan);
             ref var known = ref _known[(uint)hash.ToHashCode() % (uint)_known.Length];
             var found = known;
-            return found is not null && Ascii.Equals(reader.ValueSpan, found) ? found : known = reader.GetString();
+            return found is not null && Ascii.Equals(reader.ValueSpan, found) ? found : known = share(reader.GetString()!);
         }
     }
 

@@ -1,4 +1,6 @@
+using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -11,6 +13,8 @@ public sealed class ObjectReaderTests
         {"metadata":{"name":"a","labels":{"app":"web-\u00e4"},"managedFields":[{"manager":"m","fieldsV1":{"f:x":{}}}]},
          "spec":{"nodeName":"node-1","containers":[{"name":"c","image":"web","env":[{"name":"A","value":"b"}],"livenessProbe":{"exec":{"command":["x"]}}}]},"future":{"x":1}}
         """);
+
+    private static readonly ObjectReader Sharing = ObjectReader.Sharing<Pod>(pod => pod);
 
     [Fact]
     public void What_is_skipped_reads_as_null_and_everything_else_as_always()
@@ -32,4 +36,46 @@ public sealed class ObjectReaderTests
         Assert.Same(first.Labels.Keys.Single(), second.Labels.Keys.Single());
         Assert.NotNull(first.Spec.Containers[0].Env);
     }
+
+    [Fact]
+    public void A_sharing_reader_reads_the_same_however_similar_the_objects_are()
+    {
+        string[] containers =
+        [
+            """{"args":["a","b"]}""", """{"args":["b","a"]}""", """{"args":["a",null]}""", """{"args":[]}""", """{"args":null}""", "null",
+            """{"name":"c","future":1}""", """{"name":"c","future":2}""", """{"name":"c"}""",
+            """{"resources":{"limits":{"cpu":"1","memory":"2"}}}""", """{"resources":{"limits":{"memory":"2","cpu":"1"}}}""",
+            """{"resources":{"limits":{"cpu":"1000m","memory":2}}}""", """{"resources":{"limits":{"cpu":"1","cpu":"2"}}}""",
+            """{"livenessProbe":{"tcpSocket":{"port":80}}}""", """{"livenessProbe":{"tcpSocket":{"port":"80"}}}""",
+        ];
+        var texts = containers.Select(c => Encoding.UTF8.GetBytes($$$"""{"spec":{"containers":[{{{c}}}]}}""")).Append(Json).ToArray();
+        var shared = texts.Select(t => Sharing.Read<Pod>(t)).ToArray();
+        Assert.Equal(texts.Select(t => ApiJson.Serialize(ObjectReader.Default.Read<Pod>(t))), shared.Select(ApiJson.Serialize));
+    }
+
+    [Theory]
+    [InlineData("""{"spec":{"containers":{}}}""")]
+    [InlineData("""{"spec":{"containers":[1]}}""")]
+    [InlineData("""{"spec":{"nodeSelector":[]}}""")]
+    [InlineData("""{"spec":{"nodeSelector":{"a":{}}}}""")]
+    [InlineData("""{"spec":{"containers":[{"args":[["a"]]}]}}""")]
+    public void A_sharing_reader_refuses_values_of_the_wrong_type(string json) =>
+        Assert.Throws<JsonException>(() => Sharing.Read<Pod>(Encoding.UTF8.GetBytes(json)));
+
+    [Fact]
+    public void Values_are_shared_while_they_are_used_and_are_not_kept_alive()
+    {
+        var first = Sharing.Read<Pod>(Json);
+        var unused = ShareUnusedValue();
+        GC.Collect();
+        var others = Enumerable.Range(0, 20_000).Select(i => SharedValues.List([i])).ToArray();
+        Assert.False(unused.IsAlive);
+        Assert.Same(first.Spec!.Containers, Sharing.Read<Pod>(Json).Spec!.Containers);
+
+        // A few values find their bucket full.
+        Assert.InRange(others.Count(list => ReferenceEquals(list, SharedValues.List([list[0]]))), 19_000, 20_000);
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static WeakReference ShareUnusedValue() => new(SharedValues.List([Guid.NewGuid()]));
 }

@@ -92,6 +92,24 @@ public sealed class InformerTests
     }
 
     [Fact]
+    public async Task A_new_list_keeps_no_second_copy_of_unchanged_objects()
+    {
+        await using var api = await FakeApi.StartAsync();
+        var open = Channel.CreateUnbounded<string>();
+        api.Handler = (http, _) =>
+            IsWatch(http) ? FakeApi.StreamAsync(http, open.Reader) : List(http, 10, Pod("a", 1, "n1"), Pod("b", 2, "n1"));
+        await using var run = new Running(api, Track);
+        await run.Pods.WaitForSyncAsync(CancellationToken.None);
+        var known = run.Pods.Lister.Get("ns/a")!;
+        IReflectorSink<Pod> sink = run.Pods;
+        Assert.Same(known, sink.Reuse(known with { }));
+        var changed = known with { Metadata = known.Metadata! with { ResourceVersion = "3" } };
+        Assert.Same(changed, sink.Reuse(changed));
+        var recreated = known with { Metadata = known.Metadata! with { Uid = "other" } };
+        Assert.Same(recreated, sink.Reuse(recreated));
+    }
+
+    [Fact]
     public async Task A_list_that_expires_is_not_requested_again_at_once()
     {
         await using var api = await FakeApi.StartAsync();

@@ -48,6 +48,17 @@ public sealed class Selector
         ? Everything
         : Of(labels.Select(p => Requirement.Create(p.Key, SelectorOperator.In, [p.Value], equalityForm: true)));
 
+    /// <summary>Whether the selector of this exact-match map matches the labels. It allocates no selector.</summary>
+    public static bool Matches(IReadOnlyDictionary<string, string> exact, IReadOnlyDictionary<string, string> labels)
+    {
+        foreach (var (key, wanted) in exact)
+        {
+            if (!labels.TryGetValue(key, out var value) || value != wanted) return false;
+        }
+
+        return true;
+    }
+
     public static Selector Of(IEnumerable<Requirement> requirements) =>
         new([.. requirements.OrderBy(r => r.Key, StringComparer.Ordinal)]);
 

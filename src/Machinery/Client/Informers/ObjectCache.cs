@@ -84,6 +84,12 @@ public sealed class ObjectCache<T> : ILister<T>
         }
     }
 
+    /// <summary>A copy of the keys.</summary>
+    internal HashSet<string> Keys()
+    {
+        lock (_gate) return new HashSet<string>(_objects.Keys, StringComparer.Ordinal);
+    }
+
     private void Changed(string key, T? old, T? value)
     {
         _all = null;

@@ -12,6 +12,10 @@ public interface IReflectorSink<T>
     /// <param name="unreadable">Keys of objects that exist but cannot be decoded. Their last known state stays valid.</param>
     void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable);
 
+    /// <summary>An object of a list that is still arriving. If the sink has it in this version, it returns its own instance, so that
+    /// listing again does not double the memory.</summary>
+    T Reuse(T item) => item;
+
     void Apply(WatchEvent<T> change);
 
     /// <summary>Listing or watching failed. The reflector tries again by itself.</summary>
@@ -112,7 +116,7 @@ public sealed class Reflector<T>
                 Continue = next,
             };
             page = await _client.ListAsync(_scope.Namespace, options, cancellationToken);
-            items.AddRange(page.Items);
+            items.AddRange(page.Items.Select(_sink.Reuse));
             unreadable.AddRange(page.Unreadable.Select(u => u.Key));
             next = page.Continue;
         }

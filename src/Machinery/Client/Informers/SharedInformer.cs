@@ -51,7 +51,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     {
         lock (_dispatch)
         {
-            var gone = _cache.List().Select(o => o.Key).ToHashSet(StringComparer.Ordinal);
+            var gone = _cache.Keys();
             gone.ExceptWith(unreadable);
             foreach (var item in items)
             {
@@ -65,6 +65,8 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         _synced.TrySetResult();
     }
 
+    T IReflectorSink<T>.Reuse(T item) => _cache.Get(item.Key) is { } known && IsSameVersion(known, item) ? known : item;
+
     void IReflectorSink<T>.Apply(WatchEvent<T> change)
     {
         lock (_dispatch)
@@ -74,10 +76,12 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         }
     }
 
+    private static bool IsSameVersion(T a, T b) => a.ResourceVersion == b.ResourceVersion && a.Uid == b.Uid;
+
     private void Set(T item)
     {
         var known = _cache.Get(item.Key);
-        if (known is not null && known.ResourceVersion == item.ResourceVersion && known.Uid == item.Uid) return;
+        if (known is not null && IsSameVersion(known, item)) return;
         _cache.Set(item);
         if (known is not null && known.Uid != item.Uid)
         {

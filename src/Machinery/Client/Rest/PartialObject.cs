@@ -9,15 +9,52 @@ namespace MiniKube.Machinery.Client.Rest;
 /// <summary>
 /// An object of any kind, of which only this is known: who it is, who owns it, its finalizers, and whether it is being deleted.
 /// </summary>
-public sealed record PartialObject(ResourceType Resource, ObjectMeta Metadata) : IKubeObject
+public sealed record PartialObject : IKubeObject
 {
+    private readonly Time? _deletionTimestamp;
+
+    public PartialObject(ResourceType resource, ObjectMeta metadata) => (Resource, Metadata) = (resource, metadata);
+
+    public ResourceType Resource { get; init; }
+
     public string? ApiVersion => Resource.ApiVersion;
 
     public string? Kind => Resource.Kind;
 
-    public IReadOnlyList<OwnerReference> Owners => Metadata.OwnerReferences ?? [];
+    public string Namespace { get; private init; } = "";
 
-    public IReadOnlyList<string> Finalizers => Metadata.Finalizers ?? [];
+    public string Name { get; private init; } = "";
+
+    public string Uid { get; private init; } = "";
+
+    public string ResourceVersion { get; private init; } = "";
+
+    public IReadOnlyList<OwnerReference> Owners { get; private init; } = [];
+
+    public IReadOnlyList<string> Finalizers { get; private init; } = [];
+
+    public bool IsBeingDeleted => _deletionTimestamp is not null;
+
+    /// <summary>Built for each call. The garbage collector keeps every object of the cluster, and this would double their size.</summary>
+    public ObjectMeta Metadata
+    {
+        get => new()
+        {
+            Namespace = Namespace,
+            Name = Name,
+            Uid = Uid,
+            ResourceVersion = ResourceVersion,
+            OwnerReferences = Owners,
+            Finalizers = Finalizers,
+            DeletionTimestamp = _deletionTimestamp,
+        };
+        init
+        {
+            (Namespace, Name, Uid) = (value.Namespace ?? "", value.Name ?? "", value.Uid ?? "");
+            (ResourceVersion, _deletionTimestamp) = (value.ResourceVersion ?? "", value.DeletionTimestamp);
+            (Owners, Finalizers) = (value.OwnerReferences ?? [], value.Finalizers ?? []);
+        }
+    }
 
     internal static ObjectFormat<PartialObject> FormatOf(ResourceType resource) =>
         new(json => Read(resource, json), "PartialObjectMetadata");
@@ -32,14 +69,14 @@ public sealed record PartialObject(ResourceType Resource, ObjectMeta Metadata) :
         var metadata = Member(document.RootElement, "metadata", JsonValueKind.Object);
         return new PartialObject(resource, new ObjectMeta
         {
-            Namespace = Text(metadata, "namespace"),
-            Name = Text(metadata, "name"),
-            Uid = Text(metadata, "uid"),
-            ResourceVersion = Text(metadata, "resourceVersion"),
+            Namespace = SharedValues.Of(Text(metadata, "namespace")),
+            Name = SharedValues.Of(Text(metadata, "name")),
+            Uid = SharedValues.Of(Text(metadata, "uid")),
+            ResourceVersion = SharedValues.Of(Text(metadata, "resourceVersion")),
             OwnerReferences = OwnersIn(Member(metadata, "ownerReferences", JsonValueKind.Array)),
-            Finalizers = [.. Elements(Member(metadata, "finalizers", JsonValueKind.Array))
+            Finalizers = SharedValues.List([.. Elements(Member(metadata, "finalizers", JsonValueKind.Array))
                 .Where(f => f.ValueKind == JsonValueKind.String)
-                .Select(f => f.GetString()!)],
+                .Select(f => f.GetString()!)]),
             DeletionTimestamp = TimeIn(Text(metadata, "deletionTimestamp")),
         });
     }
@@ -54,7 +91,8 @@ public sealed record PartialObject(ResourceType Resource, ObjectMeta Metadata) :
     {
         try
         {
-            return [.. Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>())).OfType<OwnerReference>()];
+            var owners = Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>()));
+            return SharedValues.List([.. owners.OfType<OwnerReference>()]);
         }
         catch (JsonException)
         {

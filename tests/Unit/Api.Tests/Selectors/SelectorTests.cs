@@ -8,6 +8,15 @@ public class SelectorTests
 {
     private static readonly Dictionary<string, string> Labels = new() { ["app"] = "web", ["tier"] = "front", ["level"] = "5" };
 
+    [Fact]
+    public void A_map_matches_the_same_labels_as_its_selector()
+    {
+        Dictionary<string, string>[] maps =
+            [[], new() { ["a"] = "1" }, new() { ["a"] = "" }, new() { ["b"] = "1" }, new() { ["a"] = "1", ["b"] = "2" }];
+        foreach (var exact in maps)
+            Assert.All(maps, labels => Assert.Equal(Selector.From(exact).Matches(labels), Selector.Matches(exact, labels)));
+    }
+
     [Theory]
     [InlineData("", true)]
     [InlineData("app=web", true)]
