@@ -9,5 +9,5 @@ var flags = FlagBinder.Bind<ControllerManagerOptions>("mk-controller-manager", a
 if (flags.Options is not { } options) return flags.Report();
 if (options.Validate() is { } error) return new FlagResult<ControllerManagerOptions>(null, 1, "Error: " + error).Report();
 using var logs = ComponentLogging.CreateFactory("mk-controller-manager", options.Process.Logging.Verbosity, options.Process.Logging.Format);
-var process = new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs);
+var process = new ControllerProcess("kube-controller-manager", options.Process, ControllerTable.For(options), logs, KeptPods.Reader);
 return await ComponentHost.RunAsync("mk-controller-manager", logs, process.RunAsync);

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.LeaderElection;
 using MiniKube.Machinery.Client.Rest;
@@ -10,7 +11,9 @@ namespace MiniKube.Machinery.Controllers;
 /// <summary>A process that runs a table of controllers: it serves health and metrics, competes for a Lease, and runs the controllers while
 /// it holds it. When it loses the Lease, every controller stops before it competes again.</summary>
 /// <param name="name">The name of the Lease, and the first part of the user agent: <c>kube-controller-manager</c>.</param>
-public sealed class ControllerProcess(string name, ControllerFlags flags, IReadOnlyList<ControllerEntry> controllers, ILoggerFactory logs)
+/// <param name="reader">The reader of the informers; null for the default.</param>
+public sealed class ControllerProcess(string name, ControllerFlags flags, IReadOnlyList<ControllerEntry> controllers, ILoggerFactory logs,
+    ObjectReader? reader = null)
 {
     private readonly MetricRegistry _metrics = new();
     private readonly ILogger _log = logs.CreateLogger(name);
@@ -35,7 +38,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
     private async Task RunControllersAsync(LeaderElector? elector, CancellationToken cancellationToken)
     {
         await using var client = Connect(Options("shared-informers", elector, limited: false));
-        var informers = new InformerFactory(client, logs, TimeProvider.System);
+        var informers = new InformerFactory(client, logs, TimeProvider.System, reader);
         await using var context = new ControllerContext(informers, controller => Connect(Options(controller, elector, limited: true)),
             _metrics, TimeProvider.System, logs);
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);

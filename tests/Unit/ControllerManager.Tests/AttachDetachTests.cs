@@ -99,7 +99,7 @@ public sealed class AttachDetachTests
 
     private static Pod User(string name, string node)
     {
-        var pod = Pod(name);
+        var pod = WholePod(name);
         var volume = new Volume { Name = "d", PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = "data" } };
         return pod with { Spec = pod.Spec! with { NodeName = node, Volumes = [volume] } };
     }

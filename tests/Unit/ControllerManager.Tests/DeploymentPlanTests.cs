@@ -166,5 +166,12 @@ public sealed class DeploymentPlanTests
         Assert.NotEqual(TemplateFingerprint.Hash(one, null), TemplateFingerprint.Hash(one, 1));
     }
 
+    // The names of existing ReplicaSets depend on these values.
+    [Theory]
+    [InlineData(null, "548df6b887")]
+    [InlineData(1, "6c885ccdbc")]
+    public void TheHashOfATemplateStaysTheSame(int? collisions, string hash) =>
+        Assert.Equal(hash, TemplateFingerprint.Hash(Template("v1"), collisions));
+
     private static IntOrString Parse(string text) => int.TryParse(text, out var number) ? number : text;
 }

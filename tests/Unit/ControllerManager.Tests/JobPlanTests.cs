@@ -312,11 +312,12 @@ public sealed class JobPlanTests
 
         public void Step(bool release = true)
         {
-            Last = JobPlan.For(Job, Pods, settled: true, Clock);
+            Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], settled: true, Clock);
             Job = Job with { Status = Last.Status };
             Events.AddRange(Last.Events);
-            foreach (var pod in Last.Release.Where(_ => release)) Replace(pod with { Metadata = pod.Metadata! with { Finalizers = [] } });
-            foreach (var pod in Last.Delete) Replace(pod.Deleting());
+            foreach (var pod in Last.Release.Where(_ => release).Select(Whole))
+                Replace(pod with { Metadata = pod.Metadata! with { Finalizers = [] } });
+            foreach (var pod in Last.Delete) Replace(Whole(pod).Deleting());
             foreach (var pod in Last.Create)
             {
                 var name = $"p{++_names}";
@@ -357,6 +358,8 @@ public sealed class JobPlanTests
                     }
                 });
         }
+
+        private Pod Whole(Pod kept) => Pods.Single(p => p.Uid == kept.Uid);
 
         private void Replace(Pod pod) => Pods[Pods.FindIndex(p => p.Metadata!.Uid == pod.Metadata!.Uid)] = pod;
     }

@@ -101,7 +101,7 @@ public sealed class PodAutoscalingTests
                 Conditions = [new PodCondition { Type = "Ready", Status = w == "!" ? "False" : "True",
                     LastTransitionTime = new Time(Now.AddHours(-1)) }],
             },
-        }).ToArray();
+        }).Select(Scenario.AsKept).ToArray();
         var measures = words.Select((w, i) => (Name: $"p{i}", Word: w)).Where(w => w.Word != "-").ToDictionary(w => w.Name,
             w => new PodMeasure(w.Word == "!" ? 2000 : long.Parse(w.Word, System.Globalization.CultureInfo.InvariantCulture), Now,
                 TimeSpan.FromSeconds(15)));

@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
@@ -10,6 +12,11 @@ internal static class Scenario
     public static readonly DateTimeOffset Now = new(2026, 1, 1, 12, 0, 0, TimeSpan.Zero);
 
     public static Pod Pod(string name, bool ready = true, string? node = "node-1", string phase = "Running",
+        IReadOnlyDictionary<string, string>? labels = null, string? ip = null) =>
+            AsKept(WholePod(name, ready, node, phase, labels, ip));
+
+    /// <summary>A pod that can be sent to the API.</summary>
+    public static Pod WholePod(string name, bool ready = true, string? node = "node-1", string phase = "Running",
         IReadOnlyDictionary<string, string>? labels = null, string? ip = null) =>
             new()
             {
@@ -38,6 +45,9 @@ internal static class Scenario
                     }],
                 },
             };
+
+    /// <summary>A pod as the controllers get it from their informer.</summary>
+    public static Pod AsKept(Pod pod) => KeptPods.Reader.Read<Pod>(ApiJson.Serialize(pod));
 
     public static Pod Deleting(this Pod pod) => pod with { Metadata = pod.Metadata! with { DeletionTimestamp = Now } };
 

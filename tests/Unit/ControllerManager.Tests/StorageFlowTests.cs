@@ -51,7 +51,7 @@ public sealed class StorageFlowTests
             .ToDictionary(c => (string)c["metadata"]!["name"]!, c => (string)c["spec"]!["volumeName"]!);
         Assert.Equal(5, bound.Values.Distinct().Count());
 
-        var pod = Pod("user");
+        var pod = WholePod("user");
         await world.CreateAsync(pod with
         {
             Spec = pod.Spec! with
@@ -97,7 +97,7 @@ public sealed class StorageFlowTests
     {
         await using var world = new ControllerWorld();
         await world.CreateAsync(Claim("user-cache"));
-        var pod = Pod("user");
+        var pod = WholePod("user");
         await world.CreateAsync(pod with
         {
             Spec = pod.Spec! with

@@ -17,7 +17,7 @@ public static class ControllerManagerProcess
             Address = $"https://{host}:{port}",
             HealthUrl = $"https://{host}:{port}/healthz",
             LogFile = paths.Log(name),
-            Environment = RuntimeSettings.Server,
+            Environment = RuntimeSettings.ControllerManager,
             Arguments =
             [
                 $"--kubeconfig={paths.Kubeconfig("controller-manager")}",

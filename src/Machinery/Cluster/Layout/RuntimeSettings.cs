@@ -10,6 +10,11 @@ public static class RuntimeSettings
     /// called often are compiled again, with all optimizations, most of them in the first minute.</summary>
     public static IReadOnlyDictionary<string, string> Server { get; } = Settings(newObjects: 2 << 20, recompiles: true);
 
+    /// <summary>As <see cref="Server"/>, but the old heap is collected when it has grown by an eighth instead of by half. Most of it is
+    /// cached objects, which are replaced all the time.</summary>
+    public static IReadOnlyDictionary<string, string> ControllerManager { get; } =
+        new Dictionary<string, string>(Server) { ["DOTNET_GCConserveMemory"] = "8" };
+
     /// <summary>For all other processes. Tiered compilation is disabled, so they keep running their precompiled code.</summary>
     public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20, recompiles: false);
 

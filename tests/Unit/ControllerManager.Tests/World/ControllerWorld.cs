@@ -26,7 +26,8 @@ internal sealed class ControllerWorld : IAsyncDisposable
         Api.OnWrite = StartPod;
         Client = Api.Client("test");
         var rights = new ControllerRights(Api);
-        var informers = new InformerFactory(InMemoryApi.Client("informers", rights), NullLoggerFactory.Instance, TimeProvider.System);
+        var informers = new InformerFactory(InMemoryApi.Client("informers", rights), NullLoggerFactory.Instance, TimeProvider.System,
+            KeptPods.Reader);
         _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(), TimeProvider.System,
             NullLoggerFactory.Instance);
         _running = _context.RunAsync(ControllerTable.For(options ?? new ControllerManagerOptions()), _stop.Token);

@@ -1,4 +1,6 @@
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
@@ -12,25 +14,37 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 public static class TemplateFingerprint
 {
     public const string HashLabel = "pod-template-hash";
-    private static readonly ConditionalWeakTable<PodTemplateSpec, string> Known = [];
+    private static readonly ConditionalWeakTable<PodTemplateSpec, Digest> Known = [];
 
     public static bool Same(PodTemplateSpec? a, PodTemplateSpec? b) =>
-        a is not null && b is not null && (ReferenceEquals(a, b) || Canonical(a) == Canonical(b));
+        a is not null && b is not null && (ReferenceEquals(a, b) || DigestOf(a) == DigestOf(b));
 
     /// <summary>A short text that depends on the template and the collision count only.</summary>
     /// <param name="collisions">How often a ReplicaSet with another template already had the name that follows from the hash.</param>
     public static string Hash(PodTemplateSpec template, int? collisions)
     {
         const string Letters = "bcdfghjklmnpqrstvwxz2456789";
-        var hash = 2166136261u;
-        foreach (var c in Canonical(template) + (collisions is { } n ? "#" + n : "")) hash = (hash ^ c) * 16777619u;
+        var hash = Fnv(DigestOf(template).Fnv, collisions is { } n ? "#" + n : "");
         return string.Concat(
             hash.ToString(System.Globalization.CultureInfo.InvariantCulture).Select(digit => Letters[digit % Letters.Length]));
     }
 
-    private static string Canonical(PodTemplateSpec template) => Known.GetValue(template, static t =>
+    // The canonical text takes more memory than the template, so only its hashes are kept.
+    private static Digest DigestOf(PodTemplateSpec template) => Known.GetValue(template, static t =>
     {
-        var node = JsonSerializer.SerializeToNode(t, ApiJson.TypeInfo<PodTemplateSpec>()) as JsonObject ?? [];
+        var text = Canonical(t);
+        return new Digest(Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text))), Fnv(2166136261u, text));
+    });
+
+    private static uint Fnv(uint hash, string text)
+    {
+        foreach (var c in text) hash = (hash ^ c) * 16777619u;
+        return hash;
+    }
+
+    private static string Canonical(PodTemplateSpec template)
+    {
+        var node = JsonSerializer.SerializeToNode(template, ApiJson.TypeInfo<PodTemplateSpec>()) as JsonObject ?? [];
         if (node["metadata"] is JsonObject metadata)
         {
             (metadata["labels"] as JsonObject)?.Remove(HashLabel);
@@ -39,7 +53,7 @@ public static class TemplateFingerprint
         ZeroValues.Normalize(node, SchemaRegistry.For<PodTemplateSpec>());
         foreach (var container in ContainersOf(node).Where(c => c["resources"] is JsonObject { Count: 0 })) container.Remove("resources");
         return Sorted(node)?.ToJsonString() ?? "";
-    });
+    }
 
     /// <summary>The containers and init containers of a template in JSON.</summary>
     internal static IEnumerable<JsonObject> ContainersOf(JsonObject template) =>
@@ -53,4 +67,6 @@ public static class TemplateFingerprint
         JsonArray a => new JsonArray([.. a.Select(Sorted)]),
         _ => node?.DeepClone(),
     };
+
+    private sealed record Digest(string Sha256, uint Fnv);
 }

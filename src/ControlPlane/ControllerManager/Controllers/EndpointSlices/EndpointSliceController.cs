@@ -78,7 +78,7 @@ public sealed class EndpointSliceController : KeyedController
     {
         foreach (var service in _services.InNamespace(pod.Namespace))
         {
-            if (ServicePods.IsManaged(service) && Selector.From(service.Spec!.Selector).Matches(pod.Labels)) Queue.Add(service.Key);
+            if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);
         }
     }
 
