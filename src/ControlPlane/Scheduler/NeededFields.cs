@@ -12,8 +12,8 @@ public static class NeededFields
 {
     public static ObjectReader Reader { get; } = new(
         typeof(ManagedFieldsEntry),
-        typeof(EnvVar), typeof(EnvFromSource), typeof(VolumeMount), typeof(VolumeDevice), typeof(Probe), typeof(Lifecycle),
-        typeof(SecurityContext), typeof(PodSecurityContext),
+        typeof(EnvVar), typeof(EnvFromSource), typeof(VolumeMount), typeof(VolumeMountStatus), typeof(VolumeDevice),
+        typeof(Probe), typeof(Lifecycle), typeof(SecurityContext), typeof(PodSecurityContext),
         typeof(EmptyDirVolumeSource), typeof(HostPathVolumeSource), typeof(ConfigMapVolumeSource), typeof(SecretVolumeSource),
         typeof(ProjectedVolumeSource), typeof(DownwardAPIVolumeSource), typeof(PersistentVolumeClaimTemplate),
         typeof(NodeAddress), typeof(NodeSystemInfo),

@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.Scheduler.Cycle;
 public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, Random random, int parallelism = 16)
 {
     private const int FewNodes = 100;
+
+    /// <summary>For fewer nodes, waking another thread takes about as long as filtering them.</summary>
+    private const int NodesPerThread = 512;
     private readonly ParallelOptions _parallel = new() { MaxDegreeOfParallelism = parallelism };
     private int _start;
 
@@ -71,42 +74,43 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         }
 
         var enough = Enough(nodes.Count, profile.PercentageOfNodesToScore ?? percentageOfNodes);
-        var results = nodes.Count > FewNodes ? FilterMany(profile, state, pod, nodes, enough) : FilterFew(profile, state, pod, nodes);
-        var feasible = new List<NodeInfo>();
+
+        // Starts where the last search ended, so that every node is considered from time to time although not all are evaluated.
+        var first = nodes.Count > FewNodes ? _start : 0;
+        var feasible = new List<NodeInfo>(enough);
         var evaluated = 0;
-        foreach (var (node, status) in results)
+        while (evaluated < nodes.Count && feasible.Count < enough)
         {
-            if (status is null) continue;
-            evaluated++;
-            if (status.IsSuccess) feasible.Add(node);
-            else if (status.IsRejected) diagnosis.Reject(node.Name, status);
-            else return (feasible, evaluated, status);
+            // As many nodes as it takes if the same share of them is feasible as so far.
+            var expected = (long)(enough - feasible.Count) * (evaluated + 1) / (feasible.Count + 1);
+            var count = (int)Math.Min(expected, nodes.Count - evaluated);
+            foreach (var status in FilterRange(profile, state, pod, nodes, first + evaluated, count))
+            {
+                var node = nodes[(first + evaluated++) % nodes.Count];
+                if (status.IsSuccess) feasible.Add(node);
+                else if (status.IsRejected) diagnosis.Reject(node.Name, status);
+                else return (feasible, evaluated, status);
+                if (feasible.Count == enough) break;
+            }
         }
 
         if (nodes.Count > 0) _start = (_start + evaluated) % nodes.Count;
-        if (feasible.Count > enough) feasible.RemoveRange(enough, feasible.Count - enough);
         return (feasible, evaluated, null);
     }
 
-    private (NodeInfo Node, PluginStatus? Status)[] FilterFew(Profile profile, CycleState state, PodInfo pod,
-        IReadOnlyList<NodeInfo> nodes) =>
-            [.. nodes.Select(n => (n, (PluginStatus?)FilterRunner.RunWithNominated(profile, state, pod, n, nominated)))];
-
-    // Starts where the last search ended, so that every node is considered from time to time although not all are evaluated.
-    private (NodeInfo Node, PluginStatus? Status)[] FilterMany(Profile profile, CycleState state, PodInfo pod,
-        IReadOnlyList<NodeInfo> nodes, int enough)
+    private PluginStatus[] FilterRange(Profile profile, CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, int first, int count)
     {
-        var results = new (NodeInfo Node, PluginStatus? Status)[nodes.Count];
-        var found = 0;
-        Parallel.For(0, nodes.Count, _parallel, (i, _) =>
-        {
-            if (Volatile.Read(ref found) >= enough) return;
-            var node = nodes[(_start + i) % nodes.Count];
-            var status = FilterRunner.RunWithNominated(profile, state, pod, node, nominated);
-            results[i] = (node, status);
-            if (status.IsSuccess) Interlocked.Increment(ref found);
-        });
+        var results = new PluginStatus[count];
+        var parts = (count + NodesPerThread - 1) / NodesPerThread;
+        if (parts == 1) FilterPart(0);
+        else Parallel.For(0, parts, _parallel, FilterPart);
         return results;
+
+        void FilterPart(int part)
+        {
+            for (var i = part * NodesPerThread; i < Math.Min(count, (part + 1) * NodesPerThread); i++)
+                results[i] = FilterRunner.RunWithNominated(profile, state, pod, nodes[(first + i) % nodes.Count], nominated);
+        }
     }
 
     /// <summary>

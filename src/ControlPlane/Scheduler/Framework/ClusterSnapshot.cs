@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
@@ -8,18 +9,24 @@ public sealed class ClusterSnapshot
 {
     private readonly NodeInfo[] _nodes;
     private readonly FrozenDictionary<string, int> _index;
+    private readonly ImmutableHashSet<int> _withAffinity;
 
     public ClusterSnapshot(IEnumerable<NodeInfo> nodes)
     {
         _nodes = [.. nodes.OrderBy(n => n.Name, StringComparer.Ordinal)];
         _index = _nodes.Select((n, i) => KeyValuePair.Create(n.Name, i)).ToFrozenDictionary(StringComparer.Ordinal);
+        _withAffinity = [.. Enumerable.Range(0, _nodes.Length).Where(i => _nodes[i].PodsWithAffinity.Count > 0)];
     }
 
-    private ClusterSnapshot(NodeInfo[] nodes, FrozenDictionary<string, int> index) => (_nodes, _index) = (nodes, index);
+    private ClusterSnapshot(NodeInfo[] nodes, FrozenDictionary<string, int> index, ImmutableHashSet<int> withAffinity) =>
+        (_nodes, _index, _withAffinity) = (nodes, index, withAffinity);
 
     public static ClusterSnapshot Empty { get; } = new([]);
 
     public IReadOnlyList<NodeInfo> Nodes => _nodes;
+
+    /// <summary>The nodes that have pods with affinity or anti-affinity, in any order.</summary>
+    public IEnumerable<NodeInfo> NodesWithAffinity => _withAffinity.Select(i => _nodes[i]);
 
     public NodeInfo? Get(string name) => _index.TryGetValue(name, out var at) ? _nodes[at] : null;
 
@@ -28,7 +35,14 @@ public sealed class ClusterSnapshot
     public ClusterSnapshot With(IEnumerable<NodeInfo> changed)
     {
         var nodes = (NodeInfo[])_nodes.Clone();
-        foreach (var node in changed) nodes[_index[node.Name]] = node;
-        return new ClusterSnapshot(nodes, _index);
+        var withAffinity = _withAffinity;
+        foreach (var node in changed)
+        {
+            var at = _index[node.Name];
+            nodes[at] = node;
+            withAffinity = node.PodsWithAffinity.Count > 0 ? withAffinity.Add(at) : withAffinity.Remove(at);
+        }
+
+        return new ClusterSnapshot(nodes, _index, withAffinity);
     }
 }

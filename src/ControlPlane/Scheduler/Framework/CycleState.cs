@@ -12,7 +12,7 @@ public sealed class CycleState
     public HashSet<string> SkippedFilters { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The filters that run in this cycle, known as soon as PreFilter is complete.</summary>
-    public IReadOnlyList<IFilterPlugin> Filters(Profile profile) =>
+    public ReadOnlySpan<IFilterPlugin> Filters(Profile profile) =>
         _filters ??= [.. profile.Filter.Where(f => !SkippedFilters.Contains(f.Name))];
 
     /// <summary>Score plugins whose PreScore returned Skip.</summary>

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -36,10 +37,15 @@ public sealed record NodeInfo
 
     public ResourceAmounts NonZeroRequested { get; private init; } = ResourceAmounts.None;
 
-    public IReadOnlyDictionary<string, string> Labels =>
-        Node?.Labels ?? System.Collections.Immutable.ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> Labels => Node?.Labels ?? ImmutableDictionary<string, string>.Empty;
 
-    public IReadOnlyList<Taint> Taints => Node?.Spec?.Taints ?? [];
+    // The next three are read for every node that is filtered. They are copies, because following references to them took longer than
+    // the filters themselves.
+    public ImmutableArray<Taint> Taints { get; private init; } = [];
+
+    public bool IsUnschedulable { get; private init; }
+
+    public int PodCount { get; private init; }
 
     public static NodeInfo Empty(string name) => new(name);
 
@@ -47,8 +53,14 @@ public sealed record NodeInfo
     public static NodeInfo Of(Node node, params PodInfo[] pods) =>
         pods.Aggregate(Empty(node.Name).With(node), (info, pod) => info.With(pod));
 
-    public NodeInfo With(Node? node) =>
-        this with { Node = node, Images = ImagesOf(node), Allocatable = ResourceAmounts.Of(node?.Status?.Allocatable) };
+    public NodeInfo With(Node? node) => this with
+    {
+        Node = node,
+        Images = ImagesOf(node),
+        Allocatable = ResourceAmounts.Of(node?.Status?.Allocatable),
+        Taints = [.. node?.Spec?.Taints ?? []],
+        IsUnschedulable = node?.Spec?.Unschedulable == true,
+    };
 
     /// <summary>The node with this pod, which replaces an earlier state of the same pod.</summary>
     public NodeInfo With(PodInfo pod)
@@ -57,6 +69,7 @@ public sealed record NodeInfo
         return others with
         {
             Pods = others.Pods.With(pod),
+            PodCount = others.PodCount + 1,
             PodsWithAffinity = pod.HasAffinity ? others.PodsWithAffinity.With(pod) : others.PodsWithAffinity,
             PodsWithPorts = pod.Ports.Count > 0 ? others.PodsWithPorts.With(pod) : others.PodsWithPorts,
             PodsWithClaims = pod.Claims.Count > 0 ? others.PodsWithClaims.With(pod) : others.PodsWithClaims,
@@ -72,6 +85,7 @@ public sealed record NodeInfo
         return this with
         {
             Pods = Pods.Without(uid),
+            PodCount = PodCount - 1,
             PodsWithAffinity = gone.HasAffinity ? PodsWithAffinity.Without(uid) : PodsWithAffinity,
             PodsWithPorts = gone.Ports.Count > 0 ? PodsWithPorts.Without(uid) : PodsWithPorts,
             PodsWithClaims = gone.Claims.Count > 0 ? PodsWithClaims.Without(uid) : PodsWithClaims,

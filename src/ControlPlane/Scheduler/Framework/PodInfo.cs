@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -21,8 +22,6 @@ public sealed class PodInfo : IKubeObject
 
     private static readonly PodSpec NoSpec = new();
     private static readonly PodStatus NoStatus = new();
-    private static readonly SharedValues<ResourceAmounts> Amounts = new(EqualityComparer<ResourceAmounts>.Default);
-    private static readonly SharedValues<IReadOnlyDictionary<string, string>> KnownLabels = new(new LabelsEquality());
 
     private PodInfo(Pod pod)
     {
@@ -35,8 +34,8 @@ public sealed class PodInfo : IKubeObject
         IsTerminal = pod.IsTerminal;
         IsPreempted = pod.IsBeingDeleted && pod.Condition("DisruptionTarget") is { Status: "True", Reason: PreemptionReason };
         StartTime = Status.StartTime?.Value ?? DateTimeOffset.MaxValue;
-        Requests = Amounts.Share(ResourceAmounts.Of(PodResources.Requests(pod)));
-        NonZeroRequests = Amounts.Share(ResourceAmounts.Of(PodResources.Requests(pod, DefaultRequests)));
+        Requests = ResourceAmounts.Of(PodResources.Requests(pod));
+        NonZeroRequests = ResourceAmounts.Of(PodResources.Requests(pod, DefaultRequests));
         Ports = HostPort.Of(pod);
         Claims = PodClaim.Of(pod);
         HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null);
@@ -110,7 +109,7 @@ public sealed class PodInfo : IKubeObject
         Uid = metadata.Uid,
         ResourceVersion = metadata.ResourceVersion,
         DeletionTimestamp = metadata.DeletionTimestamp,
-        Labels = metadata.Labels is { } labels ? KnownLabels.Share(labels) : null,
+        Labels = metadata.Labels is { } labels ? SharedValues.Dictionary(labels.ToDictionary(StringComparer.Ordinal)) : null,
     };
 
     private PodSpec Shorten(PodSpec spec) =>

@@ -5,14 +5,15 @@ using MiniKube.Machinery.Api.Rules;
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>Amounts of resources in the scheduler's units: millicores, bytes, pods, and whole units of everything else.</summary>
-public sealed record ResourceAmounts
+/// <remarks>A struct, so that the amounts of a node are next to each other in memory when hundreds of nodes are compared.</remarks>
+public readonly record struct ResourceAmounts
 {
     public const string Cpu = "cpu";
     public const string MemoryName = "memory";
     public const string EphemeralStorageName = "ephemeral-storage";
     public const string PodsName = "pods";
 
-    public static readonly ResourceAmounts None = new();
+    public static ResourceAmounts None => default;
 
     public long MilliCpu { get; init; }
 
@@ -24,7 +25,11 @@ public sealed record ResourceAmounts
     public long Pods { get; init; }
 
     /// <summary>Extended resources and huge pages, by name.</summary>
-    public ImmutableDictionary<string, long> Others { get; init; } = ImmutableDictionary<string, long>.Empty;
+    public ImmutableDictionary<string, long> Others
+    {
+        get => field ?? ImmutableDictionary<string, long>.Empty;
+        init => field = value.IsEmpty ? null : value;
+    }
 
     public static ResourceAmounts operator +(ResourceAmounts a, ResourceAmounts b) => Combine(a, b, (x, y) => x + y);
 

@@ -8,6 +8,8 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
 {
     public const string PluginName = "NodeResourcesBalancedAllocation";
 
+    private readonly string[] _resources = [.. resources];
+
     public static IReadOnlyList<string> DefaultResources { get; } = [ResourceAmounts.Cpu, ResourceAmounts.MemoryName];
 
     public string Name => PluginName;
@@ -17,13 +19,13 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
 
     // A pod that requests nothing does not change the balance.
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes) =>
-        resources.Any(r => pod.Requests.Get(r) > 0) ? PluginStatus.Success : PluginStatus.Skip;
+        _resources.Any(r => pod.Requests.Get(r) > 0) ? PluginStatus.Success : PluginStatus.Skip;
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node)
     {
-        Span<double> shares = stackalloc double[resources.Count];
+        Span<double> shares = stackalloc double[_resources.Length];
         var count = 0;
-        foreach (var name in resources)
+        foreach (var name in _resources)
         {
             var has = node.Allocatable.Get(name);
             if (has == 0 || (!ScoringStrategy.IsBasic(name) && pod.Requests.Get(name) == 0)) continue;

@@ -42,11 +42,12 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
     private static List<(string Reason, bool Never)> Insufficient(PodInfo pod, NodeInfo node, FitArguments arguments)
     {
         List<(string, bool)>? missing = null;
-        if (node.Pods.Count + 1 > node.Allocatable.Pods) missing = [(TooManyPods, false)];
+        if (node.PodCount + 1 > node.Allocatable.Pods) missing = [(TooManyPods, false)];
         var (asked, used, has) = (pod.Requests, node.Requested, node.Allocatable);
         Check(ref missing, ResourceAmounts.Cpu, asked.MilliCpu, used.MilliCpu, has.MilliCpu);
         Check(ref missing, ResourceAmounts.MemoryName, asked.Memory, used.Memory, has.Memory);
         Check(ref missing, ResourceAmounts.EphemeralStorageName, asked.EphemeralStorage, used.EphemeralStorage, has.EphemeralStorage);
+        if (asked.Others.IsEmpty) return missing ?? None;
         foreach (var (name, amount) in asked.Others)
         {
             if (!arguments.Ignores(name)) Check(ref missing, name, amount, used.Get(name), has.Get(name));

@@ -21,7 +21,7 @@ public sealed class NodeUnschedulable : IFilterPlugin, IEventHintPlugin
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (node.Node?.Spec?.Unschedulable != true) return PluginStatus.Success;
+        if (!node.IsUnschedulable) return PluginStatus.Success;
         return (pod.Spec.Tolerations ?? []).Any(t => t.Tolerates(Cordoned)) ? PluginStatus.Success : PluginStatus.Unresolvable(Reason);
     }
 }

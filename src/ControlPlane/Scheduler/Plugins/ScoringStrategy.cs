@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
 
@@ -17,7 +18,7 @@ public enum ScoringStrategyType
 }
 
 /// <param name="Resources">The resources that count, with their weights.</param>
-public sealed record ScoringStrategy(ScoringStrategyType Type, IReadOnlyList<(string Name, long Weight)> Resources)
+public sealed record ScoringStrategy(ScoringStrategyType Type, ImmutableArray<(string Name, long Weight)> Resources)
 {
     public static ScoringStrategy Default { get; } = new(ScoringStrategyType.LeastAllocated,
         [(ResourceAmounts.Cpu, 1), (ResourceAmounts.MemoryName, 1)]);
@@ -31,8 +32,8 @@ public sealed record ScoringStrategy(ScoringStrategyType Type, IReadOnlyList<(st
         var text = strategy.Text("type") ?? nameof(ScoringStrategyType.LeastAllocated);
         if (!Enum.TryParse<ScoringStrategyType>(text, out var type) || !Enum.IsDefined(type))
             throw new ConfigurationException($"scoring strategy \"{text}\" is not supported");
-        var resources = strategy.List("resources").Select(ReadResource).ToList();
-        var read = new ScoringStrategy(type, resources.Count > 0 ? resources : Default.Resources)
+        var resources = strategy.List("resources").Select(ReadResource).ToImmutableArray();
+        var read = new ScoringStrategy(type, resources.Length > 0 ? resources : Default.Resources)
         {
             Shape = type == ScoringStrategyType.RequestedToCapacityRatio
                 ? UtilizationShape.Read(strategy.Object("requestedToCapacityRatio"))

@@ -20,20 +20,21 @@ public sealed class TaintToleration : IFilterPlugin, IScorePlugin, IEventHintPlu
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (node.Taints.Count == 0 || Untolerated(pod, node.Taints) is not { } taint) return PluginStatus.Success;
+        if (node.Taints.IsEmpty || Untolerated(pod, node.Taints) is not { } taint) return PluginStatus.Success;
         return PluginStatus.Unresolvable($"node(s) had untolerated taint {{{taint.Key}: {taint.Value}}}");
     }
 
     /// <summary>The number of PreferNoSchedule taints that the pod does not tolerate. Normalizing reverses the order.</summary>
-    public long Score(CycleState state, PodInfo pod, NodeInfo node)
+    public long Score(CycleState state, PodInfo pod, NodeInfo node) => node.Taints.IsEmpty ? 0 : CountUntolerated(pod, node);
+
+    public void Normalize(CycleState state, PodInfo pod, Span<long> scores) => Scores.Normalize(scores, reverse: true);
+
+    private static int CountUntolerated(PodInfo pod, NodeInfo node)
     {
-        if (node.Taints.Count == 0) return 0;
         var tolerations =
             (pod.Spec.Tolerations ?? []).Where(t => string.IsNullOrEmpty(t.Effect) || t.Effect == Taints.PreferNoSchedule).ToList();
         return node.Taints.Count(taint => taint.Effect == Taints.PreferNoSchedule && !tolerations.Exists(t => t.Tolerates(taint)));
     }
-
-    public void Normalize(CycleState state, PodInfo pod, Span<long> scores) => Scores.Normalize(scores, reverse: true);
 
     private static Taint? Untolerated(PodInfo pod, IReadOnlyList<Taint> taints) =>
         pod.Spec.Tolerations.FirstUntolerated(taints, Taints.NoSchedule, Taints.NoExecute);

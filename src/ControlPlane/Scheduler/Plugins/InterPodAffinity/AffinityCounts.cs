@@ -21,6 +21,12 @@ internal sealed class AffinityCounts
         (_pod, _snapshot, _labelsOf) = (pod, snapshot, labelsOf);
         Terms = AffinityTerm.Required(pod);
         AntiTerms = AffinityTerm.RequiredAnti(pod);
+        foreach (var node in snapshot.NodesWithAffinity)
+        {
+            foreach (var other in node.PodsWithAffinity) Add(_forbidden, node, Forbids(other));
+        }
+
+        if (Terms.Count == 0 && AntiTerms.Count == 0) return;
         foreach (var node in snapshot.Nodes) Count(node);
     }
 
@@ -60,12 +66,6 @@ internal sealed class AffinityCounts
 
     private void Count(NodeInfo node)
     {
-        if (node.PodsWithAffinity.Count > 0)
-        {
-            foreach (var pod in node.PodsWithAffinity) Add(_forbidden, node, Forbids(pod));
-        }
-
-        if (Terms.Count == 0 && AntiTerms.Count == 0) return;
         foreach (var pod in node.Pods)
         {
             if (Terms.Count > 0 && MeetsAll(pod)) Add(_wanted, node, Terms);
