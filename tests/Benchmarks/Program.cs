@@ -1,5 +1,6 @@
 using MiniKube.Benchmarks.Api;
 using MiniKube.Benchmarks.Cluster;
+using MiniKube.Benchmarks.Controllers;
 using MiniKube.Benchmarks.Expressions;
 using MiniKube.Benchmarks.Scheduling;
 using MiniKube.Benchmarks.Store;
@@ -12,6 +13,7 @@ return args switch
     ["cluster", .. var rest] => await ClusterBenchmark.RunAsync(ClusterBenchmarkOptions.Parse(rest)),
     ["scheduler", "large", .. var rest] => await LargeClusterBenchmark.RunAsync(rest),
     ["scheduler", .. var rest] => await SchedulerBenchmark.RunAsync(rest),
+    ["controller-manager", .. var rest] => await ControllerManagerBenchmark.RunAsync(rest),
     ["cel"] => ExpressionBenchmark.Run(),
     _ => Usage(),
 };
@@ -24,7 +26,9 @@ static int Usage()
         "       mk-bench apiserver [--rows get,list,selector,pages,patch,watch,create,crds] [--stores etcd,mk-store]"
         + " [--seconds 4] [--warm-up 8] [--peer PATH-OF-kube-apiserver] [--apiserver PATH-OF-mk-apiserver]");
     Console.Error.WriteLine("       mk-bench scheduler [--nodes 3,100,1000] [--pods 2000] [--latency-ms 2] [--elsewhere 0]");
-    Console.Error.WriteLine("       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30]");
+    Console.Error.WriteLine(
+        "       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30] [--program PATH]");
+    Console.Error.WriteLine("       mk-bench controller-manager [--nodes 5000] [--pods 100000] [--changes 2] [--program PATH]");
     Console.Error.WriteLine(
         "       mk-bench cluster [--only start,idle,apply,failover,kubelet,pods,scale,services] [--rounds 10] [--idle-seconds 30] [--state /var/lib/mk-bench] [--mk PATH-OF-mk]");
     Console.Error.WriteLine("       mk-bench cel");

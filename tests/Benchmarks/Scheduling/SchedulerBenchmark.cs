@@ -16,14 +16,14 @@ internal static class SchedulerBenchmark
     /// elsewhere are so many pods that were bound by hand before: one half to the first node, the other to one that does not exist.</param>
     public static async Task<int> RunAsync(IReadOnlyList<string> args)
     {
-        var pods = int.Parse(Option(args, "--pods", "2000"), CultureInfo.InvariantCulture);
-        var latency = TimeSpan.FromMilliseconds(double.Parse(Option(args, "--latency-ms", "2"), CultureInfo.InvariantCulture));
-        var elsewhere = int.Parse(Option(args, "--elsewhere", "0"), CultureInfo.InvariantCulture);
+        var pods = args.Number("--pods", 2000);
+        var latency = TimeSpan.FromMilliseconds(double.Parse(args.Option("--latency-ms", "2"), CultureInfo.InvariantCulture));
+        var elsewhere = args.Number("--elsewhere", 0);
         Console.WriteLine(
             "| nodes | pods | pods/s | p50 until bound | p99 until bound | allocated a pod | bound before, taken in | heap |");
         Console.WriteLine("|---|---|---|---|---|---|---|---|");
         await MeasureAsync(3, 300, latency, 0);
-        foreach (var nodes in Option(args, "--nodes", "3,100,1000").Split(','))
+        foreach (var nodes in args.Option("--nodes", "3,100,1000").Split(','))
         {
             var result = await MeasureAsync(int.Parse(nodes, CultureInfo.InvariantCulture), pods, latency, elsewhere);
             Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
@@ -61,16 +61,6 @@ internal static class SchedulerBenchmark
         var times = scheduler.UntilBound.Order().ToArray();
         return new Result(pods / took.TotalSeconds, times[times.Length / 2], times[times.Length * 99 / 100], (double)allocated / pods,
             takenIn, GC.GetTotalMemory(forceFullCollection: true));
-    }
-
-    private static string Option(IReadOnlyList<string> args, string name, string otherwise)
-    {
-        for (var i = 0; i < args.Count - 1; i++)
-        {
-            if (args[i] == name) return args[i + 1];
-        }
-
-        return otherwise;
     }
 
     private static Node NodeOf(int index) => new()

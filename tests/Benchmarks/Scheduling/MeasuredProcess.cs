@@ -1,0 +1,69 @@
+using System.Diagnostics;
+using System.Globalization;
+using MiniKube.Benchmarks.Cluster;
+
+namespace MiniKube.Benchmarks.Scheduling;
+
+/// <summary>A component that is a client of a <see cref="LargeCluster"/>, with the settings of the runtime that <c>mk up</c> gives it.
+/// Variables of the benchmark's own environment take precedence, so that it can be profiled.</summary>
+internal sealed class MeasuredProcess : IDisposable
+{
+    private static readonly string[] Routine = ["Bound pod", "listed 0 objects"];
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-bench-");
+    private readonly Process _process;
+
+    /// <param name="program">A path, or the name of a program that was built with the benchmark.</param>
+    public MeasuredProcess(string program, IReadOnlyDictionary<string, string> runtime, LargeCluster cluster, params string[] flags)
+    {
+        var kubeconfig = Path.Combine(_folder.FullName, "kubeconfig");
+        File.WriteAllText(kubeconfig, $$"""
+            current-context: c
+            clusters: [{name: c, cluster: {server: "{{cluster.Address}}"} }]
+            contexts: [{name: c, context: {cluster: c, user: u} }]
+            users: [{name: u, user: {token: t} }]
+            """);
+        var start = new ProcessStartInfo(Path.Combine(AppContext.BaseDirectory, program),
+            [$"--kubeconfig={kubeconfig}", "--secure-port=0", "--leader-elect=false", .. flags])
+        {
+            RedirectStandardError = true,
+            RedirectStandardOutput = true,
+        };
+        foreach (var (name, value) in runtime) start.Environment.TryAdd(name, value);
+        _process = Process.Start(start)!;
+        _process.OutputDataReceived += (_, _) => { };
+        _process.ErrorDataReceived += (_, line) =>
+        {
+            if (line.Data is { } text && !Routine.Any(text.Contains)) Console.Error.WriteLine(text);
+        };
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
+    }
+
+    public TimeSpan CpuTime => TimeSpan.FromMilliseconds(ProcessReading.Of(_process.Id).Ticks * 10);
+
+    /// <exception cref="InvalidOperationException">The process has ended.</exception>
+    public async Task WaitUntilAsync(Func<bool> condition)
+    {
+        while (!condition())
+        {
+            if (_process.HasExited) throw new InvalidOperationException($"the process ended with code {_process.ExitCode}");
+            await Task.Delay(TimeSpan.FromMilliseconds(20));
+        }
+    }
+
+    /// <summary>Prints a line with the memory of the process now, and the most that it has had since its start.</summary>
+    public void Report(string what)
+    {
+        var peak = File.ReadLines($"/proc/{_process.Id}/status").First(l => l.StartsWith("VmHWM:", StringComparison.Ordinal));
+        var most = double.Parse(peak.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^2], CultureInfo.InvariantCulture) / 1024;
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture,
+            $"{what}; {ProcessReading.Of(_process.Id).ResidentMegabytes:N0} MB resident, {most:N0} MB at most"));
+    }
+
+    public void Dispose()
+    {
+        _process.Kill();
+        _process.Dispose();
+        _folder.Delete(recursive: true);
+    }
+}
