@@ -39,7 +39,9 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
     {
         await using var client = Connect(Options("shared-informers", elector, limited: false));
         var informers = new InformerFactory(client, logs, TimeProvider.System, reader);
-        await using var context = new ControllerContext(informers, controller => Connect(Options(controller, elector, limited: true)),
+        // The controllers share another connection, so that their writes do not wait behind the lists of informers.
+        await using var shared = Connect(Options("controllers", elector, limited: false));
+        await using var context = new ControllerContext(informers, controller => shared.Share(Options(controller, elector, limited: true)),
             _metrics, TimeProvider.System, logs);
         await context.RunAsync(controllers.Where(c => flags.IsEnabled(c.Name)), cancellationToken);
     }
@@ -53,6 +55,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
         UserAgent = $"{name}/{user}",
         Qps = limited ? flags.KubeApiQps : 0,
         Burst = flags.KubeApiBurst,
+        MaxResponseBytes = 16 * 1024 * 1024, // aggregated API servers can send any amount
         WriteRight = elector is null ? null : () => elector.WriteRight,
         LoggerFactory = logs,
     };

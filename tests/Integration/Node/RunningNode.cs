@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using Grpc.Core;
 using Grpc.Net.Client;
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Logging;
 using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Commands.Nodes;
 using MiniKube.Integration.Tests.Parts;
@@ -24,6 +24,7 @@ public sealed class RunningNode : IAsyncDisposable
     private const string NodeName = "node";
     private readonly TemporaryFolder _folder = new();
     private readonly CancellationTokenSource _stop = new();
+    private readonly CollectedLog _log = new(LogLevel.Information);
     private readonly int _port = Ports.Take();
     private ChildProcess? _containerd;
     private GrpcChannel? _channel;
@@ -74,6 +75,10 @@ public sealed class RunningNode : IAsyncDisposable
         return await StatusAsync() is { } status && wanted(status);
     });
 
+    /// <summary>Waits until the kubelet has logged a text, such as the message of an event.</summary>
+    public Task HearAsync(string text) =>
+        _containerd!.WaitUntilAsync(() => Task.FromResult(_log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal))));
+
     public Task<string> LogAsync(string container) => _client!.GetStringAsync($"containerLogs/default/pod-{NodeName}/{container}");
 
     /// <exception cref="RpcException">The runtime does not respond.</exception>
@@ -117,6 +122,7 @@ public sealed class RunningNode : IAsyncDisposable
             ["-c", $"grep -o ' {_folder.Path}/[^ ]*' /proc/self/mountinfo | sort -r | xargs -r umount -l; find /sys/fs/cgroup{CgroupRoot} /sys/fs/cgroup/*{CgroupRoot} -depth -type d -exec rmdir {{}} ';'"]);
         _folder.Dispose();
         _stop.Dispose();
+        _log.Dispose();
     }
 
     private async Task StartContainerdAsync(string runc)
@@ -163,7 +169,7 @@ public sealed class RunningNode : IAsyncDisposable
             Address = "127.0.0.1",
             Port = _port,
             HealthzPort = 0,
-        }, NodeName), NullLoggerFactory.Instance, time);
+        }, NodeName), new LoggerFactory([_log]), time);
         _kubelet = Task.Run(RunKubeletAsync);
     }
 

@@ -26,6 +26,9 @@ public sealed record KubeClientOptions
     /// </summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(12);
 
+    /// <summary>The longest response that is read as a whole. It does not apply to lists, watches and other streams.</summary>
+    public int MaxResponseBytes { get; init; } = int.MaxValue;
+
     /// <summary>Returns the right that a write needs; called for each write. Null if writes need none. Reads never need one.</summary>
     public Func<IWriteRight>? WriteRight { get; init; }
 
@@ -36,7 +39,7 @@ public sealed record KubeClientOptions
     /// <summary>The context of the kubeconfig to use; null means its current context.</summary>
     public string? Context { get; init; }
 
-    /// <summary>Takes the place of the network, for tests. The caller keeps ownership.</summary>
+    /// <summary>Sends the requests instead of connections of the client's own. The caller keeps ownership.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
     /// <summary>For a client that must notice within seconds that its server hangs, such as one that renews a Lease.</summary>
