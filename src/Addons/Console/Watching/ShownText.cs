@@ -1,6 +1,6 @@
 namespace MiniKube.Addons.Console.Watching;
 
-/// <summary>Texts that users and nodes write can have megabytes. The console keeps and sends only their beginning.</summary>
+/// <summary>Text written by users and nodes can be megabytes long. The console keeps and sends only its beginning.</summary>
 internal static class ShownText
 {
     private const int Longest = 1024;

@@ -39,7 +39,7 @@ public sealed record KubeClientOptions
     /// <summary>The context of the kubeconfig to use; null means its current context.</summary>
     public string? Context { get; init; }
 
-    /// <summary>Sends the requests instead of connections of the client's own. The caller keeps ownership.</summary>
+    /// <summary>If set, requests use this handler instead of the client's own connections. The caller keeps ownership.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
     /// <summary>For a client that must notice within seconds that its server hangs, such as one that renews a Lease.</summary>

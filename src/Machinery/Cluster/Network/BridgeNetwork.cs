@@ -129,7 +129,7 @@ internal static class BridgeNetwork
         [
             $"-A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT",
             $"-A INPUT ! -i lo ! -s {machine} {store} -m iprange ! --src-range {range} -j REJECT",
-            // What the node forwards for pods and Services would arrive with the node's own address.
+            // Forwarded traffic is masqueraded, so it would pass the rule above.
             $"-t mangle -A POSTROUTING {store} -m iprange --dst-range {range} -m addrtype ! --src-type LOCAL -j DROP",
         ];
     }

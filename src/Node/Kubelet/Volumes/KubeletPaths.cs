@@ -51,7 +51,7 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>A file that the node puts into /etc of the pod's containers.</summary>
     public string SystemFile(string uid, string name) => Path.Combine(Pod(uid), "etc-" + name);
 
-    /// <summary>The file with the ID on the node of the root user of the pod's user namespace.</summary>
+    /// <summary>The file that records the host ID of the pod's root user.</summary>
     public string UserNamespace(string uid) => Path.Combine(Pod(uid), "userns");
 
     public string Container(string uid, string container) => Path.Combine(Pod(uid), "containers", Step(container));

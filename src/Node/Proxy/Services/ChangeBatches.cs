@@ -7,7 +7,7 @@ public sealed class ChangeBatches
     /// <summary>See <see cref="PortSize"/>. A write ends with the port that reaches it, and takes about 0.1 seconds of CPU time.</summary>
     public const int Size = 1000;
 
-    /// <summary>The ports that were left for later, and the write since which they wait.</summary>
+    /// <summary>The deferred ports, and the write that first deferred each.</summary>
     private Dictionary<ServicePortName, long> _waiting = [];
     private long _writes;
 
@@ -52,7 +52,7 @@ public sealed class ChangeBatches
             new(name, written.GetValueOrDefault(name), port, _waiting.GetValueOrDefault(name, _writes));
     }
 
-    /// <summary>Merges queues so that each gets an equal share of any beginning of the result.</summary>
+    /// <summary>Interleaves the queues so that each gets an equal share of every batch.</summary>
     private static IEnumerable<Change> InTurns(IEnumerable<IEnumerable<Change>> queues) => queues
         .SelectMany(queue =>
         {

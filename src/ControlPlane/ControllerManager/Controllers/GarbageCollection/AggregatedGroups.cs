@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// <param name="Arriving">For the lists that are not complete yet.</param>
 internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
 {
-    /// <summary>Each takes a watch, of which a controller can have a limited number, and a buffer.</summary>
+    /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
     /// <summary>Uids and names are also kept of objects that are gone.</summary>

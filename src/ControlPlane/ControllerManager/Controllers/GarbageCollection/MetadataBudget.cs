@@ -13,7 +13,7 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
     /// <summary>About 80,000 objects without owners.</summary>
     public const long DefaultLimit = 64 * 1024 * 1024;
 
-    /// <summary>With the entries of the tables that it is in.</summary>
+    /// <summary>Includes the object's entries in lookup tables.</summary>
     private const int BytesOfRecord = 600;
 
     private long _used;
