@@ -53,6 +53,8 @@ internal static class BridgeNetwork
 
         foreach (var n in spec.NodeNumbers)
             if (await EnsureNodeAsync(spec, n, cancellationToken).ConfigureAwait(false)) created++;
+        foreach (var n in spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
+            await EnsureFirewallAsync(spec, n, cancellationToken).ConfigureAwait(false);
         return created;
     }
 
@@ -109,7 +111,6 @@ internal static class BridgeNetwork
             .. In(ns, Addresses(spec, spec.Network.NodeIp(n), NodeDevice)),
             .. In(ns, $"link set {NodeDevice} up", $"route add default via {machine}"),
             .. spec.DualStack ? In(ns, $"route add ::/0 via {NodeNetwork.V6(machine)}") : [],
-            .. ClusterNetwork.IsControlPlaneNode(n) ? Firewall(spec).Select(rule => $"netns exec {ns} iptables {rule}") : [],
         ];
         await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);
         (await Tool.RunAsync("nsenter", [$"--net=/run/netns/{ns}", "/bin/sh", "-c", Settings],
@@ -117,20 +118,34 @@ internal static class BridgeNetwork
         return true;
     }
 
+    /// <summary>Adds the rules that a control-plane node does not have yet.</summary>
+    private static async Task EnsureFirewallAsync(ClusterSpec spec, int n, CancellationToken cancellationToken)
+    {
+        foreach (var rule in Firewall(spec))
+        {
+            if (await IptablesAsync($"-C {rule}").ConfigureAwait(false) is not { ExitCode: 0 })
+                (await IptablesAsync($"-A {rule}").ConfigureAwait(false)).Require();
+        }
+
+        Task<ToolResult> IptablesAsync(string arguments) => Tool.RunInAsync([$"--net=/run/netns/{ClusterNetwork.NodeNamespace(n)}"],
+            ["iptables", "-w", .. arguments.Split(' ')], null, cancellationToken);
+    }
+
     /// <summary>The rules of a control-plane node. The metrics need no credentials, so only the node itself and this machine may ask for
     /// them. The store limits neither connections nor handshakes, so only this machine and the control-plane nodes may reach it.</summary>
     private static string[] Firewall(ClusterSpec spec)
     {
         var (machine, open) = (spec.Network.ControlPlane, string.Join(',', ControlPlaneAddresses.OpenPorts));
-        var nodes = spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).ToList();
-        var range = $"{spec.Network.NodeIp(nodes.Min())}-{spec.Network.NodeIp(nodes.Max())}";
+        // The range includes the control-plane nodes that can be added later.
+        var (first, last) = (ClusterNetwork.ControlPlaneNode(1), ClusterNetwork.ControlPlaneNode(ClusterSpec.MaxReplicas));
+        var range = $"{spec.Network.NodeIp(first)}-{spec.Network.NodeIp(last)}";
         var store = $"-p tcp -m multiport --dports {ControlPlaneAddresses.StoreClientPort},{ControlPlaneAddresses.StorePeerPort}";
         return
         [
-            $"-A INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT",
-            $"-A INPUT ! -i lo ! -s {machine} {store} -m iprange ! --src-range {range} -j REJECT",
+            $"INPUT ! -i lo ! -s {machine} -p tcp -m multiport --dports {open} -j REJECT",
+            $"INPUT ! -i lo ! -s {machine} {store} -m iprange ! --src-range {range} -j REJECT",
             // Forwarded traffic is masqueraded, so it would pass the rule above.
-            $"-t mangle -A POSTROUTING {store} -m iprange --dst-range {range} -m addrtype ! --src-type LOCAL -j DROP",
+            $"POSTROUTING -t mangle {store} -m iprange --dst-range {range} -m addrtype ! --src-type LOCAL -j DROP",
         ];
     }
 
