@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes;
 
@@ -42,7 +43,7 @@ public sealed class UserNamespaces(IContainerRuntime runtime, KubeletPaths paths
         {
             var first = range.First + ((uint)((start + i) % range.Blocks) * HostIdRange.IdsPerPod);
             if (taken.Contains(first)) continue;
-            Write(podUid, first);
+            PemFiles.WritePublic(paths.UserNamespace(podUid), first.ToString(CultureInfo.InvariantCulture) + "\n");
             return first;
         }
         throw new ContainerConfigException("could not find an empty slot to allocate a user namespace");
@@ -63,16 +64,5 @@ public sealed class UserNamespaces(IContainerRuntime runtime, KubeletPaths paths
         {
             return null;
         }
-    }
-
-    private void Write(string podUid, uint first)
-    {
-        var file = paths.UserNamespace(podUid);
-        using (var stream = File.Create(file + ".new"))
-        {
-            stream.Write(System.Text.Encoding.ASCII.GetBytes(first.ToString(CultureInfo.InvariantCulture) + "\n"));
-            stream.Flush(flushToDisk: true);
-        }
-        File.Move(file + ".new", file, overwrite: true);
     }
 }
