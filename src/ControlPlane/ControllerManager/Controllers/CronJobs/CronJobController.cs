@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Batch;
@@ -40,7 +39,7 @@ public sealed class CronJobController : KeyedController
         foreach (var job in plan.Delete) await DeleteAsync(job, cancellationToken);
         if (plan.Create is { } created) await CreateAsync(cron, created, cancellationToken);
         foreach (var (type, reason, message) in plan.Events) Events.Event(cron, type, reason, message);
-        if (!ApiJson.Serialize(cron.Status ?? new CronJobStatus()).AsSpan().SequenceEqual(ApiJson.Serialize(plan.Status)))
+        if (!Statuses.Same(cron.Status, plan.Status))
             await Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = plan.Status }, cancellationToken);
         EnqueueAt(key, plan.CheckAgainAt);
     }

@@ -46,7 +46,7 @@ public sealed class DaemonSetController : KeyedController
         var hash = revisions.Current.Labels[DaemonPods.HashLabel];
         if (upToDate) await ActAsync(key, set, DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now), cancellationToken);
         var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);
-        if (status != (set.Status ?? new DaemonSetStatus()))
+        if (!Statuses.Same(set.Status, status))
             await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         EnqueueAt(key, NextAvailable(set, pods));
     }

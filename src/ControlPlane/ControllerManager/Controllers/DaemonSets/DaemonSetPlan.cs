@@ -75,9 +75,9 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
             CurrentNumberScheduled = current,
             NumberMisscheduled = misplaced,
             NumberReady = ready,
-            NumberAvailable = available == 0 ? null : available,
-            NumberUnavailable = desired == available ? null : desired - available,
-            UpdatedNumberScheduled = updated == 0 ? null : updated,
+            NumberAvailable = available,
+            NumberUnavailable = desired - available,
+            UpdatedNumberScheduled = updated,
             ObservedGeneration = set.Metadata?.Generation,
         };
     }

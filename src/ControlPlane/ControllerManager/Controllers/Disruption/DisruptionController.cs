@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
@@ -38,7 +37,7 @@ public sealed class DisruptionController : KeyedController
         var selector = Selector.From(budget.Spec?.Selector);
         var pods = _pods.InNamespace(budget.Namespace).Where(p => selector.Matches(p.Labels) && !p.IsTerminal).ToList();
         var status = DisruptionPlan.Status(budget, pods, Expected(pods), Now);
-        if (!ApiJson.Serialize(budget.Status ?? new PodDisruptionBudgetStatus()).AsSpan().SequenceEqual(ApiJson.Serialize(status)))
+        if (!Statuses.Same(budget.Status, status))
             await Client.Resource<PodDisruptionBudget>().UpdateStatusAsync(budget with { Status = status }, cancellationToken);
         if (status.DisruptedPods is { Count: > 0 } waiting)
             EnqueueAt(key, waiting.Values.Min().Value.Plus(DisruptionPlan.EvictionTimeout));

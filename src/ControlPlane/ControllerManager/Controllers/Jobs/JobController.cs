@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -44,7 +43,7 @@ public sealed class JobController : KeyedController
         if (_jobs.Get(key) is not { } job || !IsManagedHere(job)) return;
         var (pods, upToDate) = await _pods.ClaimAsync(job, cancellationToken);
         var plan = JobPlan.For(job, pods, upToDate, Now);
-        if (!Same(job.Status, plan.Status))
+        if (!Statuses.Same(job.Status, plan.Status))
             await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);
         await Task.WhenAll(plan.Release.Select(p => ReleaseAsync(p, cancellationToken)));
@@ -98,7 +97,4 @@ public sealed class JobController : KeyedController
             j => !j.IsBeingDeleted && IsManagedHere(j) && Selector.From(j.Spec?.Selector).Matches(pod.Labels));
 
     private static bool IsManagedHere(Job job) => job.Spec?.ManagedBy is null or "" or "kubernetes.io/job-controller";
-
-    private static bool Same(JobStatus? a, JobStatus b) =>
-        ApiJson.Serialize(a ?? new JobStatus()).AsSpan().SequenceEqual(ApiJson.Serialize(b));
 }
