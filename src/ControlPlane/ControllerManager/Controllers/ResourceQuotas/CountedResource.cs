@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging;
-using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Client.Rest;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
-using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;

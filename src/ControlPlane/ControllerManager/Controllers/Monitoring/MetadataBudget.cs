@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>A server has sent more than a controller keeps of its objects.</summary>
 internal sealed class TooMuchMetadataException(string message) : Exception(message);

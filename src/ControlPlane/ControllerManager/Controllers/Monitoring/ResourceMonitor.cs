@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>Reports which objects of one resource exist. It keeps their uids only. If an aggregated API server sends more than its limits
 /// allow, the monitor pauses. What it has reported stays valid meanwhile.</summary>

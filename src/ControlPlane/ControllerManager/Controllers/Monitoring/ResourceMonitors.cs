@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>Monitors every resource that can be listed, watched and deleted. Discovery is read again when a CustomResourceDefinition has
 /// changed, and every few minutes, to find new resources and drop removed ones.</summary>

@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>What the monitors of all resources of one aggregated API group may use together.</summary>
 /// <param name="Held">For the objects that exist.</param>
