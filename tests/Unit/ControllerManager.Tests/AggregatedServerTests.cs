@@ -53,7 +53,7 @@ public sealed class AggregatedServerTests
         await using var client = InMemoryApi.Client("test",
             new Server(List(Enumerable.Range(0, 2 * Many).Select(i => $$$"""{"metadata":{"uid":"{{{i}}}"}}""")), ""));
         using var stop = new CancellationTokenSource(Patience);
-        var counts = new ObjectCounts(client, _ => { }, new FakeTimeProvider(), NullLogger.Instance);
+        var counts = new ObjectCounts(client, _ => { }, () => { }, new FakeTimeProvider(), NullLogger.Instance);
         Assert.Null(await counts.CountAsync("things.example.com", "default", stop.Token));
         var content = await new NamespaceContentDeleter(client).DeleteAsync("default", stop.Token);
         Assert.InRange(Assert.Single(content.Remaining).Value, 1, 3 * Many / 2);
@@ -88,6 +88,25 @@ public sealed class AggregatedServerTests
         await stop.CancelAsync();
         await running;
         Assert.Equal(GroupLimits.Resources, server.Listed.Distinct().Count());
+    }
+
+    [Fact]
+    public async Task The_worker_of_a_removed_group_is_stopped_and_its_queue_is_released()
+    {
+        var started = new TaskCompletionSource<CancellationToken>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var workers = new GroupWorkers((_, stop) =>
+        {
+            started.SetResult(stop);
+            return Task.Delay(Timeout.Infinite, stop);
+        }, new FakeTimeProvider(), NullLogger.Instance);
+        await workers.AdjustAsync(["kept", "removed"], default);
+        workers.QueueOf("removed")!.Add("key");
+        var request = await started.Task.WaitAsync(Patience);
+
+        Assert.Equal(["removed"], await workers.AdjustAsync(["kept"], default).WaitAsync(Patience));
+        Assert.True(request.IsCancellationRequested);
+        Assert.Null(workers.QueueOf("removed"));
+        Assert.Equal(["kept"], await workers.AdjustAsync([], default));
     }
 
     private static string List(IEnumerable<string> items) => $$"""{"items":[{{string.Join(',', items)}}]}""";

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Threading.Channels;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -29,10 +27,7 @@ public sealed class GarbageCollector : KeyedController
     /// <summary>Objects that need many requests have a separate queue with one worker, so that they do not delay all others: users can
     /// refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
-
-    /// <summary>The work that an aggregated API server causes has a queue and a worker for its group, as it may never respond.</summary>
-    private readonly ConcurrentDictionary<string, Lazy<WorkQueue<string>>> _ofGroup = new(StringComparer.Ordinal);
-    private readonly Channel<WorkQueue<string>> _newQueues = Channel.CreateUnbounded<WorkQueue<string>>();
+    private readonly GroupWorkers _groups;
 
     public GarbageCollector(ControllerContext context)
         : base(context, "garbage-collector-controller", workers: 8)
@@ -40,16 +35,14 @@ public sealed class GarbageCollector : KeyedController
         _time = context.Time;
         _slow = new WorkQueue<string>(context.Time);
         _client = new MetadataClient(Client);
-        _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, context.Time, Log);
+        _groups = new GroupWorkers(ReconcileAsync, context.Time, Log);
+        _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
-        .Add("monitors", _monitors.RunAsync)
+        .Add("monitors", MonitorAsync)
         .Add("slow worker", stop => ReconcileLoop.RunAsync(_slow, 1, ReconcileAsync, Log, stop))
-        .Add("workers of aggregated groups", stop => Parallel.ForEachAsync(_newQueues.Reader.ReadAllAsync(stop),
-            new ParallelOptions { MaxDegreeOfParallelism = int.MaxValue, CancellationToken = stop },
-            async (queue, _) => await ReconcileLoop.RunAsync(queue, 1, ReconcileAsync, Log, stop)))
         .RunAsync(cancellationToken);
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -58,6 +51,24 @@ public sealed class GarbageCollector : KeyedController
         await _monitors.Synced.WaitAsync(cancellationToken);
         if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, cancellationToken);
         else if (_graph.Find(key) is { } node) await CheckAsync(node, cancellationToken);
+    }
+
+    private async Task MonitorAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _monitors.RunAsync(cancellationToken);
+        }
+        finally
+        {
+            await _groups.AdjustAsync([], cancellationToken);
+        }
+    }
+
+    /// <summary>The work of a removed queue is queued again, because a CustomResourceDefinition may now serve its group.</summary>
+    private async Task AdjustWorkersAsync(ICollection<string> groups, CancellationToken cancellationToken)
+    {
+        foreach (var removed in await _groups.AdjustAsync(groups, cancellationToken)) Enqueue(_graph.WorkOf(removed));
     }
 
     /// <summary>The prefix alone does not tell what a key is, because users can write any text as the uid of an owner.</summary>
@@ -116,6 +127,14 @@ public sealed class GarbageCollector : KeyedController
 
     private async Task OrphanDependentsAsync(PartialObject owner, CancellationToken cancellationToken)
     {
+        // A dependent that has not been reported would keep its reference and be deleted later. Only the owner's own group is considered,
+        // so that an aggregated API server cannot block deletions in other groups.
+        if (_monitors.IsPaused(owner.Resource.Group))
+        {
+            OrphaningQueueOf(owner.Uid).AddAfter(Orphaning + owner.Uid, Unseen);
+            return;
+        }
+
         foreach (var dependent in _graph.DependentsOf(owner.Uid))
         {
             if (dependent.Object is { } known && await LatestAsync(known, cancellationToken) is { } latest
@@ -157,7 +176,7 @@ public sealed class GarbageCollector : KeyedController
     {
         Enqueue(_graph.Upsert(now));
         // The keys of objects that are gone stay in the queue until the worker reaches them.
-        if (QueueOfGroup(now.Resource.Group) is { Count: > LongestQueueOfGroup })
+        if (_groups.QueueOf(now.Resource.Group) is { Count: > LongestQueueOfGroup })
             throw new TooMuchMetadataException($"more than {LongestQueueOfGroup} objects are waiting to be checked");
     }
 
@@ -170,22 +189,14 @@ public sealed class GarbageCollector : KeyedController
     private void Lost(GroupResource resource, string uid) => Enqueue(_graph.Remove(resource, uid));
 
     private WorkQueue<string> QueueOf(string uid) =>
-        _graph.Find(uid) is { } node ? QueueOfGroup(node.Group) ?? (node.IsSlow ? _slow : Queue) : Queue;
+        _graph.Find(uid) is { } node ? _groups.QueueOf(node.Group) ?? (node.IsSlow ? _slow : Queue) : Queue;
 
-    private WorkQueue<string>? QueueOfGroup(string group) =>
-        _monitors.IsAggregated(group) ? _ofGroup.GetOrAdd(group, _ => new(StartQueue)).Value : null;
-
-    private WorkQueue<string> StartQueue()
-    {
-        var queue = new WorkQueue<string>(_time);
-        _newQueues.Writer.TryWrite(queue);
-        return queue;
-    }
+    private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? Queue;
 
     private void Enqueue(GraphWork work)
     {
         _objects.Set(_graph.Count);
         foreach (var uid in work.Check) QueueOf(uid).Add(uid);
-        foreach (var uid in work.Orphan) (QueueOfGroup(_graph.Find(uid)?.Group ?? "") ?? Queue).Add(Orphaning + uid);
+        foreach (var uid in work.Orphan) OrphaningQueueOf(uid).Add(Orphaning + uid);
     }
 }

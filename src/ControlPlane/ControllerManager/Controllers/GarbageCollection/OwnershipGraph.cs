@@ -85,6 +85,21 @@ public sealed class OwnershipGraph
         }
     }
 
+    /// <summary>All work that can be pending for the nodes of an API group.</summary>
+    public GraphWork WorkOf(string group)
+    {
+        var work = new GraphWork();
+        lock (_gate)
+        {
+            foreach (var node in _nodes.Values.Where(n => n.Group == group))
+            {
+                work.Check.Add(node.Uid);
+                if (node.WaitsForOrphaning) work.Orphan.Add(node.Uid);
+            }
+        }
+        return work;
+    }
+
     /// <summary>Adds or updates an object.</summary>
     public GraphWork Upsert(PartialObject now)
     {

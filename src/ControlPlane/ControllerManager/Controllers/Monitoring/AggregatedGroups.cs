@@ -29,6 +29,8 @@ internal sealed class AggregatedGroups(KubeClient client)
 {
     private readonly ConcurrentDictionary<string, GroupLimits> _limits = new(StringComparer.Ordinal);
 
+    public ICollection<string> Names => _limits.Keys;
+
     /// <summary>Null for a group whose objects are in the store.</summary>
     public GroupLimits? LimitsOf(string group) => _limits.GetValueOrDefault(group);
 

@@ -16,6 +16,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     private readonly Action<PartialObject> _seen;
     private readonly Action<string> _gone;
     private readonly Action? _unserved;
+    private readonly Action? _resumed;
     private readonly ILogger _log;
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -32,11 +33,12 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
     /// <param name="seen">An object exists, in this state. It can throw <see cref="TooMuchMetadataException"/>.</param>
     /// <param name="gone">The object with this uid was deleted.</param>
     /// <param name="unserved">The server does not serve the resource, or no longer.</param>
+    /// <param name="resumed">A pause has ended. <see cref="IsPaused"/> is already false.</param>
     public ResourceMonitor(KubeClient client, ResourceType resource, GroupLimits? limits, IEnumerable<string> known,
         Action<PartialObject> seen, Action<string> gone, TimeProvider time, ILogger log, CancellationToken cancellationToken,
-        Action? unserved = null)
+        Action? unserved = null, Action? resumed = null)
     {
-        (Resource, _limits, _seen, _gone, _unserved, _log) = (resource, limits, seen, gone, unserved, log);
+        (Resource, _limits, _seen, _gone, _unserved, _resumed, _log) = (resource, limits, seen, gone, unserved, resumed, log);
         _known = known.ToDictionary(uid => uid, _ => 0, StringComparer.Ordinal);
         _stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _running = RunAsync(limits is null ? client.Metadata(resource) : MetadataBudget.Measured(client.Metadata(resource), Arrived), time);
@@ -69,8 +71,10 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         var present = items.Select(i => i.Uid).ToHashSet(StringComparer.Ordinal);
         foreach (var uid in _known.Keys.Where(k => !present.Contains(k)).ToList()) Remove(uid);
         foreach (var item in items) Add(item);
-        _isPaused = false;
         _synced.TrySetResult();
+        if (!_isPaused) return;
+        _isPaused = false;
+        _resumed?.Invoke();
     }
 
     void IReflectorSink<PartialObject>.Apply(WatchEvent<PartialObject> change)

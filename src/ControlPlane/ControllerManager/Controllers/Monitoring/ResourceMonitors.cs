@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
@@ -15,8 +16,9 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 /// <param name="seen">An object exists, in this state.</param>
 /// <param name="gone">The object with this uid was deleted.</param>
 /// <param name="lost">The resource of the object with this uid is no longer served, so its deletion will not be reported.</param>
+/// <param name="aggregated">These groups are aggregated now. Called after each discovery, before new resources are monitored.</param>
 internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> seen, Action<GroupResource, string> gone,
-    Action<GroupResource, string> lost, TimeProvider time, ILogger log)
+    Action<GroupResource, string> lost, Func<ICollection<string>, CancellationToken, Task> aggregated, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Refresh = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(5);
@@ -27,7 +29,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     private readonly ApiDiscovery _discovery = new(client);
     private readonly AggregatedGroups _aggregated = new(client);
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Dictionary<GroupResource, ResourceMonitor> _monitors = [];
+    private readonly ConcurrentDictionary<GroupResource, ResourceMonitor> _monitors = [];
     private readonly Channel<bool> _changes =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private long? _discovered;
@@ -39,7 +41,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// conversion webhook must not stop garbage collection in the whole cluster.</summary>
     public Task Synced => _synced.Task;
 
-    public bool IsAggregated(string group) => _aggregated.LimitsOf(group) is not null;
+    /// <summary>Whether some objects of this group are not reported because it has exceeded its limits.</summary>
+    public bool IsPaused(string group) => _monitors.Any(m => m.Key.Group == group && m.Value.IsPaused);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -94,6 +97,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
             return false;
         }
 
+        await aggregated(_aggregated.Names, cancellationToken);
         await AdjustAsync(cancellationToken);
         if (!_synced.Task.IsCompleted) await SyncAsync(cancellationToken);
         return Resources.Failed.Count == 0;
@@ -127,7 +131,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         var wanted = Resources.Preferred.Where(IsCollected).GroupBy(r => r.Group).SelectMany(Limited).ToDictionary(r => r.GroupResource);
         foreach (var (name, monitor) in _monitors.Where(m => !wanted.ContainsKey(m.Key)).ToList())
         {
-            _monitors.Remove(name);
+            _monitors.TryRemove(name, out _);
             foreach (var uid in await monitor.StopAsync()) lost(monitor.Resource.GroupResource, uid);
         }
 
@@ -143,7 +147,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     private IEnumerable<ResourceType> Limited(IGrouping<string, ResourceType> group)
     {
-        if (!IsAggregated(group.Key) || group.Count() <= GroupLimits.Resources) return group;
+        if (_aggregated.LimitsOf(group.Key) is null || group.Count() <= GroupLimits.Resources) return group;
         log.TooManyResources(group.Key, GroupLimits.Resources);
         return group.Take(GroupLimits.Resources);
     }

@@ -19,12 +19,13 @@ internal sealed class CountedResource
     private readonly ResourceMonitor _monitor;
 
     /// <param name="changed">The count in this namespace has changed.</param>
+    /// <param name="resumed">A resource that had too many objects is counted again, so any of its counts may be new.</param>
     /// <param name="unserved">The server no longer serves the resource.</param>
-    public CountedResource(KubeClient client, ResourceType resource, GroupLimits? limits, Action<string> changed, Action unserved,
-        TimeProvider time, ILogger log, CancellationToken cancellationToken)
+    public CountedResource(KubeClient client, ResourceType resource, GroupLimits? limits, Action<string> changed, Action resumed,
+        Action unserved, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         (_changed, _time, _started) = (changed, time, time.GetTimestamp());
-        _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved);
+        _monitor = new ResourceMonitor(client, resource, limits, [], Add, Remove, time, log, cancellationToken, unserved, resumed);
     }
 
     /// <summary>Waits until the objects that existed in the beginning are counted, but only for the first half minute.</summary>

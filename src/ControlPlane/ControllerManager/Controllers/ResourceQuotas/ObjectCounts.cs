@@ -10,7 +10,8 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
-internal sealed class ObjectCounts(KubeClient client, Action<string> changed, TimeProvider time, ILogger log)
+/// <param name="resumed">A resource that had too many objects is counted again, so any of its counts may be new.</param>
+internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action resumed, TimeProvider time, ILogger log)
 {
     private readonly ApiDiscovery _discovery = new(client);
     private readonly AggregatedGroups _aggregated = new(client);
@@ -49,7 +50,7 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ti
         var resource = served.Preferred.FirstOrDefault(r => r.GroupResource.ToString() == name && r.Can("list", "watch"));
         if (resource is null) return null;
         await _aggregated.ReadAsync(cancellationToken);
-        return _resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed,
+        return _resources[name] = new CountedResource(client, resource, _aggregated.LimitsOf(resource.Group), changed, resumed,
             () => _unserved.Writer.TryWrite(name), time, log, cancellationToken);
     }
 }

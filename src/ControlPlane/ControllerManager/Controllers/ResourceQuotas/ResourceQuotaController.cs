@@ -26,7 +26,7 @@ public sealed class ResourceQuotaController : KeyedController
         _pods = WatchUsers<Pod>();
         _services = WatchUsers<Service>();
         _claims = WatchUsers<PersistentVolumeClaim>();
-        _counts = new ObjectCounts(Client, EnqueueQuotas, context.Time, Log);
+        _counts = new ObjectCounts(Client, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => _counts.RunAsync(cancellationToken);
@@ -84,6 +84,11 @@ public sealed class ResourceQuotaController : KeyedController
     private void EnqueueQuotas(string ns)
     {
         foreach (var quota in _quotas.InNamespace(ns)) Queue.Add(quota.Key);
+    }
+
+    private void EnqueueAllQuotas()
+    {
+        foreach (var quota in _quotas.List()) Queue.Add(quota.Key);
     }
 
     private static bool Same(IReadOnlyDictionary<string, Quantity>? a, IReadOnlyDictionary<string, Quantity> b) =>

@@ -1,0 +1,136 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
+
+namespace MiniKube.ControllerManager.Tests;
+
+/// <summary>What the controllers do while the monitor of an aggregated resource is paused, and when it resumes.</summary>
+public sealed class PausedMonitorTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private readonly InMemoryApi _api = new();
+    private readonly FakeTimeProvider _time = new();
+
+    [Fact]
+    public async Task Orphaning_is_postponed_only_in_the_paused_group()
+    {
+        // The group has one worker, so it has handled the owner when it asks for the owner of the marker.
+        using var server = new Things(_api, ("owner", """ "deletionTimestamp":"2000-01-01T00:00:00Z","finalizers":["orphan"]"""),
+            ("marker", OwnedBy("unlisted")), (Things.TooLong, OwnedBy("none")), ("dependent", OwnedBy("owner")));
+        await using var client = _api.Client("test");
+        await RunAsync(server, c => new GarbageCollector(c), async () =>
+        {
+            await server.AskedForUnlisted.Task.WaitAsync(Patience);
+            Assert.Empty(server.Patched);
+
+            var maps = client.Resource<ConfigMap>();
+            await maps.CreateAsync(
+                new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "other", Finalizers = ["orphan"] } }, default);
+            await maps.DeleteAsync("default", "other", null, default);
+            await _api.UntilAsync(() => _api.All("configmaps").Count == 0, "the owner in another group is deleted");
+
+            await ResumeAsync(server, () => server.Patched.Contains("owner"));
+            Assert.Equal(["dependent", "owner"], server.Patched.Take(2));
+        });
+    }
+
+    [Fact]
+    public async Task A_quota_that_was_created_during_the_pause_gets_its_count_afterwards()
+    {
+        const string Constraint = "count/things.example.com";
+        using var server = new Things(_api, ("a", OwnedBy("none")), (Things.TooLong, OwnedBy("none")));
+        await using var client = _api.Client("test");
+        await client.Resource<ResourceQuota>().CreateAsync(new ResourceQuota
+        {
+            Metadata = new ObjectMeta { Namespace = "default", Name = "quota" },
+            Spec = new ResourceQuotaSpec { Hard = new Dictionary<string, Quantity> { [Constraint] = Quantity.FromValue(5) } },
+        }, default);
+        await RunAsync(server, c => new ResourceQuotaController(c), async () =>
+        {
+            await _api.UntilAsync(() => Used() == "0", "the quota has a status");
+            await ResumeAsync(server, () => Used() == "1");
+        });
+
+        string? Used() => _api.All("resourcequotas").Single()["status"]?["used"]?[Constraint]?.ToString();
+    }
+
+    private static string OwnedBy(string name) =>
+        $$""" "ownerReferences":[{"apiVersion":"example.com/v1","kind":"Thing","name":"{{name}}","uid":"{{name}}"}]""";
+
+    private async Task RunAsync(Things server, Func<ControllerContext, IController> create, Func<Task> test)
+    {
+        var logs = NullLoggerFactory.Instance;
+        await using var client = _api.Client("informers");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, _time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), _time, logs);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("test", create)], stop.Token);
+        try
+        {
+            await test();
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running;
+        }
+    }
+
+    /// <summary>Removes the object that exceeds the limits, and lets time pass until the condition holds.</summary>
+    private async Task ResumeAsync(Things server, Func<bool> condition)
+    {
+        server.IsMended = true;
+        using var late = new CancellationTokenSource(Patience);
+        while (!condition())
+        {
+            _time.Advance(TimeSpan.FromSeconds(30));
+            await Task.Delay(10, late.Token);
+        }
+    }
+
+    /// <summary>Adds an aggregated group with one resource, whose objects never change. Their names are also their uids.</summary>
+    private sealed class Things(InMemoryApi api, params (string Name, string Metadata)[] items) : DelegatingHandler(api)
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["list","watch","delete"]}]}]}]}
+            """;
+
+        public static string TooLong { get; } = new('x', 200);
+
+        public bool IsMended { get; set; }
+
+        public TaskCompletionSource AskedForUnlisted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public ConcurrentQueue<string> Patched { get; } = new();
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var (path, name) = (request.RequestUri!.AbsolutePath, request.RequestUri.Segments[^1]);
+            if (path == "/apis") return Answer(Groups);
+            if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
+            if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
+            if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
+            if (request.Method == HttpMethod.Patch) Patched.Enqueue(name);
+            if (name == "unlisted") AskedForUnlisted.TrySetResult();
+            if (name != "things")
+                return Answer(Json(items.FirstOrDefault(i => i.Name == name, (Name: name, Metadata: """ "finalizers":[]"""))));
+            return Answer($$"""{"items":[{{string.Join(',', items.Where(i => !IsMended || i.Name != TooLong).Select(Json))}}]}""");
+        }
+
+        private static string Json((string Name, string Metadata) item) =>
+            $$"""{"metadata":{"namespace":"default","name":"{{item.Name}}","uid":"{{item.Name}}",{{item.Metadata}} } }""";
+
+        private static HttpResponseMessage Answer(string json) => new(HttpStatusCode.OK) { Content = new StringContent(json) };
+    }
+}
