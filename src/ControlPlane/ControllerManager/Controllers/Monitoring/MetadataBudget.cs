@@ -1,7 +1,7 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>A server has sent more than a controller keeps of its objects.</summary>
 internal sealed class TooMuchMetadataException(string message) : Exception(message);
@@ -13,7 +13,7 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
     /// <summary>About 80,000 objects without owners.</summary>
     public const long DefaultLimit = 64 * 1024 * 1024;
 
-    /// <summary>With the entries of the tables that it is in.</summary>
+    /// <summary>Includes the object's entries in lookup tables.</summary>
     private const int BytesOfRecord = 600;
 
     private long _used;

@@ -3,14 +3,14 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Client.Rest;
 
-namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
 /// <summary>What the monitors of all resources of one aggregated API group may use together.</summary>
 /// <param name="Held">For the objects that exist.</param>
 /// <param name="Arriving">For the lists that are not complete yet.</param>
 internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
 {
-    /// <summary>Each takes a watch, of which a controller can have a limited number, and a buffer.</summary>
+    /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
     /// <summary>Uids and names are also kept of objects that are gone.</summary>
@@ -28,6 +28,8 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
 internal sealed class AggregatedGroups(KubeClient client)
 {
     private readonly ConcurrentDictionary<string, GroupLimits> _limits = new(StringComparer.Ordinal);
+
+    public ICollection<string> Names => _limits.Keys;
 
     /// <summary>Null for a group whose objects are in the store.</summary>
     public GroupLimits? LimitsOf(string group) => _limits.GetValueOrDefault(group);
