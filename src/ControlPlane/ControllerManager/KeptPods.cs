@@ -5,9 +5,9 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ControllerManager;
 
 /// <summary>
-/// What the controller manager keeps of a pod. Five things are dropped that no controller reads and that differ between replicas: volume
-/// mounts, projected volumes, container IDs, the start times of running containers, and the times of four conditions. Most of the rest is
-/// then shared with the replicas. Reading the mounts throws, so such a pod cannot be serialized and written back. Templates are complete.
+/// What the controller manager keeps of a pod. Members that differ between replicas and that no controller reads are dropped: volume
+/// mounts, projected volumes, the current IDs and start times of containers, and the times of four conditions. Most of the rest is then
+/// shared with the replicas. Reading the mounts throws, so such a pod cannot be serialized and written back. Templates are complete.
 /// </summary>
 public static class KeptPods
 {

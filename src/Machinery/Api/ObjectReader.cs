@@ -31,7 +31,7 @@ public sealed class ObjectReader
     public static ObjectReader Default { get; } = new(typeof(ManagedFieldsEntry));
 
     /// <summary>
-    /// Reads the same as <see cref="Default"/>, but all strings, lists and dictionaries are <see cref="SharedValues"/>. This takes more
+    /// Reads the same as <see cref="Default"/>, but strings, lists and dictionaries are <see cref="SharedValues"/>. This takes more
     /// time, and much less memory if many objects are alike.
     /// </summary>
     /// <param name="keep">Returns what is kept of an object of this one kind.</param>

@@ -3,10 +3,7 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Api;
 
-/// <summary>
-/// Lets equal immutable values share one instance, however long ago the first of them was seen. It keeps none of them alive. Safe for
-/// concurrent use.
-/// </summary>
+/// <summary>Interns immutable values, so that equal values share one instance. It holds them weakly. Safe for concurrent use.</summary>
 public static class SharedValues
 {
     private const int BucketSize = 32;
@@ -33,7 +30,7 @@ public static class SharedValues
     }
 
     /// <summary>A dictionary with equal entries in the same order.</summary>
-    public static IReadOnlyDictionary<string, T> Dictionary<T>(Dictionary<string, T> entries)
+    public static IReadOnlyDictionary<string, T> Dictionary<T>(IReadOnlyDictionary<string, T> entries)
     {
         var hash = default(HashCode);
         hash.Add(typeof(Dictionary<string, T>));

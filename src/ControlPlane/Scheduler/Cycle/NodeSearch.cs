@@ -81,7 +81,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         var evaluated = 0;
         while (evaluated < nodes.Count && feasible.Count < enough)
         {
-            // As many nodes as it takes if the same share of them is feasible as so far.
+            // Estimate how many more nodes are needed, from the share that was feasible so far.
             var expected = (long)(enough - feasible.Count) * (evaluated + 1) / (feasible.Count + 1);
             var count = (int)Math.Min(expected, nodes.Count - evaluated);
             foreach (var status in FilterRange(profile, state, pod, nodes, first + evaluated, count))

@@ -1,19 +1,14 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
 /// <summary>Whether labels match a label selector. An empty selector matches everything.</summary>
 public static class LabelMatching
 {
-    public static bool Matches(LabelSelector selector, IReadOnlyDictionary<string, string> labels)
-    {
-        foreach (var (key, value) in selector.MatchLabels ?? System.Collections.Immutable.ImmutableDictionary<string, string>.Empty)
-        {
-            if (!labels.TryGetValue(key, out var actual) || actual != value) return false;
-        }
-
-        return (selector.MatchExpressions ?? []).All(r => Matches(r, labels.GetValueOrDefault(r.Key)));
-    }
+    public static bool Matches(LabelSelector selector, IReadOnlyDictionary<string, string> labels) =>
+        (selector.MatchLabels is not { } exact || Selector.Matches(exact, labels))
+        && (selector.MatchExpressions ?? []).All(r => Matches(r, labels.GetValueOrDefault(r.Key)));
 
     private static bool Matches(LabelSelectorRequirement requirement, string? value)
     {

@@ -109,7 +109,7 @@ public sealed class PodInfo : IKubeObject
         Uid = metadata.Uid,
         ResourceVersion = metadata.ResourceVersion,
         DeletionTimestamp = metadata.DeletionTimestamp,
-        Labels = metadata.Labels is { } labels ? SharedValues.Dictionary(labels.ToDictionary(StringComparer.Ordinal)) : null,
+        Labels = metadata.Labels is { } labels ? SharedValues.Dictionary(labels) : null,
     };
 
     private PodSpec Shorten(PodSpec spec) =>

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;
@@ -10,11 +11,7 @@ public static class NodeSelection
     /// <summary>Whether the node selector and the required node affinity hold.</summary>
     public static bool Selects(this PodSpec spec, Node node)
     {
-        foreach (var (key, value) in spec.NodeSelector ?? System.Collections.Immutable.ImmutableDictionary<string, string>.Empty)
-        {
-            if (!node.Labels.TryGetValue(key, out var actual) || actual != value) return false;
-        }
-
+        if (spec.NodeSelector is { } exact && !Selector.Matches(exact, node.Labels)) return false;
         return spec.Affinity?.NodeAffinity?.RequiredDuringSchedulingIgnoredDuringExecution is not { } required
             || required.NodeSelectorTerms.Any(t => t.Matches(node));
     }

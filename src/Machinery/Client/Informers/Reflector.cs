@@ -12,8 +12,8 @@ public interface IReflectorSink<T>
     /// <param name="unreadable">Keys of objects that exist but cannot be decoded. Their last known state stays valid.</param>
     void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable);
 
-    /// <summary>An object of a list that is still arriving. If the sink has it in this version, it returns its own instance, so that
-    /// listing again does not double the memory.</summary>
+    /// <summary>Returns the cached instance of a listed object if the version is the same, so that listing again does not double the
+    /// memory use.</summary>
     T Reuse(T item) => item;
 
     void Apply(WatchEvent<T> change);

@@ -35,7 +35,7 @@ public sealed record PartialObject : IKubeObject
 
     public bool IsBeingDeleted => _deletionTimestamp is not null;
 
-    /// <summary>Built for each call. The garbage collector keeps every object of the cluster, and this would double their size.</summary>
+    /// <summary>Created on each call: storing it would double the size of each object that the garbage collector keeps.</summary>
     public ObjectMeta Metadata
     {
         get => new()
@@ -92,7 +92,7 @@ public sealed record PartialObject : IKubeObject
         try
         {
             var owners = Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>()));
-            return SharedValues.List([.. owners.OfType<OwnerReference>()]);
+            return SharedValues.List([.. owners.OfType<OwnerReference>().Select(o => o with { UnknownFields = null })]);
         }
         catch (JsonException)
         {

@@ -29,18 +29,11 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
 
     /// <summary>A client whose lists report the memory of each item while they arrive.</summary>
     public static ResourceClient<PartialObject> Measured(ResourceClient<PartialObject> client, Action<PartialObject?, long> listed) =>
-        client.Keeping(WithoutUnknownFields)
-            .Observing((item, length) => listed(item, item is null ? BytesOfRecord + (4L * length) : SizeOf(item)));
+        client.Observing((item, length) => listed(item, item is null ? BytesOfRecord + (4L * length) : SizeOf(item)));
 
     /// <summary>An estimate of the bytes that an object of a <see cref="Measured"/> client takes.</summary>
     public static long SizeOf(PartialObject item) => SizeOf(item.Namespace, item.Name, item.Uid, item.ResourceVersion)
         + item.Owners.Sum(o => SizeOf(o.ApiVersion, o.Kind, o.Name, o.Uid)) + item.Finalizers.Sum(f => 32 + (2L * f.Length));
 
     private static long SizeOf(params string?[] texts) => BytesOfRecord + texts.Sum(t => 2L * (t?.Length ?? 0));
-
-    private static PartialObject WithoutUnknownFields(PartialObject item)
-    {
-        foreach (var owner in item.Owners) owner.UnknownFields = null;
-        return item;
-    }
 }

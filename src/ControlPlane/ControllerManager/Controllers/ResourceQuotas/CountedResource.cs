@@ -50,10 +50,10 @@ internal sealed class CountedResource
 
     private void Add(PartialObject obj)
     {
-        var ns = obj.Metadata.Namespace ?? "";
+        var ns = obj.Namespace;
         lock (_gate)
         {
-            if (!_namespaces.TryAdd(obj.Metadata.Uid ?? "", ns)) return;
+            if (!_namespaces.TryAdd(obj.Uid, ns)) return;
             _counts[ns] = _counts.GetValueOrDefault(ns) + 1;
         }
         _changed(ns);

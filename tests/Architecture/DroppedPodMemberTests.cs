@@ -4,7 +4,7 @@ namespace MiniKube.Architecture.Tests;
 
 /// <summary>The controller manager keeps pods without some members (<c>KeptPods.cs</c>), so the code that it runs must not read them. If a
 /// controller needs one of them, keep it there.</summary>
-public sealed partial class KeptPodTests
+public sealed partial class DroppedPodMemberTests
 {
     private static readonly string[] Folders =
         ["src/ControlPlane/ControllerManager/Controllers/", "src/Machinery/Controllers/", "src/Machinery/Api/Rules/"];
