@@ -29,7 +29,7 @@ public static class RuntimeSettings
         ["DOTNET_TieredCompilation"] = recompiles ? "1" : "0",
         ["DOTNET_TieredPGO"] = "0",                                     // no instrumented code: fewer methods are compiled twice
         ["DOTNET_TC_CallCountingDelayMs"] = "800",                      // calls count after two seconds without new code, not at the start
-        ["DOTNET_TC_CallCountThreshold"] = "20",                        // 32 calls, so that the renewal of a Lease gets there soon
+        ["DOTNET_TC_CallCountThreshold"] = "8",                         // periodic work is optimized within the first minute
         ["DOTNET_EnableDiagnostics"] = "0",                             // no diagnostics socket and no thread for it
         ["MALLOC_ARENA_MAX"] = "2",                                     // native memory: one pool per processor instead of eight
     };
