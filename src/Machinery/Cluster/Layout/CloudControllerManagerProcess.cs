@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Cluster.Layout;
 /// <summary>A cloud controller manager whose cloud is this machine, with the flags of Kubernetes' cloud-controller-manager.</summary>
 public static class CloudControllerManagerProcess
 {
-    public static ProcessSpec Of(int n, ClusterSpec spec, ClusterPaths paths)
+    public static ProcessSpec Of(int n, ClusterPaths paths)
     {
         var name = $"cloud-controller-manager-{n}";
         var port = ControlPlaneAddresses.SharedPort(ControlPlaneAddresses.CloudControllerManagerPort, n);
@@ -26,7 +26,7 @@ public static class CloudControllerManagerProcess
                 $"--secure-port={port}",
                 "--cloud-provider=local",
                 $"--cloud-config={paths.CloudConfig}",
-                .. spec.CloudControllerManagers > 1 ? LeaderElection.Flags(name) : LeaderElection.FlagsWithoutStandby(name),
+                .. LeaderElection.Flags(name),
             ],
         };
     }

@@ -18,7 +18,7 @@ public static class ClusterLayout
         .. Range(spec.ApiServers).Select(n => OnNode(n, ApiServerProcess.Of(n, spec, paths), spec)),
         LoadBalancerProcess.Of(spec, paths),
         .. Range(spec.ControllerManagers).Select(n => OnNode(n, ControllerManagerProcess.Of(n, spec, paths), spec)),
-        .. Range(spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, spec, paths)),
+        .. Range(spec.CloudControllerManagers).Select(n => CloudControllerManagerProcess.Of(n, paths)),
         .. Range(spec.Schedulers).Select(n => OnNode(n, SchedulerProcess.Of(n, spec, paths), spec)),
         .. spec.NodeNumbers.Select(n => KubeletProcess.Of(n, spec, paths)),
         .. spec.NodeNumbers.Select(n => ProxyProcess.Of(n, spec, paths)),
