@@ -32,7 +32,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
 
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
-    /// <summary>Writes one batch of the changes. The first write is complete, as the kernel may have the rules of all ports.</summary>
+    /// <summary>Writes one batch of the changes. The first write includes all ports, as the kernel may already have their rules.</summary>
     /// <param name="answered">The load balancer addresses for which this node answers.</param>
     /// <param name="addPodNetwork">Adds the rules that do not depend on Services.</param>
     /// <returns>The number of chains that had to be written or removed.</returns>

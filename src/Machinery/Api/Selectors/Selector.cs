@@ -48,7 +48,7 @@ public sealed class Selector
         ? Everything
         : Of(labels.Select(p => Requirement.Create(p.Key, SelectorOperator.In, [p.Value], equalityForm: true)));
 
-    /// <summary>Whether the selector of this exact-match map matches the labels. It allocates no selector.</summary>
+    /// <summary>Whether the labels contain every entry of the map. It does not allocate a selector.</summary>
     public static bool Matches(IReadOnlyDictionary<string, string> exact, IReadOnlyDictionary<string, string> labels)
     {
         foreach (var (key, wanted) in exact)

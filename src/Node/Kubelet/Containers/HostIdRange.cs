@@ -11,7 +11,7 @@ public sealed record HostIdRange(uint First, uint Count)
     /// <summary>The last ID, 2^32 - 1, is invalid, so the block that contains it cannot be mapped.</summary>
     private const uint End = uint.MaxValue - IdsPerPod + 1;
 
-    /// <summary>All IDs except for the first block, which has the users of the machine.</summary>
+    /// <summary>All IDs except for the first block, which belongs to the users of the machine.</summary>
     public static HostIdRange Default { get; } = new(IdsPerPod, End - IdsPerPod);
 
     /// <summary>How many pods can have IDs at the same time.</summary>
