@@ -4,7 +4,7 @@ namespace MiniKube.Node.Proxy.Services;
 /// namespace, so a small change waits only for the write that is under way. Not for concurrent use.</summary>
 public sealed class ChangeBatches
 {
-    /// <summary>See <see cref="PortSize"/>. A write ends with the port that reaches it, and takes about 0.1 seconds of CPU time.</summary>
+    /// <summary>See <see cref="PortSize"/>. The last port of a batch may exceed it. A batch takes about 0.1 s of CPU time.</summary>
     public const int Size = 1000;
 
     /// <summary>The deferred ports, and the write that first deferred each.</summary>

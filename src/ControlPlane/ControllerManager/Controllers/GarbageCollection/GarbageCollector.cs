@@ -65,7 +65,7 @@ public sealed class GarbageCollector : KeyedController
         }
     }
 
-    /// <summary>The work of a removed queue is queued again, because a CustomResourceDefinition may now serve its group.</summary>
+    /// <summary>Pending work of a removed group is queued again, because a CustomResourceDefinition may now serve its group.</summary>
     private async Task AdjustWorkersAsync(ICollection<string> groups, CancellationToken cancellationToken)
     {
         foreach (var removed in await _groups.AdjustAsync(groups, cancellationToken)) Enqueue(_graph.WorkOf(removed));

@@ -24,7 +24,7 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     }
 }
 
-/// <summary>The API groups that other servers serve. Neither the store nor quotas limit their objects. Safe for concurrent use.</summary>
+/// <summary>The groups of aggregated API servers. Neither the store nor quotas limit their objects. Safe for concurrent use.</summary>
 internal sealed class AggregatedGroups(KubeClient client)
 {
     private readonly ConcurrentDictionary<string, GroupLimits> _limits = new(StringComparer.Ordinal);

@@ -31,7 +31,7 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
     public static ResourceClient<PartialObject> Measured(ResourceClient<PartialObject> client, Action<PartialObject?, long> listed) =>
         client.Observing((item, length) => listed(item, item is null ? BytesOfRecord + (4L * length) : SizeOf(item)));
 
-    /// <summary>An estimate of the bytes that an object of a <see cref="Measured"/> client takes.</summary>
+    /// <summary>An estimate of the memory that an object uses, in bytes.</summary>
     public static long SizeOf(PartialObject item) => SizeOf(item.Namespace, item.Name, item.Uid, item.ResourceVersion)
         + item.Owners.Sum(o => SizeOf(o.ApiVersion, o.Kind, o.Name, o.Uid)) + item.Finalizers.Sum(f => 32 + (2L * f.Length));
 
