@@ -12,17 +12,8 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 {
     private const int Tries = 5;
 
-    /// <summary>Undoes whatever the commands of <see cref="Done_as_kubectl_does_it"/> do.</summary>
-    private const string Reset = """
-        kubectl delete ns/words cm/words secret/words deploy/words job/words sa/words role/words --ignore-not-found &
-        kubectl patch deploy/web --type=merge -p '{"metadata": {"labels": {"x": null}, "annotations": {"x": null}}}' &
-        kubectl taint nodes --all k- &
-        kubectl uncordon node-1 &
-        wait
-        """;
-
     [Fact]
-    public Task Shown_as_kubectl_shows_it() => CompareAsync("true", """
+    public Task Shown_as_kubectl_shows_it() => CompareAsync("""
         get nodes
         get nodes -o wide
         get pods
@@ -73,7 +64,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         """);
 
     [Fact]
-    public Task Refused_as_kubectl_refuses_it() => CompareAsync("true", """
+    public Task Refused_as_kubectl_refuses_it() => CompareAsync("""
         get pod nope
         get pods nope nope2
         get nonsense
@@ -123,7 +114,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         """);
 
     [Fact]
-    public Task Done_as_kubectl_does_it() => CompareAsync(Reset, """
+    public Task Done_as_kubectl_does_it() => CompareAsync("""
         create ns words
         create deployment words --image=mk-web:1 --replicas=0
         create deployment words --image=mk-web:1 --port=8080 --dry-run=client -o yaml -- sleep 10
@@ -156,7 +147,17 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         wait --for=jsonpath='{.status.readyReplicas}'=3 deploy/web
         wait --for=delete pod/nope
         delete pods -l app=nope
-        """);
+        """, Undo);
+
+    /// <summary>The command that undoes one of <see cref="Done_as_kubectl_does_it"/>; null if it changes nothing.</summary>
+    private static string? Undo(string command) => command.Contains("--dry-run", StringComparison.Ordinal) ? null : command.Split(' ') switch
+    {
+        ["create", var kind, ..] => $"delete {kind} words",
+        ["label" or "annotate", ..] => """patch deploy/web --type=merge -p '{"metadata": {"labels": {"x": null}, "annotations": {"x": null}}}'""",
+        ["taint", ..] => "taint nodes --all k-",
+        ["cordon", var node] => $"uncordon {node}",
+        _ => null,
+    };
 
     [Fact]
     public async Task Watched_as_kubectl_watches_it()
@@ -222,30 +223,29 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         static IEnumerable<string> Lines(string file) => File.ReadLines(file).Where(l => !l.Contains("marker", StringComparison.Ordinal));
     }
 
-    private async Task CompareAsync(string reset, string commands)
+    private async Task CompareAsync(string commands, Func<string, string?>? undo = null)
     {
         await cluster.ExampleAsync();
         var differences = new StringBuilder();
         foreach (var line in commands.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             var command = line.Replace("{root}", LocalClusterFixture.Root, StringComparison.Ordinal);
-            var hasEffect = !command.Contains("--dry-run", StringComparison.Ordinal);
-            if (await DifferenceAsync(hasEffect ? reset : "true", command) is { } difference) differences.Append(difference).Append('\n');
+            if (await DifferenceAsync(command, undo?.Invoke(command)) is { } difference) differences.Append(difference).Append('\n');
         }
 
         Assert.True(differences.Length == 0, differences.ToString());
     }
 
     /// <summary>The cluster may change between the two commands, so only a difference that occurs every time counts.</summary>
-    private async Task<string?> DifferenceAsync(string reset, string command)
+    private async Task<string?> DifferenceAsync(string command, string? undo)
     {
         string? seen = null;
         for (var i = 0; i < Tries; i++)
         {
-            await cluster.ShellAsync(reset);
             var theirs = Words(await cluster.ShellAsync("kubectl " + command));
-            await cluster.ShellAsync(reset);
+            if (undo is not null) await cluster.KubectlAsync(undo);
             var ours = Words(await cluster.MkAsync(command));
+            if (undo is not null) await cluster.KubectlAsync(undo);
             if (theirs == ours) return null;
             seen = $"`{command}`\nkubectl: {theirs}\nmk:      {ours}";
         }
