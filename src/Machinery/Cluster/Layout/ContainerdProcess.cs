@@ -3,7 +3,7 @@ using MiniKube.Machinery.Cluster.Processes;
 namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>
-/// The containerd of a node. It is started by nsenter and not by `ip netns exec`, which would remount /sys and hide the cgroups from runc.
+/// The containerd of a node. It is started by nsenter and not by `ip netns exec`, which would remount /sys and hide the cgroups.
 /// </summary>
 public static class ContainerdProcess
 {
@@ -26,10 +26,11 @@ public static class ContainerdProcess
     public static string ConfigFile(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "containerd.toml");
 
     /// <summary>All paths are in the folder of the node, because every containerd of a machine has the same defaults.</summary>
-    /// <param name="runc">The program that runs containers.</param>
-    public static string Config(int n, ClusterPaths paths, string runc = "runc")
+    /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. crun takes half the CPU time.</param>
+    public static string Config(int n, ClusterPaths paths, string runtime = "crun")
     {
         var node = paths.Node(n);
+        var handlers = new[] { runtime, "runc" }.DistinctBy(Path.GetFileName).Select(program => Handler(node, program));
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -56,18 +57,22 @@ public static class ContainerdProcess
                 conf_template = "{node}/cni.template"
               [plugins."io.containerd.grpc.v1.cri".containerd]
                 snapshotter = "overlayfs"
-                default_runtime_name = "runc"
-                [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc]
-                  runtime_type = "io.containerd.runc.v2"
-                  [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
-                    BinaryName = "{runc}"
-                    SystemdCgroup = false
-                    Root = "{node}/runc"
+                default_runtime_name = "{Path.GetFileName(runtime)}"
+            {string.Join('\n', handlers)}
               [plugins."io.containerd.grpc.v1.cri".registry]
                 config_path = "{node}/certs.d"
 
             """;
     }
+
+    private static string Handler(string node, string program) => $"""
+            [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{Path.GetFileName(program)}]
+              runtime_type = "io.containerd.runc.v2"
+              [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{Path.GetFileName(program)}.options]
+                BinaryName = "{program}"
+                SystemdCgroup = false
+                Root = "{node}/{Path.GetFileName(program)}"
+        """;
 
     /// <summary>
     /// The template of the CNI configuration that containerd writes when the kubelet passes it the pod CIDR (CRI UpdateRuntimeConfig). Each

@@ -37,13 +37,18 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await StopServersWithoutKeyAsync(cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
-        if (!_spec.HasContainers)
-            await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, cancellationToken),
-                Created("namespace")).ConfigureAwait(false);
+        if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
         await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         await StopOutdatedProxiesAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task CreateNodesAsync(CancellationToken cancellationToken)
+    {
+        await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, cancellationToken), Created("namespace"))
+            .ConfigureAwait(false);
+        await NodeMounts.EnsureAsync(_spec, _paths, cancellationToken).ConfigureAwait(false);
     }
 
     /// <param name="ControlPlane">Null unless it consists of static pods.</param>

@@ -30,6 +30,7 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     private async Task RemoveSharedAsync(CancellationToken cancellationToken)
     {
         Leftovers.RemoveCgroups();
+        await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
             n => $"{n} namespaces removed").ConfigureAwait(false);
         ClusterOwner.Release();

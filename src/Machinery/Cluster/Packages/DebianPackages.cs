@@ -9,6 +9,7 @@ internal static class DebianPackages
     private static readonly (string File, string Package)[] Needed =
     [
         ("/usr/bin/containerd", "containerd"),
+        ("/usr/bin/crun", "crun"),
         ("/usr/sbin/runc", "runc"),
         ("/usr/lib/cni/bridge", "containernetworking-plugins"),
         ("/usr/sbin/iptables", "iptables"),

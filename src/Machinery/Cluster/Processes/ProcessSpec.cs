@@ -28,7 +28,7 @@ public sealed record ProcessSpec
 
     public IReadOnlyDictionary<string, string> Environment { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The network namespace it runs in, or null for the machine's own.</summary>
+    /// <summary>The name of the network and mount namespaces it runs in, or null for the machine's own.</summary>
     public string? NetworkNamespace { get; init; }
 
     /// <summary>The container that it runs in, which also provides its network namespace; null without containers.</summary>

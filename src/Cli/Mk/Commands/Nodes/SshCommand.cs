@@ -1,10 +1,11 @@
 using System.CommandLine;
 using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands.Nodes;
 
-/// <summary><c>mk ssh</c>: a shell that looks like one on a node. It has the node's network and host name, the node's
+/// <summary><c>mk ssh</c>: a shell that looks like one on a node. It has the node's network, mounts and host name, the node's
 /// <c>/etc/kubernetes</c>, and the tools with which operators look at a node.</summary>
 public static class SshCommand
 {
@@ -13,7 +14,8 @@ public static class SshCommand
 
     /// <summary>Runs in new namespaces for mounts and the host name, so the machine's <c>/etc</c> is not changed.</summary>
     private const string Enter = $$"""
-        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc && echo "${{NodeVariable}}" >/proc/sys/kernel/hostname && exec "$@"
+        mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc && echo "${{NodeVariable}}" >/proc/sys/kernel/hostname || exit
+        cd "$1"; shift; exec "$@"
         """;
 
     public static Command Build(TimeProvider time)
@@ -35,14 +37,15 @@ public static class SshCommand
 
     private static ProcessStartInfo Prepare(LocalCluster cluster, int node, string[] shell)
     {
-        var (paths, name, network) = (cluster.Paths, ClusterNetwork.NodeName(node), "/run/netns/" + ClusterNetwork.NodeNamespace(node));
+        var (paths, name, ns) = (cluster.Paths, ClusterNetwork.NodeName(node), ClusterNetwork.NodeNamespace(node));
         if (cluster.Spec.HasContainers) throw new CommandException($"this node is a container; use `docker compose exec {name} bash`");
-        if (!File.Exists(network)) throw new CommandException("the cluster is not running; start it with `mk up`");
+        if (!File.Exists("/run/netns/" + ns)) throw new CommandException("the cluster is not running; start it with `mk up`");
         var folder = Path.Combine(paths.Node(node), "shell");
         LinkFiles(paths, node, folder);
         foreach (var tool in (string[])["crictl", "systemctl", "journalctl"]) WriteTool(Path.Combine(folder, "bin", tool), paths);
         return new ProcessStartInfo("nsenter",
-            [$"--net={network}", "unshare", "--mount", "--uts", "--propagation=slave", "sh", "-c", Enter, folder, .. shell])
+            [.. NodeMounts.Enter(ns), "unshare", "--mount", "--uts", "--propagation=slave", "sh", "-c", Enter, folder,
+                Environment.CurrentDirectory, .. shell])
         {
             Environment =
             {

@@ -1,0 +1,50 @@
+namespace MiniKube.Machinery.Cluster.Processes;
+
+/// <summary>
+/// Gives each node a mount namespace, which outlives its processes. A node sees the mounts of the machine, but keeps those of its pods to
+/// itself. A runtime copies and reads the list of all mounts for each container, so the pods of other nodes would slow it down.
+/// </summary>
+public static class NodeMounts
+{
+    private const string Folder = "/run/mk/mounts";
+
+    /// <summary>
+    /// A namespace is kept by mounting it on a file in a private mount. Linux 6.18 refuses this if its ID is lower than that of the current
+    /// one, and each CPU has a range of IDs, so they are tried in turn. crun refuses to run if it sees controllers in both versions of
+    /// cgroups. Disks that are mounted in the state folder later reach the nodes only if its mount is shared.
+    /// </summary>
+    private const string Create = """
+        folder=$1 state=$2; shift 2
+        mkdir -p "$folder" && { mountpoint -q "$folder" || mount --bind --make-private "$folder" "$folder"; } &&
+          mount --make-shared "$(findmnt --first-only --noheadings --output TARGET --target "$state")" || exit
+        prepare='! mountpoint -q /sys/fs/cgroup/unified || umount --lazy /sys/fs/cgroup/unified; mount --make-rshared /'
+        for name; do
+          mountpoint -q "$folder/$name" && continue
+          touch "$folder/$name"
+          for cpu in $(seq 0 $(($(nproc --all) - 1))); do
+            taskset -c $cpu unshare --mount="$folder/$name" --propagation=slave sh -c "$prepare" && continue 2
+          done
+          exit 1
+        done
+        """;
+
+    private const string Remove = """
+        ! mountpoint -q "$1" || umount --lazy "$1" || exit
+        rm -rf "$1"
+        """;
+
+    /// <summary>Creates the namespaces that are missing.</summary>
+    public static Task EnsureAsync(ClusterSpec spec, ClusterPaths paths, CancellationToken cancellationToken) =>
+        RunAsync(Create, [Folder, paths.Root, .. spec.NodeNumbers.Select(ClusterNetwork.NodeNamespace)], cancellationToken);
+
+    /// <summary>Removes all of them. The kernel removes the mounts of a node when its last process has ended.</summary>
+    public static Task RemoveAsync(CancellationToken cancellationToken) => RunAsync(Remove, [Folder], cancellationToken);
+
+    /// <summary>The options with which nsenter enters the mounts and the network of a node.</summary>
+    /// <param name="name">See <see cref="ClusterNetwork.NodeNamespace"/>.</param>
+    public static string[] Enter(string name) => [$"--mount={Folder}/{name}", $"--net=/run/netns/{name}"];
+
+    private static async Task RunAsync(string script, string[] arguments, CancellationToken cancellationToken) =>
+        (await Tool.RunAsync("sh", ["-c", script, "mounts", .. arguments], cancellationToken: cancellationToken).ConfigureAwait(false))
+        .Require();
+}

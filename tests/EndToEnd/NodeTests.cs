@@ -1,0 +1,45 @@
+using MiniKube.EndToEnd.Tests.Machine;
+
+namespace MiniKube.EndToEnd.Tests;
+
+/// <summary>A node has two runtimes and mounts of its own.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class NodeTests(LocalClusterFixture cluster)
+{
+    private static readonly string Disk = Path.Combine(LocalClusterFixture.Paths.Root, "disk");
+
+    private static readonly string Manifests = $$$"""
+        {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: runc}, handler: runc}
+        ---
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: reader}
+        spec:
+          nodeName: node-1
+          runtimeClassName: runc
+          terminationGracePeriodSeconds: 0
+          volumes: [{name: disk, hostPath: {path: {{{Disk}}}, type: DirectoryOrCreate}}]
+          containers:
+          - name: main
+            image: busybox:1.35
+            command: [sleep, "1000"]
+            volumeMounts: [{name: disk, mountPath: /disk, mountPropagation: HostToContainer}]
+        """;
+
+    [Fact]
+    public async Task A_pod_chooses_runc_and_sees_a_new_disk_but_its_own_mounts_stay_on_its_node()
+    {
+        await cluster.EnsureHealthyAsync();
+        (await cluster.KubectlAsync("apply -f -", Manifests)).MustSucceed();
+        (await cluster.KubectlAsync("wait --for=condition=Ready pod/reader --timeout=300s")).MustSucceed();
+        var id = (await cluster.KubectlAsync("get pod reader -o jsonpath='{.status.containerStatuses[0].containerID}'")).Output.Split('/')[^1];
+        (await cluster.ShellAsync($"runc --root {LocalClusterFixture.Paths.Node(1)}/runc/k8s.io state {id}")).MustSucceed().MustSay("running");
+
+        (await cluster.MkAsync($"ssh node-1 -- grep {id} /proc/self/mountinfo")).MustSucceed();
+        (await cluster.ShellAsync($"grep {id} /proc/self/mountinfo")).MustFail();
+
+        (await cluster.ShellAsync($"mount -t tmpfs new {Disk} && {{ echo seen >{Disk}/file; kubectl exec reader -- cat /disk/file; umount {Disk}; }}"))
+            .MustSucceed().MustSay("seen");
+        (await cluster.KubectlAsync("delete -f -", Manifests)).MustSucceed();
+    }
+}
