@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Policy;
 
 namespace MiniKube.ControlPlane.Scheduler.Preemption;
@@ -32,6 +33,6 @@ internal static class DisruptionBudgets
     {
         if (budget.Namespace != pod.Namespace || pod.Labels.Count == 0 || budget.Spec?.Selector is not { } selector) return false;
         if ((selector.MatchLabels?.Count ?? 0) + (selector.MatchExpressions?.Count ?? 0) == 0) return false;
-        return LabelMatching.Matches(selector, pod.Labels);
+        return selector.Matches(pod.Labels);
     }
 }

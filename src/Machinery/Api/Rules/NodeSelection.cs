@@ -1,4 +1,3 @@
-using System.Globalization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
@@ -21,27 +20,7 @@ public static class NodeSelection
     {
         var (expressions, fields) = (term.MatchExpressions ?? [], term.MatchFields ?? []);
         if (expressions.Count == 0 && fields.Count == 0) return false;
-        return expressions.All(r => Holds(r, node.Labels.GetValueOrDefault(r.Key)))
-            && fields.All(r => r.Key == "metadata.name" && Holds(r, node.Name));
+        return expressions.All(r => MatchExpression.Holds(r.Operator, r.Values, node.Labels.GetValueOrDefault(r.Key)))
+            && fields.All(r => r.Key == "metadata.name" && MatchExpression.Holds(r.Operator, r.Values, node.Name));
     }
-
-    private static bool Holds(NodeSelectorRequirement requirement, string? value)
-    {
-        var values = requirement.Values ?? [];
-        return requirement.Operator switch
-        {
-            "In" => value is not null && values.Contains(value),
-            "NotIn" => value is null || !values.Contains(value),
-            "Exists" => value is not null,
-            "DoesNotExist" => value is null,
-            "Gt" => Number(value) > Limit(values),
-            "Lt" => Number(value) < Limit(values),
-            _ => false,
-        };
-    }
-
-    private static long? Limit(IReadOnlyList<string> values) => values.Count == 1 ? Number(values[0]) : null;
-
-    private static long? Number(string? text) =>
-        long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;
@@ -40,13 +41,8 @@ public static class QuotaScopes
         _ => false,
     };
 
-    private static bool Selects(ScopedResourceSelectorRequirement scope, string? name) => scope.Operator switch
-    {
-        "In" => name is not null && scope.Values?.Contains(name) == true,
-        "NotIn" => name is null || scope.Values?.Contains(name) != true,
-        "DoesNotExist" => name is null,
-        _ => name is not null,
-    };
+    private static bool Selects(ScopedResourceSelectorRequirement scope, string? name) =>
+        MatchExpression.Holds(scope.Operator, scope.Values, name);
 
     private static IEnumerable<PodAffinityTerm> AffinityTerms(Affinity? affinity) =>
         (affinity?.PodAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? [])

@@ -48,14 +48,7 @@ public sealed class Requirement
     }
 
     /// <summary>Whether an object matches whose label <see cref="Key"/> has this value; null where it has no such label.</summary>
-    public bool Matches(string? value) => Operator switch
-    {
-        SelectorOperator.In => value is not null && Contains(value),
-        SelectorOperator.NotIn => value is null || !Contains(value),
-        SelectorOperator.Exists => value is not null,
-        SelectorOperator.DoesNotExist => value is null,
-        _ => Compares(value),
-    };
+    public bool Matches(string? value) => MatchExpression.Holds(Operator, Values, value);
 
     public override string ToString() => Operator switch
     {
@@ -78,23 +71,6 @@ public sealed class Requirement
             FieldError.Invalid(FieldPath.Of("values"), string.Join(",", values), "for 'Gt', 'Lt' operators, exactly one value is required"),
         _ => null,
     };
-
-    private bool Contains(string value)
-    {
-        for (var i = 0; i < Values.Count; i++)
-        {
-            if (string.Equals(Values[i], value, StringComparison.Ordinal)) return true;
-        }
-
-        return false;
-    }
-
-    private bool Compares(string? value)
-    {
-        if (!long.TryParse(value, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var actual)) return false;
-        var bound = long.Parse(Values[0], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
-        return Operator == SelectorOperator.Gt ? actual > bound : actual < bound;
-    }
 
     private string Sorted() => string.Join(",", Values.Order(StringComparer.Ordinal));
 }

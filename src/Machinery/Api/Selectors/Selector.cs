@@ -88,12 +88,8 @@ public sealed class Selector
 
     public override string ToString() => string.Join(",", _requirements.Select(r => r.ToString()));
 
-    private static SelectorOperator ParseOperator(string op) => op switch
-    {
-        "In" => SelectorOperator.In,
-        "NotIn" => SelectorOperator.NotIn,
-        "Exists" => SelectorOperator.Exists,
-        "DoesNotExist" => SelectorOperator.DoesNotExist,
-        _ => throw new FormatException($"{Errors.FieldError.Quote(op)} is not a valid label selector operator"),
-    };
+    private static SelectorOperator ParseOperator(string op) =>
+        MatchExpression.ParseOperator(op) is { } known and not (SelectorOperator.Gt or SelectorOperator.Lt)
+            ? known
+            : throw new FormatException($"{Errors.FieldError.Quote(op)} is not a valid label selector operator");
 }

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
@@ -39,8 +40,8 @@ internal sealed record AffinityTerm(string TopologyKey, LabelSelector? Selector,
 
     /// <summary>Whether the term matches this pod.</summary>
     public bool Matches(PodInfo pod, NamespaceLabels labelsOf) =>
-        Selector is not null && SpeaksOf(pod.Namespace, labelsOf) && LabelMatching.Matches(Selector, pod.Labels);
+        Selector is not null && SpeaksOf(pod.Namespace, labelsOf) && Selector.Matches(pod.Labels);
 
     private bool SpeaksOf(string ns, NamespaceLabels labelsOf) =>
-        Namespaces.Contains(ns) || (NamespaceSelector is not null && LabelMatching.Matches(NamespaceSelector, labelsOf(ns)));
+        Namespaces.Contains(ns) || (NamespaceSelector is not null && NamespaceSelector.Matches(labelsOf(ns)));
 }

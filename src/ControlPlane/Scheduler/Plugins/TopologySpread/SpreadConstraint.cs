@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
@@ -13,7 +14,7 @@ internal sealed record SpreadConstraint(string Key, int MaxSkew, int MinDomains,
 
     /// <summary>Whether the pod counts for the constraint.</summary>
     public bool Counts(PodInfo other, string ns) =>
-        other.Namespace == ns && !other.IsBeingDeleted && Selector is not null && LabelMatching.Matches(Selector, other.Labels);
+        other.Namespace == ns && !other.IsBeingDeleted && Selector is not null && Selector.Matches(other.Labels);
 
     private static SpreadConstraint Of(PodInfo pod, TopologySpreadConstraint constraint) => new(
         constraint.TopologyKey,
