@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Api.Meta;
@@ -35,11 +36,20 @@ public sealed class HostileTenantTests
     [Fact]
     public void A_server_that_is_behind_drops_only_the_queries_of_a_flood()
     {
-        var (clients, flood, other) = (new BusiestClients(new StoppedClock()), IPAddress.Parse("10.244.0.1"), IPAddress.Parse("10.244.0.2"));
+        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = 64 << 10 };
+        socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var clients = new BusiestClients(socket, new StoppedClock());
+        var (flood, other) = (IPAddress.Parse("10.244.0.1"), IPAddress.Parse("10.244.0.2"));
+        void Queue(int queries)
+        {
+            for (var i = 0; i < queries; i++) socket.SendTo(new byte[50], socket.LocalEndPoint!);
+        }
 
-        Assert.Equal(1000, Enumerable.Range(0, 5000).Count(_ => !clients.ShouldDrop(flood, wasWaiting: true)));
-        Assert.False(clients.ShouldDrop(other, wasWaiting: true));
-        Assert.False(clients.ShouldDrop(flood, wasWaiting: false));
+        Queue(40);
+        Assert.DoesNotContain(Enumerable.Range(0, 5000), _ => clients.ShouldDrop(flood));
+        Queue(1000);
+        Assert.True(clients.ShouldDrop(flood));
+        Assert.Equal(1000, Enumerable.Range(0, 5000).Count(_ => !clients.ShouldDrop(other)));
     }
 
     private sealed class StoppedClock : TimeProvider

@@ -27,14 +27,12 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
     {
         var buffer = new byte[LargestQuery];
         var client = new SocketAddress(AddressFamily.InterNetwork);
-        var busiest = new BusiestClients(time);
+        var busiest = new BusiestClients(_socket, time);
         while (true)
         {
-            var receiving = _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
-            var wasWaiting = receiving.IsCompleted;
-            var length = await receiving;
+            var length = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
             var address = ((IPEndPoint)AnyClient.Create(client)).Address;
-            if (busiest.ShouldDrop(address, wasWaiting)) continue;
+            if (busiest.ShouldDrop(address)) continue;
             var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, address, cancellationToken);
             if (answer.IsCompleted) await answer;
             else client = new SocketAddress(AddressFamily.InterNetwork);
