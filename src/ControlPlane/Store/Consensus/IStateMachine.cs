@@ -7,6 +7,9 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// </summary>
 public interface IStateMachine
 {
+    /// <summary>Approximate size in bytes of a snapshot of the state.</summary>
+    long Size { get; }
+
     /// <summary>
     /// Applies one entry. Deterministic: no clock, no random numbers, nothing specific to this member. An exception stops the member,
     /// because its state can no longer be trusted.

@@ -14,6 +14,9 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 internal sealed class SnapshotTaker(
     ConsensusOptions options, SnapshotStore files, DiskWriter disk, ConsensusMetrics metrics, ILogger log) : IDisposable
 {
+    /// <summary>A state up to this size is written so quickly that it does not matter whether its snapshot saves anything.</summary>
+    private const long SmallState = 16 << 20;
+
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
     private ulong _lastIndex;
@@ -35,13 +38,14 @@ internal sealed class SnapshotTaker(
 
     /// <summary>
     /// Called by the applier after each batch. A snapshot is due after a number of entries, but not before the log has grown by the size of
-    /// the last snapshot: snapshots then never write more than the log does, however large the state is.
+    /// the last snapshot and of the next one: snapshots then never write more than the log does, however large the state is. So none is
+    /// taken while a large state only grows, when it would be as large as the log that it replaces.
     /// </summary>
     public void MaybeTake(IStateMachine machine, MembershipState members, SnapshotPoint point, long bytes)
     {
         _bytesSince += bytes;
         if (point.Index < NotBefore) return;
-        long size = Volatile.Read(ref _lastSize);
+        long size = Math.Max(Volatile.Read(ref _lastSize), machine.Size > SmallState ? machine.Size : 0);
         bool due = (point.Index >= _lastIndex + options.SnapshotCount && _bytesSince >= size)
             || _bytesSince >= Math.Max(options.SnapshotBytes, size);
         if (due) Take(machine, members, point, throttled: true);

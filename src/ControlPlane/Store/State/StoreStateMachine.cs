@@ -43,6 +43,8 @@ internal sealed partial class StoreStateMachine : IStateMachine, IHashedState, I
     /// <summary>What readers see now. Any thread.</summary>
     public MvccView View => _keys.View;
 
+    public long Size => _keys.Size;
+
     public LeaseTable Leases => _leases;
 
     public AlarmTable Alarms => _alarms;

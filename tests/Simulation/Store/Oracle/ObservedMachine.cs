@@ -8,6 +8,8 @@ namespace MiniKube.Simulation.Tests.Store.Oracle;
 internal sealed class ObservedMachine(
     ulong member, StoreStateMachine state, Ledger ledger, Action<Exception> broken, StoreBug bug) : IStateMachine
 {
+    public long Size => state.Size;
+
     public void Apply(in CommittedEntry entry, IApplyContext context)
     {
         var probe = new Probe(context);

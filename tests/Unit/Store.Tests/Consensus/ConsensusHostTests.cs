@@ -94,6 +94,21 @@ public sealed class ConsensusHostTests
     }
 
     [Fact]
+    public async Task No_snapshot_is_taken_of_a_large_state_that_exceeds_its_log()
+    {
+        await using var cluster = new TestCluster(1, snapshotCount: 10);
+        await cluster.StartAllAsync();
+        cluster.Machines[1].Size = 1 << 30;
+        for (int i = 0; i < 50; i++) await TestCluster.PutAsync(cluster.Hosts[1], $"v{i}");
+        string folder = Path.Combine(cluster.FolderOf(1), "member", "snap");
+        Assert.Empty(Directory.GetFiles(folder));
+
+        cluster.Machines[1].Size = 0;
+        await TestCluster.PutAsync(cluster.Hosts[1], "after a compaction");
+        await TestCluster.EventuallyAsync(() => Directory.GetFiles(folder, "*.snap").Length > 0);
+    }
+
+    [Fact]
     public async Task A_learner_replaces_an_old_member()
     {
         await using var cluster = new TestCluster(3, snapshotCount: 20);

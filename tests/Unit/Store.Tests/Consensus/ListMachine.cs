@@ -18,6 +18,9 @@ internal sealed class ListMachine : IStateMachine
 
     public int Restores { get; private set; }
 
+    /// <summary>The size that the machine claims to have.</summary>
+    public long Size { get; set; }
+
     public void Apply(in CommittedEntry entry, IApplyContext context)
     {
         byte[] request = entry.Request.ToArray();
