@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
@@ -26,7 +25,7 @@ internal sealed class Applier
     private const int SmallBatchBytes = 64 << 10;
 
     // Bounded by what the core has under way.
-    private readonly ConcurrentQueue<ApplyWork> _queue = new();
+    private readonly LockedQueue<ApplyWork> _queue = new();
     private readonly Channel<bool> _signal = Channel.CreateBounded<bool>(
         new BoundedChannelOptions(1) { SingleReader = true, FullMode = BoundedChannelFullMode.DropWrite });
     private readonly SemaphoreSlim _turn = new(1, 1);
@@ -224,7 +223,7 @@ internal sealed class Applier
         ulong index = entries[^1].Index, term = entries[^1].Term;
         _machine.CompleteBatch(index);
         NoteApplied(index);
-        _core.AppliedTo(index);
+        _core.AppliedTo(index, isBehind: !_queue.IsEmpty);
         if (term > _term)
         {
             _term = term;

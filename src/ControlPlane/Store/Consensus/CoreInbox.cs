@@ -60,10 +60,12 @@ internal sealed class CoreInbox(ILoopThread thread, PendingProposals pending)
     public void Stored() => Interlocked.Increment(ref _stored);
 
     /// <summary>The state machine has applied everything up to an index.</summary>
-    public void AppliedTo(ulong index)
+    /// <param name="isBehind">More batches are waiting, so the core may be holding back further ones. Otherwise the report can wait for
+    /// the next turn.</param>
+    public void AppliedTo(ulong index, bool isBehind)
     {
         Volatile.Write(ref _applied, index);
-        thread.Wake();
+        if (isBehind) thread.Wake();
     }
 
     public void Wake() => thread.Wake();

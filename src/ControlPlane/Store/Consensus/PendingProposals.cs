@@ -74,7 +74,14 @@ internal sealed class PendingProposals(TimeProvider time, Random random, int lim
     public PendingProposal? Take(in RequestEnvelope envelope)
     {
         if (envelope.Run != Run) return null;
-        lock (_lock) return _byNumber.Remove(envelope.Number, out PendingProposal? pending) ? pending : null;
+        lock (_lock)
+        {
+            _byNumber.Remove(envelope.Number, out PendingProposal? pending);
+
+            // If they stayed until the next tick, the garbage collector would have to move their bytes.
+            while (_byAge.TryPeek(out PendingProposal? oldest) && !_byNumber.ContainsKey(oldest.Number)) _byAge.Dequeue();
+            return pending;
+        }
     }
 
     public void Fail(PendingProposal pending, ConsensusException failure)

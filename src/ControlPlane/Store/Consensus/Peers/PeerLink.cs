@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Grpc.Net.Client;
@@ -23,7 +22,7 @@ internal sealed partial class PeerLink : IAsyncDisposable
     private const int MaxQueued = 4096;
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
-    private readonly ConcurrentQueue<Message> _queue = new();
+    private readonly LockedQueue<Message> _queue = new();
     private readonly WakeSignal _wake = new();
     private readonly Lock _writing = new();
     private readonly CancellationTokenSource _stop = new();
