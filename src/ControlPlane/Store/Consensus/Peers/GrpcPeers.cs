@@ -37,14 +37,13 @@ public sealed class GrpcPeers(PeerOptions options) : IPeerTransport
     public async Task StartAsync(IPeerReports reports, CancellationToken cancellationToken)
     {
         _reports = reports;
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(options);
         builder.Services.AddSingleton(reports);
         builder.Services.AddSingleton<Action<PeerHello>>(AddCaller);
         builder.Services.AddSingleton<PeerService>();
         builder.Services.AddGrpcServer(MaxMessageBytes, options.Logs);
-        builder.WebHost.UseKestrelHttpsConfiguration();
+        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration();
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.UseGrpcLimits();
