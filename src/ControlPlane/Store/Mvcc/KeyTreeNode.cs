@@ -9,22 +9,24 @@ internal sealed class KeyTreeNode
     private const int Capacity = 64;
 
     private readonly object _owner;
-    private readonly byte[][] _keys = new byte[Capacity][];
     private readonly object[] _items = new object[Capacity];
+
+    /// <summary>The bounds of the children. A leaf has none, because histories know their keys.</summary>
+    private readonly byte[][]? _bounds;
 
     private KeyTreeNode(object owner, bool isLeaf)
     {
         _owner = owner;
-        IsLeaf = isLeaf;
+        _bounds = isLeaf ? null : new byte[Capacity][];
     }
 
-    public bool IsLeaf { get; }
+    public bool IsLeaf => _bounds is null;
 
     public int Count { get; private set; }
 
     public bool IsFull => Count == Capacity;
 
-    public byte[] FirstKey => _keys[0];
+    public byte[] FirstKey => Key(0);
 
     public static KeyTreeNode Leaf(object owner) => new(owner, isLeaf: true);
 
@@ -35,6 +37,9 @@ internal sealed class KeyTreeNode
         node.InsertAt(1, right.FirstKey, right);
         return node;
     }
+
+    /// <summary>The key of a history, or the bound of a child.</summary>
+    public byte[] Key(int index) => _bounds is null ? History(index).Key : _bounds[index];
 
     public KeyHistory History(int index) => (KeyHistory)_items[index];
 
@@ -56,7 +61,7 @@ internal sealed class KeyTreeNode
         while (low <= high)
         {
             var middle = (low + high) >> 1;
-            var order = _keys[middle].AsSpan().SequenceCompareTo(key);
+            var order = Key(middle).AsSpan().SequenceCompareTo(key);
             if (order == 0) return middle;
             if (order < 0) low = middle + 1;
             else high = middle - 1;
@@ -76,15 +81,14 @@ internal sealed class KeyTreeNode
     {
         if (ReferenceEquals(_owner, owner)) return this;
         var copy = new KeyTreeNode(owner, IsLeaf) { Count = Count };
-        Array.Copy(_keys, copy._keys, Count);
-        Array.Copy(_items, copy._items, Count);
+        CopyTo(0, copy, 0, Count);
         return copy;
     }
 
     /// <summary>Keeps the first bound at or below a key that is about to be inserted.</summary>
     public void LowerBound(byte[] key)
     {
-        if (key.AsSpan().SequenceCompareTo(_keys[0]) < 0) _keys[0] = key;
+        if (key.AsSpan().SequenceCompareTo(FirstKey) < 0) _bounds![0] = key;
     }
 
     public void Replace(int index, object item) => _items[index] = item;
@@ -95,33 +99,42 @@ internal sealed class KeyTreeNode
 
     public void RemoveAt(int index)
     {
-        Count--;
-        Array.Copy(_keys, index + 1, _keys, index, Count - index);
-        Array.Copy(_items, index + 1, _items, index, Count - index);
-        _keys[Count] = null!;
-        _items[Count] = null!;
+        CopyTo(index + 1, this, index, Count - index - 1);
+        Truncate(Count - 1);
     }
 
-    /// <summary>Moves the upper half into a new node.</summary>
-    public KeyTreeNode Split(object owner)
+    /// <summary>
+    /// Moves the items after an insertion into a new node: at most half of all, at least an eighth. Always moving half would leave every
+    /// node half empty if keys arrive in order.
+    /// </summary>
+    /// <param name="insertAt">The index at which an item will be inserted.</param>
+    public KeyTreeNode Split(object owner, int insertAt)
     {
-        var right = new KeyTreeNode(owner, IsLeaf);
-        var half = Count / 2;
-        right.Count = Count - half;
-        Array.Copy(_keys, half, right._keys, 0, right.Count);
-        Array.Copy(_items, half, right._items, 0, right.Count);
-        Array.Clear(_keys, half, right.Count);
-        Array.Clear(_items, half, right.Count);
-        Count = half;
+        var kept = Math.Clamp(insertAt, Count / 2, Count - (Count / 8));
+        var right = new KeyTreeNode(owner, IsLeaf) { Count = Count - kept };
+        CopyTo(kept, right, 0, right.Count);
+        Truncate(kept);
         return right;
     }
 
     private void InsertAt(int index, byte[] key, object item)
     {
-        Array.Copy(_keys, index, _keys, index + 1, Count - index);
-        Array.Copy(_items, index, _items, index + 1, Count - index);
-        _keys[index] = key;
+        if (index < Count) CopyTo(index, this, index + 1, Count - index);
+        if (_bounds is not null) _bounds[index] = key;
         _items[index] = item;
         Count++;
+    }
+
+    private void CopyTo(int from, KeyTreeNode target, int to, int count)
+    {
+        Array.Copy(_items, from, target._items, to, count);
+        if (_bounds is not null) Array.Copy(_bounds, from, target._bounds!, to, count);
+    }
+
+    private void Truncate(int count)
+    {
+        Array.Clear(_items, count, Count - count);
+        if (_bounds is not null) Array.Clear(_bounds, count, Count - count);
+        Count = count;
     }
 }

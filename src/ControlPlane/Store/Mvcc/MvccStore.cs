@@ -49,7 +49,7 @@ internal sealed class MvccStore : IDisposable
     }
 
     /// <summary>A key's history, including uncommitted changes; null if the key never existed or is completely compacted.</summary>
-    public KeyHistory? Find(ReadOnlySpan<byte> key) => _tree.Root.Find(key);
+    public KeyHistory? Find(ReadOnlySpan<byte> key) => _tree.Find(key);
 
     public WriteTxn Begin() => new(this);
 

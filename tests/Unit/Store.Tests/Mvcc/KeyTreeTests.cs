@@ -41,6 +41,35 @@ public sealed class KeyTreeTests
         }).QuickCheckThrowOnFailure();
 
     [Fact]
+    public void Runs_of_ascending_keys_that_overlap_are_found_and_leave_frozen_trees_alone()
+    {
+        var (tree, model, random) = (new KeyTree(), new SortedSet<int>(), new Random(1));
+        for (var run = 0; run < 300; run++)
+        {
+            var (frozen, keys) = run % 30 == 0 ? (tree.Freeze(), model.ToList()) : (new KeyTree().Root, []);
+            for (int i = 0, number = random.Next(60_000), step = random.Next(1, 20); i < 100; i++, number += step)
+            {
+                Assert.Equal(!model.Add(number), tree.Find(Key(number)) is not null);
+                tree.Set(new KeyHistory(Key(number), new KeyVersion(1, 0, 0, 1, 1, 0, 0)));
+                if (random.Next(50) == 0 && model.Remove(number)) tree.Remove(Key(number));
+            }
+
+            Assert.Equal(keys, Walk(frozen));
+        }
+
+        Assert.Equal([.. model], Walk(tree.Root));
+        Assert.All(model, number => Assert.NotNull(tree.Root.Find(Key(number))));
+    }
+
+    [Fact]
+    public void Ascending_keys_fill_most_of_a_leaf()
+    {
+        var tree = new KeyTree();
+        for (var i = 0; i < 1000; i++) tree.Set(new KeyHistory(Key(i), new KeyVersion(1, 0, 0, 1, 1, 0, 0)));
+        Assert.Equal(56, tree.Root.Child(0).Count);
+    }
+
+    [Fact]
     public void A_cursor_covers_exactly_its_range()
     {
         var tree = new KeyTree();
