@@ -48,8 +48,11 @@ internal sealed class ValueEngine : IDisposable
                 PageSizeBits = PageBits,
                 MemorySizeBits = MemoryBits,
                 SegmentSizeBits = SegmentBits,
-                MutableFraction = 0.5,
-            });
+
+                // Values never change, so a page can be written as soon as it is full.
+                MutableFraction = 0.25,
+            },
+            comparer: new IdComparer());
         _writer = _store.NewSession(_functions);
     }
 
@@ -129,6 +132,18 @@ internal sealed class ValueEngine : IDisposable
         _device.Drain();
         _store.Dispose();
         _device.Dispose();
+    }
+
+    /// <summary>
+    /// FasterKV takes the bucket from the low bits of a hash, and a tag from the high bits. The values of one revision get adjacent
+    /// buckets, so that writing them misses the processor's caches once instead of once each.
+    /// </summary>
+    private sealed class IdComparer : IFasterEqualityComparer<long>
+    {
+        public long GetHashCode64(ref long id) =>
+            (Utility.GetHashCode(id) & (-1L << 32)) | (uint)(Utility.GetHashCode(id / KeyVersion.MaxPutsPerRevision) + id);
+
+        public bool Equals(ref long first, ref long second) => first == second;
     }
 
     private sealed class ValueFunctions : SpanByteFunctions<long, ByteString?, Empty>

@@ -38,7 +38,7 @@ public interface IWalFile : IDisposable
     /// <summary>Its length in bytes.</summary>
     long Length { get; }
 
-    /// <summary>Reads exactly as many bytes as the target has.</summary>
+    /// <summary>Reads exactly as many bytes as the target has. Thread-safe.</summary>
     void Read(long offset, Span<byte> target);
 
     /// <summary>Writes bytes, which are durable only after <see cref="Sync"/>.</summary>

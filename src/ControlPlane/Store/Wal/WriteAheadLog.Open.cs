@@ -5,6 +5,9 @@ namespace MiniKube.ControlPlane.Store.Wal;
 /// <summary>Creating and opening a log.</summary>
 public sealed partial class WriteAheadLog
 {
+    /// <summary>A segment above this size is read by two threads, because the whole member waits for it.</summary>
+    private const int LargeSegment = 16 << 20;
+
     private WriteAheadLog(IWalDisk disk, WalOptions options, WalOwner owner)
     {
         _disk = disk;
@@ -71,8 +74,25 @@ public sealed partial class WriteAheadLog
         using IWalFile file = disk.Open(segment.Name);
         if (buffer.Length < file.Length) buffer = GC.AllocateUninitializedArray<byte>(checked((int)file.Length));
         Span<byte> bytes = buffer.AsSpan(0, (int)file.Length);
-        file.Read(0, bytes);
+        if (bytes.Length > LargeSegment) ReadInHalves(file, buffer, bytes.Length);
+        else file.Read(0, bytes);
         return replay.Read(segment, bytes, isLast);
+    }
+
+    private static void ReadInHalves(IWalFile file, byte[] target, int length)
+    {
+        int half = length / 2;
+        Task second = Task.Run(() => file.Read(half, target.AsSpan(half, length - half)));
+        try
+        {
+            file.Read(0, target.AsSpan(0, half));
+        }
+        finally
+        {
+#pragma warning disable VSTHRD002 // Opening is synchronous, and the buffer must not be written after it.
+            second.GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+        }
     }
 
     /// <summary>A crash happened between taking a segment into use and its first sync.</summary>

@@ -38,6 +38,19 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
+    public void Both_halves_of_a_large_segment_are_read()
+    {
+        WalOptions large = Options with { FirstSegmentBytes = 17 << 20 };
+        using (WriteAheadLog log = WriteAheadLog.Create(_disk, large, Owner, RecoveredState.Empty))
+        {
+            for (ulong i = 1; i <= 10; i++) log.Append([EntryAt(i, 1, 1 << 20)]);
+            log.Flush(sync: true);
+        }
+
+        Assert.Equal(10, Reopen(out _).Entries.Count);
+    }
+
+    [Fact]
     public void Flushed_entries_are_read_across_segments()
     {
         using (WriteAheadLog log = New())
