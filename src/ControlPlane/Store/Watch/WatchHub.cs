@@ -11,6 +11,9 @@ internal sealed class WatchHub : IChangeListener
     private readonly Lock _gate = new();
     private readonly EventWindow _window = new();
     private readonly List<Watcher> _watchers = [];
+
+    /// <summary>Used by the applier only.</summary>
+    private readonly List<Watcher> _marked = [];
     private MvccView? _view;
 
     /// <summary>Number of watchers of all streams.</summary>
@@ -54,8 +57,15 @@ internal sealed class WatchHub : IChangeListener
             _view = view;
             if (changes.Count == 0) return;
             _window.Add(changes, watched: _watchers.Count > 0);
-            foreach (var watcher in _watchers) watcher.Mark(changes);
+            foreach (var watcher in _watchers)
+            {
+                if (watcher.Mark(changes)) _marked.Add(watcher);
+            }
         }
+
+        // Outside the lock, which is the first thing that a stream needs.
+        foreach (var watcher in _marked) watcher.Wake();
+        _marked.Clear();
     }
 
     /// <summary>Watchers have to read from history what they have not seen yet.</summary>

@@ -38,16 +38,22 @@ internal sealed class Watcher(long id, KeyRange range, WatchCreateRequest reques
 
     public bool Wants(Change change) => change.Version.Main >= Start && !(change.Version.IsDeletion ? _noDeletes : _noPuts);
 
-    public void Mark(IReadOnlyList<Change> changes)
+    /// <summary>Returns whether it has become pending; <see cref="Wake"/> must then follow.</summary>
+    public bool Mark(IReadOnlyList<Change> changes)
     {
-        if (_pendingFrom != 0) return;
-        foreach (var change in changes)
+        if (_pendingFrom != 0) return false;
+        for (var i = 0; i < changes.Count; i++)
         {
-            if (!Range.Contains(change.History.Key)) continue;
-            MarkFrom(change.Version.Main);
-            return;
+            if (!Range.Contains(changes[i].History.Key)) continue;
+            _pendingFrom = changes[i].Version.Main;
+            return true;
         }
+
+        return false;
     }
+
+    /// <summary>Wakes its stream.</summary>
+    public void Wake() => wake();
 
     public void MarkFrom(long revision)
     {
