@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Wal;
@@ -82,16 +83,13 @@ public sealed partial class WriteAheadLog
     private static void ReadInHalves(IWalFile file, byte[] target, int length)
     {
         int half = length / 2;
-        Task second = Task.Run(() => file.Read(half, target.AsSpan(half, length - half)));
         try
         {
-            file.Read(0, target.AsSpan(0, half));
+            Parallel.Invoke(() => file.Read(0, target.AsSpan(0, half)), () => file.Read(half, target.AsSpan(half, length - half)));
         }
-        finally
+        catch (AggregateException e)
         {
-#pragma warning disable VSTHRD002 // Opening is synchronous, and the buffer must not be written after it.
-            second.GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
+            ExceptionDispatchInfo.Throw(e.InnerExceptions[0]);
         }
     }
 
