@@ -7,9 +7,12 @@ using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
+using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -45,6 +48,18 @@ public sealed class AggregatedServerTests
         Assert.Equal((expected, 0), (seen, gone));
         limits.Held.Take(61_000);
         limits.Arriving.Take(61_000);
+    }
+
+    [Fact]
+    public async Task An_autoscaler_cannot_scale_an_object_outside_its_namespace()
+    {
+        await using var client = InMemoryApi.Client("test", new Server("{}", ""));
+        var scales = new ScaleClient(client, new FakeTimeProvider());
+        var thing = new ScaleTargetReference { ApiVersion = "example.com/v1", Kind = "Thing", Name = "x" };
+        await scales.GetAsync("default", thing, default);
+        var pool = thing with { Kind = "Pool" };
+        Assert.True((await Assert.ThrowsAsync<StatusException>(() => scales.GetAsync("default", pool, default))).IsNotFound);
+        await Assert.ThrowsAsync<StatusException>(() => scales.UpdateAsync("default", pool, new Scale(), 1, default));
     }
 
     [Fact]
@@ -149,7 +164,9 @@ public sealed class AggregatedServerTests
     {
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
-              {"resource":"things","scope":"Namespaced","verbs":["list","watch","delete","deletecollection"]}]}]}]}
+              {"resource":"pools","responseKind":{"kind":"Pool"},"scope":"Cluster","verbs":["get"]},
+              {"resource":"things","responseKind":{"kind":"Thing"},"scope":"Namespaced",
+               "verbs":["list","watch","delete","deletecollection"]}]}]}]}
             """;
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>

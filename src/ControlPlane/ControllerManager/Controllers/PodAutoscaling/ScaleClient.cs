@@ -20,7 +20,7 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     /// <exception cref="StatusException">There is no such object, or it has no scale.</exception>
     public async Task<Scale> GetAsync(string ns, ScaleTargetReference target, CancellationToken cancellationToken)
     {
-        var path = (await FindAsync(target, cancellationToken)).Path(ns, target.Name, "scale");
+        var path = await PathAsync(ns, target, cancellationToken);
         return ApiJson.Deserialize<Scale>((await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken))
             .EnsureSuccess().Body);
     }
@@ -28,7 +28,7 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     /// <exception cref="StatusException">The object was changed meanwhile, or cannot be changed.</exception>
     public async Task UpdateAsync(string ns, ScaleTargetReference target, Scale scale, int replicas, CancellationToken cancellationToken)
     {
-        var path = (await FindAsync(target, cancellationToken)).Path(ns, target.Name, "scale");
+        var path = await PathAsync(ns, target, cancellationToken);
         var changed = scale with { Spec = (scale.Spec ?? new ScaleSpec()) with { Replicas = replicas } };
         (await client.Raw.SendAsync(HttpMethod.Put, path, ApiJson.Serialize(changed), "application/json", null, cancellationToken))
             .EnsureSuccess();
@@ -37,6 +37,15 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     /// <summary>The resource in the form of custom metrics: <c>ingresses.networking.k8s.io</c>.</summary>
     public async Task<string> ResourceOfAsync(ScaleTargetReference target, CancellationToken cancellationToken) =>
         (await FindAsync(target, cancellationToken)).GroupResource.ToString();
+
+    /// <summary>Whoever may create an autoscaler must not scale objects outside its namespace with the rights of the controller.</summary>
+    private async Task<string> PathAsync(string ns, ScaleTargetReference target, CancellationToken cancellationToken)
+    {
+        var resource = await FindAsync(target, cancellationToken);
+        return resource.Namespaced
+            ? resource.Path(ns, target.Name, "scale")
+            : throw ApiErrors.NotFound(resource.GroupResource, target.Name);
+    }
 
     private async Task<ResourceType> FindAsync(ScaleTargetReference target, CancellationToken cancellationToken)
     {
