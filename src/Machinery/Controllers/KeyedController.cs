@@ -17,6 +17,7 @@ namespace MiniKube.Machinery.Controllers;
 public abstract class KeyedController(ControllerContext context, string name, int workers = 5) : IController
 {
     private readonly List<Func<CancellationToken, Task>> _synced = [];
+    private WorkQueue<string>? _queue;
 
     protected KubeClient Client { get; } = context.ClientFor(name);
 
@@ -24,7 +25,9 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     protected ILogger Log { get; } = context.Logs.CreateLogger(name);
 
-    protected WorkQueue<string> Queue { get; } = new(context.Time);
+    /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
+    protected WorkQueue<string> Queue =>
+        _queue ?? LazyInitializer.EnsureInitialized(ref _queue, () => new WorkQueue<string>(context.Time, groupOf: NamespaceOf));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 
@@ -39,6 +42,9 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Compares the desired state with the actual state and acts on the difference.</summary>
     protected abstract Task ReconcileAsync(string key, CancellationToken cancellationToken);
+
+    /// <summary>Empty if the key does not belong to a namespace. It must not use the queue.</summary>
+    protected virtual string NamespaceOf(string key) => key[..Math.Max(0, key.IndexOf('/', StringComparison.Ordinal))];
 
     /// <summary>Work of the controller besides reconciling keys; it ends when cancelled.</summary>
     protected virtual Task RunInBackgroundAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -25,6 +25,16 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public async Task Groups_take_turns_and_keep_their_own_order()
+    {
+        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]);
+        foreach (var key in "a1 a2 a3 b1 c1 b2".Split(' ')) queue.Add(key);
+        var taken = new List<string>();
+        while (queue.Count > 0) taken.Add(await queue.GetAsync(None));
+        Assert.Equal("a1 b1 c1 a2 b2 a3", string.Join(' ', taken));
+    }
+
+    [Fact]
     public void A_delay_may_be_longer_than_any_timer()
     {
         var time = new FakeTimeProvider();

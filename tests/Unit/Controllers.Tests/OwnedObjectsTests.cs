@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Controllers.Pods;
@@ -43,6 +44,14 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         await _context.DisposeAsync();
         await _client.DisposeAsync();
         _stop.Dispose();
+    }
+
+    [Fact]
+    public async Task A_namespace_with_many_objects_does_not_delay_another()
+    {
+        var queue = new IdleController(_context).Keys;
+        foreach (var key in "many/1 many/2 many/3 other/1".Split(' ')) queue.Add(key);
+        Assert.Equal(("many/1", "other/1"), (await queue.GetAsync(default), await queue.GetAsync(default)));
     }
 
     [Fact]
@@ -136,6 +145,13 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         "default", name, PatchKind.Merge,
         new JsonObject { ["data"] = new JsonObject { ["guests"] = guests.ToString(CultureInfo.InvariantCulture) } }, null,
         CancellationToken.None);
+
+    private sealed class IdleController(ControllerContext context) : KeyedController(context, "guestbook-controller")
+    {
+        public WorkQueue<string> Keys => Queue;
+
+        protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
+    }
 
     /// <summary>Keeps as many pods as a ConfigMap names guests.</summary>
     private sealed class GuestbookController : KeyedController

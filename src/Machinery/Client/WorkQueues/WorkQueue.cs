@@ -13,12 +13,17 @@ public sealed class WorkQueue<TKey>
     private readonly Dictionary<TKey, int> _failures = [];
     private readonly DelayedKeys<TKey> _delayed;
     private readonly RetryBackoff _backoff;
+    private readonly Func<TKey, string>? _groupOf;
+    private readonly KeysInTurns<TKey> _order = new();
 
-    // Bounded by the number of keys: each is in it at most once.
-    private readonly Channel<TKey> _ready = Channel.CreateUnbounded<TKey>();
+    // One item for each key in _order. Bounded by the number of keys: each is in it at most once.
+    private readonly Channel<bool> _ready = Channel.CreateUnbounded<bool>();
 
-    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null)
+    /// <param name="groupOf">Groups of keys take turns, so that one with much work does not delay the others. It is called with the
+    /// queue's lock held. Null for a single group.</param>
+    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null)
     {
+        _groupOf = groupOf;
         _backoff = backoff ?? RetryBackoff.Default;
         _delayed = new DelayedKeys<TKey>(time, Add);
     }
@@ -30,7 +35,7 @@ public sealed class WorkQueue<TKey>
     {
         lock (_gate)
         {
-            if (_waiting.Add(key) && !_working.Contains(key)) _ready.Writer.TryWrite(key);
+            if (_waiting.Add(key) && !_working.Contains(key)) MakeReady(key);
         }
     }
 
@@ -69,14 +74,14 @@ public sealed class WorkQueue<TKey>
     /// <summary>Waits for the next key. The caller must call <see cref="Done"/> for it.</summary>
     public async ValueTask<TKey> GetAsync(CancellationToken cancellationToken)
     {
-        var key = await _ready.Reader.ReadAsync(cancellationToken);
+        await _ready.Reader.ReadAsync(cancellationToken);
         lock (_gate)
         {
+            var key = _order.Dequeue();
             _waiting.Remove(key);
             _working.Add(key);
+            return key;
         }
-
-        return key;
     }
 
     public void Done(TKey key)
@@ -84,8 +89,14 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             _working.Remove(key);
-            if (_waiting.Contains(key)) _ready.Writer.TryWrite(key);
+            if (_waiting.Contains(key)) MakeReady(key);
         }
+    }
+
+    private void MakeReady(TKey key)
+    {
+        _order.Enqueue(key, _groupOf?.Invoke(key) ?? "");
+        _ready.Writer.TryWrite(true);
     }
 }
 

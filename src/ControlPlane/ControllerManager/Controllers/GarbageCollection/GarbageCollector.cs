@@ -33,7 +33,7 @@ public sealed class GarbageCollector : KeyedController
         : base(context, "garbage-collector-controller", workers: 8)
     {
         _time = context.Time;
-        _slow = new WorkQueue<string>(context.Time);
+        _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf);
         _client = new MetadataClient(Client);
         _groups = new GroupWorkers(ReconcileAsync, context.Time, Log);
         _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
@@ -52,6 +52,10 @@ public sealed class GarbageCollector : KeyedController
         if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, cancellationToken);
         else if (_graph.Find(key) is { } node) await CheckAsync(node, cancellationToken);
     }
+
+    protected override string NamespaceOf(string key) => _graph.Find(key) is { } node
+        ? node.Object?.Namespace ?? node.ReferenceNamespace
+        : OwnerToOrphan(key)?.Namespace ?? "";
 
     private async Task MonitorAsync(CancellationToken cancellationToken)
     {
