@@ -7,6 +7,8 @@ namespace MiniKube.Machinery.Api.Selectors;
 /// everything, <see cref="Nothing"/> nothing.</summary>
 public sealed class Selector
 {
+    private const int FewTerms = 20;
+
     private readonly Requirement[] _requirements;
     private readonly bool _nothing;
 
@@ -58,6 +60,12 @@ public sealed class Selector
 
         return true;
     }
+
+    /// <summary>For handlers of informers, whose loop all namespaces share. A large selector is not evaluated, and may match anything.
+    /// </summary>
+    /// <exception cref="FormatException">An operator, key or value is not valid.</exception>
+    public static bool MayMatch(LabelSelector? selector, IReadOnlyDictionary<string, string> labels) =>
+        selector is { MatchExpressions.Count: > FewTerms } or { Terms: > FewTerms } || From(selector).Matches(labels);
 
     public static Selector Of(IEnumerable<Requirement> requirements) =>
         new([.. requirements.OrderBy(r => r.Key, StringComparer.Ordinal)]);

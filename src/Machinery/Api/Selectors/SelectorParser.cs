@@ -3,13 +3,23 @@ namespace MiniKube.Machinery.Api.Selectors;
 /// <summary>Recursive descent over the tokens of one label selector.</summary>
 internal ref struct SelectorParser
 {
+    /// <summary>A key needs five tokens at most, as in <c>key in (),</c>.</summary>
+    private const int MostTokens = 5 * ApiLimits.SelectorTerms;
+
     private readonly List<(SelectorToken Token, string Literal)> _tokens = [];
     private int _at;
 
+    /// <exception cref="FormatException">The selector is too large.</exception>
     public SelectorParser(string text)
     {
         var lexer = new SelectorLexer(text);
-        do _tokens.Add(lexer.Next());
+        var terms = 0;
+        do
+        {
+            _tokens.Add(lexer.Next());
+            if ((_tokens[^1].Token == SelectorToken.Identifier && ++terms > ApiLimits.SelectorTerms) || _tokens.Count > MostTokens)
+                throw new FormatException($"a selector must have at most {ApiLimits.SelectorTerms} keys and values");
+        }
         while (_tokens[^1].Token != SelectorToken.End);
     }
 

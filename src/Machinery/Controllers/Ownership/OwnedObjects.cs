@@ -160,7 +160,7 @@ public sealed class OwnedObjects<TOwner, T>
     private void EnqueueAdopters(T orphan)
     {
         if (orphan.Labels.Count == 0) return;
-        foreach (var owner in _owners.InNamespace(orphan.Namespace).Where(o => Selector.From(_selectorOf(o)).Matches(orphan.Labels)))
+        foreach (var owner in _owners.InNamespace(orphan.Namespace).Where(o => Selector.MayMatch(_selectorOf(o), orphan.Labels)))
             _enqueue(owner.Key);
     }
 }

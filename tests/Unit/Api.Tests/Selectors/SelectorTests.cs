@@ -18,6 +18,32 @@ public class SelectorTests
     }
 
     [Theory]
+    [InlineData("!k#", 2000)]
+    [InlineData("k#=v", 1000)]
+    [InlineData("k# in ()", 2000)]
+    public void The_text_of_a_selector_has_the_same_limit_as_an_object(string term, int most)
+    {
+        string Text(int count) =>
+            string.Join(',', Enumerable.Range(0, count).Select(i => term.Replace("#", $"{i}", StringComparison.Ordinal)));
+        Assert.Equal(most, Selector.Parse(Text(most)).Requirements.Count);
+        Assert.Contains("at most 2000", Assert.Throws<FormatException>(() => Selector.Parse(Text(most + 1))).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Only_small_selectors_are_evaluated_for_handlers()
+    {
+        static LabelSelector Requiring(int keys) => new()
+        {
+            MatchExpressions = [.. Enumerable.Range(0, keys).Select(_ => new LabelSelectorRequirement { Key = "k", Operator = "Exists" })],
+        };
+        Assert.False(Selector.MayMatch(Requiring(20), Labels));
+        Assert.True(Selector.MayMatch(Requiring(21), Labels));
+        Assert.True(Selector.MayMatch(new LabelSelector { MatchLabels = Labels }, Labels));
+        Assert.False(Selector.MayMatch(null, Labels));
+    }
+
+    [Theory]
     [InlineData("", true)]
     [InlineData("app=web", true)]
     [InlineData("app==web,tier=front", true)]

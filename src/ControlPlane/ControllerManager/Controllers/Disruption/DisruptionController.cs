@@ -70,7 +70,7 @@ public sealed class DisruptionController : KeyedController
 
     private void EnqueueBudgets(Pod pod)
     {
-        foreach (var budget in _budgets.InNamespace(pod.Namespace).Where(b => Selector.From(b.Spec?.Selector).Matches(pod.Labels)))
+        foreach (var budget in _budgets.InNamespace(pod.Namespace).Where(b => Selector.MayMatch(b.Spec?.Selector, pod.Labels)))
             Queue.Add(budget.Key);
     }
 }

@@ -86,11 +86,13 @@ public sealed class JobController : KeyedController
 
     private void EnqueueIfOrphan(Pod pod)
     {
-        if (IsOrphan(pod)) Queue.Add(OrphanPod + pod.Key);
+        if (HasNoJob(pod)) Queue.Add(OrphanPod + pod.Key);
     }
 
     /// <summary>Whether the pod carries the tracking finalizer, and no Job controls it or will adopt it.</summary>
-    private bool IsOrphan(Pod pod) => JobPods.HasTrackingFinalizer(pod) && _pods.OwnerOf(pod) is null && !WillBeAdopted(pod);
+    private bool IsOrphan(Pod pod) => HasNoJob(pod) && !WillBeAdopted(pod);
+
+    private bool HasNoJob(Pod pod) => JobPods.HasTrackingFinalizer(pod) && _pods.OwnerOf(pod) is null;
 
     private bool WillBeAdopted(Pod pod) => pod.ControllerRef is null && !pod.IsBeingDeleted && pod.Labels.Count > 0
         && _jobs.InNamespace(pod.Namespace).Any(
