@@ -74,7 +74,11 @@ public sealed class SchedulingLoop
         }
 
         if (BindingCycle.HasToWait(profile, state, queued.Pod, node, status))
+        {
+            _parts.Queue.Waits(queued);
             return Remember(BindAsync(profile, state, queued, new Choice(node, timeout, began), null, cancellationToken));
+        }
+
         await slots.WaitAsync(cancellationToken);
         return BindAsync(profile, state, queued, new Choice(node, timeout, began), slots, cancellationToken);
     }

@@ -81,6 +81,17 @@ public sealed partial class SchedulingQueue : IDisposable
         }
     }
 
+    /// <summary>The pod has a node, and may wait for minutes before it is bound. Events contain whole pods, so they are not kept for that
+    /// long: if the pod is rejected, it is retried after its back-off.</summary>
+    public void Waits(QueuedPod pod)
+    {
+        lock (_gate)
+        {
+            _inFlight.Remove(pod);
+            DropOldEvents();
+        }
+    }
+
     /// <summary>The pod was scheduled.</summary>
     public void Done(QueuedPod pod) => Remove(pod.Pod.Uid);
 
@@ -94,7 +105,7 @@ public sealed partial class SchedulingQueue : IDisposable
             pod.RejectedBy = rejectedBy;
             pod.Since = _time.GetUtcNow();
             var missed = _events.Where(e => e.Number > pod.PoppedAt).Select(e => e.Change).ToList();
-            if (rejectedBy.Count == 0 || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
+            if (rejectedBy.Count == 0 || !_inFlight.Contains(pod) || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
             else Place(pod, QueuePlace.Unschedulable);
             DropOldEvents();
             SetTimer();

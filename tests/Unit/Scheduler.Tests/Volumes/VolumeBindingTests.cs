@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -89,6 +91,28 @@ public sealed class VolumeBindingTests : IDisposable
         var binding = await _world.ScheduleNextAsync();
         await binding.WaitAsync(TimeSpan.FromMinutes(5));
         Assert.Equal("a", _world.Bound["p"]);
+    }
+
+    [Fact]
+    public async Task Events_are_not_kept_while_a_pod_waits_for_its_volume()
+    {
+        Storage.Binds = false;
+        Storage.Put(Make.Class("fast"));
+        Storage.Put(Make.Claim("data", "fast"));
+        _world.Watch.PodAdded(Make.Pod("p").Using("data"));
+        var binding = await _world.ScheduleNextAsync();
+        var other = NoteChangeOfAnotherPod();
+        GC.Collect();
+        Assert.False(other.IsAlive);
+        Assert.False(binding.IsCompleted);
+
+        [MethodImpl(MethodImplOptions.NoInlining)]
+        WeakReference NoteChangeOfAnotherPod()
+        {
+            var pod = Make.Info(Make.Pod("other"));
+            _world.Queue.Note(new ClusterChange(ClusterEvent.PodUpdated, Pod: pod));
+            return new WeakReference(pod);
+        }
     }
 
     [Fact]
