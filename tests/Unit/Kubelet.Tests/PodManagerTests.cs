@@ -89,6 +89,24 @@ public sealed class PodManagerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_shorter_grace_period_never_delays_the_end()
+    {
+        var lifecycle = new Lifecycle { PreStop = new LifecycleHandler { Sleep = new SleepAction { Seconds = 1000 } } };
+        var pod = Pod(Container("main") with { Lifecycle = lifecycle });
+        Pod Deleted(long grace) =>
+            pod with { Metadata = pod.Metadata! with { DeletionTimestamp = new Time(Start), DeletionGracePeriodSeconds = grace } };
+        const string killing = "Normal Killing: Stopping container main";
+        _pods.Apply(pod);
+        await _world.SeeLaterAsync((s, _) => s.Phase == "Running");
+        _pods.Apply(Deleted(10));
+        await _world.HearAsync(killing);
+        _world.Time.Advance(6);
+        _pods.Apply(Deleted(9));
+        await _world.SeeLaterAsync((s, _) => s.Phase == "Failed");
+        Assert.Single(_world.Events, killing);
+    }
+
+    [Fact]
     public async Task A_pod_is_evicted_with_its_containers_if_unused_images_do_not_free_the_disk()
     {
         var hasImages = true;
