@@ -162,6 +162,35 @@ public sealed class PolicyRulesTests
         Assert.Single(tooLarge);
     }
 
+    [Theory]
+    [InlineData("pod selector")]
+    [InlineData("peer")]
+    [InlineData("named ports")]
+    public void SelectorsAndNamesCannotBeComparedWithoutLimit(string where)
+    {
+        string[] values = [.. Enumerable.Repeat("v", 1999)];
+        var large = new LabelSelector { MatchExpressions = [new() { Key = "k", Operator = "In", Values = values }] };
+        var selecting = Policy(new()) with { Spec = new() { PodSelector = large, PolicyTypes = ["Ingress"] } };
+        var peer = new NetworkPolicyPeer { PodSelector = large };
+        var names = new NetworkPolicyEgressRule { Ports = [.. Enumerable.Repeat(new NetworkPolicyPort { Port = "none" }, 1000)] };
+        NetworkPolicy[] policies = where switch
+        {
+            "pod selector" => [.. Enumerable.Repeat(selecting, 80)],
+            "peer" => [Policy(new() { Ingress = [new() { From = [.. Enumerable.Repeat(peer, 6)] }] })],
+            _ => [Policy(new() { Egress = [.. Enumerable.Repeat(names, 11)] })],
+        };
+        var others = Enumerable.Range(0, 1000).Select(i => PolicyPod.Of(new Pod
+        {
+            Metadata = new ObjectMeta { Namespace = "default", Name = $"p{i}" },
+            Spec = new PodSpec { Containers = [new() { Name = "c", Ports = [new() { Name = "http", ContainerPortValue = 80 }] }] },
+            Status = new PodStatus { PodIP = $"10.9.{i >> 8}.{i & 255}" },
+        }));
+        var namespaces = new Dictionary<string, IReadOnlyDictionary<string, string>> { ["default"] = new Dictionary<string, string>() };
+        var tooLarge = new List<string>();
+        PolicyRules.Build(policies, new PolicyObjects(IpFamily.V4, [Web, .. others], namespaces), "node-1", ["10.244.1.0/24"], tooLarge);
+        Assert.NotEmpty(tooLarge);
+    }
+
     [Fact]
     public void PortsHaveProtocolsRangesAndNames()
     {

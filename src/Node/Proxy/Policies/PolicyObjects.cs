@@ -16,35 +16,59 @@ public sealed class PolicyObjects(IpFamily family, IEnumerable<PolicyPod> pods,
     public IReadOnlyList<PolicyPod> Pods { get; } =
         [.. pods.Select(p => p.In(family)).OfType<PolicyPod>().OrderBy(p => p.Key, StringComparer.Ordinal)];
 
-    /// <summary>Those of the pods that a policy is about.</summary>
-    public static IEnumerable<PolicyPod> SelectedBy(NetworkPolicy policy, IEnumerable<PolicyPod> pods)
+    private ILookup<string, PolicyPod> ByNamespace => field ??= Pods.ToLookup(p => p.Namespace, StringComparer.Ordinal);
+
+    private IReadOnlyList<PolicyPod> WithNamedPorts => field ??= [.. Pods.Where(p => p.Ports.Count > 0)];
+
+    /// <summary>Those of the pods of its namespace that a policy is about. Beyond the budget, that is all of them, so that none is left
+    /// unprotected.</summary>
+    public static IReadOnlyList<PolicyPod> SelectedBy(NetworkPolicy policy, IReadOnlyList<PolicyPod> pods, PolicyBudget budget)
     {
-        var selector = Selector.From(policy.Spec?.PodSelector ?? new LabelSelector());
-        return pods.Where(p => p.Namespace == policy.Namespace && selector.Matches(p.Labels));
+        var wanted = policy.Spec?.PodSelector ?? new LabelSelector();
+        if (pods.Count == 0 || budget.IsExceeded || !budget.Spend(wanted.Terms)) return pods;
+        var selector = Selector.From(wanted);
+        return [.. pods.Where(p => selector.Matches(p.Labels))];
     }
 
-    /// <summary>The addresses of the peers of a rule. Null if the rule has none, and so means all addresses.</summary>
-    public PeerSet? PeersOf(NetworkPolicy policy, IReadOnlyList<NetworkPolicyPeer>? peers)
+    /// <summary>The addresses of the peers of a rule. Null if the rule has none, and so means all addresses. Incomplete if the budget is
+    /// exceeded.</summary>
+    public PeerSet? PeersOf(NetworkPolicy policy, IReadOnlyList<NetworkPolicyPeer>? peers, PolicyBudget budget)
     {
         if (peers is null or { Count: 0 }) return null;
         var (selected, blocks) = (new HashSet<PolicyPod>(), new List<AddressBlock>());
         foreach (var peer in peers)
         {
-            if (peer.IpBlock is null) selected.UnionWith(PodsOf(policy, peer));
+            if (peer.IpBlock is null) selected.UnionWith(PodsOf(policy, peer, budget));
             else if (AddressBlock.Of(peer.IpBlock, Family) is { } block) blocks.Add(block);
         }
-        return new PeerSet([.. Pods.Where(selected.Contains)], blocks);
+        return new PeerSet([.. selected.OrderBy(p => p.Key, StringComparer.Ordinal)], blocks);
+    }
+
+    /// <summary>The pods with named ports that an egress rule leads to. None if the budget is exceeded.</summary>
+    public IReadOnlyList<PolicyPod> ReceiversOf(PeerSet? peers, PolicyBudget budget)
+    {
+        if (peers is null) return WithNamedPorts;
+        return budget.Compare(1 + peers.Blocks.Sum(b => 1 + b.Except.Count), WithNamedPorts.Count)
+            ? [.. WithNamedPorts.Where(peers.Contains)]
+            : [];
     }
 
     /// <summary>A selector that is absent selects all pods, or the policy's own namespace.</summary>
-    private IEnumerable<PolicyPod> PodsOf(NetworkPolicy policy, NetworkPolicyPeer peer)
+    private IEnumerable<PolicyPod> PodsOf(NetworkPolicy policy, NetworkPolicyPeer peer, PolicyBudget budget)
     {
-        var selected = Selector.From(peer.PodSelector ?? new LabelSelector());
-        var inNamespaces = peer.NamespaceSelector is null ? null : Selector.From(peer.NamespaceSelector);
-        var known = namespaces.Where(n => inNamespaces?.Matches(n.Value) ?? n.Key == policy.Namespace)
-            .Select(n => n.Key)
-            .ToHashSet(StringComparer.Ordinal);
-        return Pods.Where(p => known.Contains(p.Namespace) && selected.Matches(p.Labels));
+        var wanted = peer.PodSelector ?? new LabelSelector();
+        var (selector, terms) = (Selector.From(wanted), 1 + wanted.Terms);
+        return NamespacesOf(policy, peer.NamespaceSelector, budget).Select(name => ByNamespace[name])
+            .Where(pods => budget.Compare(terms, pods.Count()))
+            .SelectMany(pods => pods.Where(p => selector.Matches(p.Labels)));
+    }
+
+    private IEnumerable<string> NamespacesOf(NetworkPolicy policy, LabelSelector? wanted, PolicyBudget budget)
+    {
+        if (wanted is null) return namespaces.ContainsKey(policy.Namespace) ? [policy.Namespace] : [];
+        var selector = Selector.From(wanted);
+        if (!budget.Compare(1 + wanted.Terms, namespaces.Count)) return [];
+        return namespaces.Where(n => selector.Matches(n.Value)).Select(n => n.Key);
     }
 }
 

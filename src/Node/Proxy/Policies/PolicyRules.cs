@@ -28,13 +28,11 @@ public sealed class PolicyRules
     /// </summary>
     public const int MaxRulesPerNamespace = 50_000;
 
-    private const int MaxStepsPerNamespace = 3 * MaxRulesPerNamespace;
-
     private readonly RuleSet _rules;
     private readonly PolicyObjects _objects;
     private readonly IReadOnlyList<PolicyPod> _local;
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, long> _steps = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, PolicyBudget> _budgets = new(StringComparer.Ordinal);
     private readonly ICollection<string> _tooLarge;
 
     /// <summary>The chains of the policy that is being added.</summary>
@@ -96,7 +94,8 @@ public sealed class PolicyRules
     {
         if (policies.Count == 0) return;
         foreach (var cidr in podCidrs) _rules.Mangle.Add(Entry, direction.Own(cidr) with { Target = direction.Chain });
-        var selected = policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, _local).ToList())).ToList();
+        var local = _local.ToLookup(p => p.Namespace, StringComparer.Ordinal);
+        var selected = policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, [.. local[p.Namespace]], BudgetOf(p)))).ToList();
         var ofPod = selected.SelectMany(s => s.Pods, (s, pod) => (s.Policy, Pod: pod)).ToLookup(s => s.Pod, s => s.Policy);
         foreach (var pod in _local)
         {
@@ -114,7 +113,7 @@ public sealed class PolicyRules
             if (!AddPolicy(direction, policy, pods))
             {
                 _tooLarge.Add(policy.Key);
-                Spend(policy, _table.Count);
+                BudgetOf(policy).Spend(_table.Count);
                 _table = new TableRules();
                 _table.Declare(direction.PolicyChain(policy));
             }
@@ -149,17 +148,18 @@ public sealed class PolicyRules
     {
         var chain = direction.PolicyChain(policy);
         _table.Declare(chain);
-        var number = 0;
+        var (number, budget) = (0, BudgetOf(policy));
         foreach (var (ports, peers) in direction.RulesOf(policy))
         {
-            if (_table.Count + (peers?.Count ?? 0) + (ports?.Count ?? 0) > _most || !Spend(policy, 1 + TermsOf(peers))) return false;
-            var set = _objects.PeersOf(policy, peers);
+            if (_table.Count + (peers?.Count ?? 0) + (ports?.Count ?? 0) > _most || !budget.Spend(1 + TermsOf(peers))) return false;
+            var set = _objects.PeersOf(policy, peers, budget);
             var target = set is null ? Allow : AddPeers(direction, policy, number, set);
             if (ports is null or { Count: 0 }) _table.Add(chain, new Rule { Target = target });
-            var receivers = direction == PolicyDirection.Ingress ? selected : ReceiversOf(ports, set);
+            var hasNames = ports?.Any(p => p.Port?.Text is not null) == true;
+            var receivers = direction == PolicyDirection.Egress && hasNames ? _objects.ReceiversOf(set, budget) : selected;
             foreach (var port in ports ?? [])
             {
-                if (!Spend(policy, 1)) return false;
+                if (!budget.Spend(1) || (port.Port?.Text is not null && !budget.Compare(1, receivers.Count))) return false;
                 foreach (var rule in port.Port is { Text: { } name } ? Named(port, name, receivers) : [Numbered(port)])
                 {
                     if (_table.Count >= _most) return false;
@@ -169,16 +169,11 @@ public sealed class PolicyRules
             number++;
         }
 
-        return _table.Count <= _most;
+        return _table.Count <= _most && !budget.IsExceeded;
     }
 
-    /// <summary>The pods that an egress rule leads to, if it has named ports.</summary>
-    private IReadOnlyList<PolicyPod> ReceiversOf(IReadOnlyList<NetworkPolicyPort>? ports, PeerSet? peers) =>
-        ports?.Any(p => p.Port?.Text is not null) == true ? [.. _objects.Pods.Where(p => peers?.Contains(p) ?? true)] : [];
-
-    /// <summary>Counts work that may lead to no rule, such as selectors that match nothing and policies that turn out too large.</summary>
-    private bool Spend(NetworkPolicy policy, int steps) =>
-        (_steps[policy.Namespace] = _steps.GetValueOrDefault(policy.Namespace) + steps) <= MaxStepsPerNamespace;
+    private PolicyBudget BudgetOf(NetworkPolicy policy) =>
+        _budgets.TryGetValue(policy.Namespace, out var budget) ? budget : _budgets[policy.Namespace] = new PolicyBudget();
 
     private static int TermsOf(IReadOnlyList<NetworkPolicyPeer>? peers) =>
         (peers ?? []).Sum(p => 1 + (p.PodSelector?.Terms ?? 0) + (p.NamespaceSelector?.Terms ?? 0) + (p.IpBlock?.Except?.Count ?? 0));
