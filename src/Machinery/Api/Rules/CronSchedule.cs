@@ -41,6 +41,6 @@ public abstract class CronSchedule
     private static TimeZoneInfo ZoneOf(string? name)
     {
         if (string.IsNullOrEmpty(name)) return TimeZoneInfo.Utc;
-        return TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone : throw new FormatException($"unknown time zone {name}");
+        return TimeZones.Find(name) ?? throw new FormatException($"unknown time zone {name}");
     }
 }

@@ -62,6 +62,13 @@ public sealed class CronScheduleTests
         Assert.Equal(complaint, CronSchedule.Complaint(schedule));
 
     [Fact]
+    public void A_time_zone_has_only_one_spelling()
+    {
+        Assert.NotNull(CronSchedule.Parse("@daily", "Europe/Berlin"));
+        Assert.Throws<FormatException>(() => CronSchedule.Parse("@daily", "Europe//Berlin"));
+    }
+
+    [Fact]
     public void An_unknown_zone_is_refused() =>
         Assert.Equal("unknown time zone Nowhere/Land",
             Assert.Throws<FormatException>(() => CronSchedule.Parse("* * * * *", "Nowhere/Land")).Message);

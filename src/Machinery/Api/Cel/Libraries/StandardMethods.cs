@@ -1,6 +1,7 @@
 using System.Globalization;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Api.Rules;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 
 namespace MiniKube.Machinery.Api.Cel.Libraries;
@@ -58,7 +59,7 @@ internal static class StandardMethods
     {
         var colon = zone.IndexOf(':', StringComparison.Ordinal);
         if (colon < 0)
-            return TimeZoneInfo.TryFindSystemTimeZoneById(zone.Length == 0 ? "UTC" : zone, out var found) ? found.GetUtcOffset(utc) : null;
+            return TimeZones.Find(zone.Length == 0 ? "UTC" : zone)?.GetUtcOffset(utc);
         if (!int.TryParse(zone.AsSpan(0, colon), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var hours)
             || !int.TryParse(zone.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var minutes)
             || minutes > 59 || hours is < -24 or > 24)
