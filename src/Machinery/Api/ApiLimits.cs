@@ -76,6 +76,9 @@ public static class ApiLimits
     /// <summary>The watches, logs, sessions and other streams that one user may have open.</summary>
     public const int UserStreams = 2000;
 
+    /// <summary>The large events that the watches of one user send at the same time in another form than the cached JSON.</summary>
+    public const int UserEncodings = 32;
+
     /// <summary>The requests of one user that are not complete, streams included. One whose body never arrives costs its client next to
     /// nothing.</summary>
     public const int UserRequests = 2 * UserStreams;

@@ -62,10 +62,21 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
 /// <summary>A request that is being served. Not thread-safe.</summary>
 public sealed class AdmittedRequest : IDisposable
 {
+    private static readonly TimeSpan SeatsWhileWaiting = TimeSpan.FromSeconds(1);
+
     private readonly Seat? _seat;
     private FlowSeries? _series;
 
     internal AdmittedRequest(Seat? seat, FlowSeries series) => (_seat, _series) = (seat, series);
+
+    /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
+    /// responds would occupy all seats of its clients, such as the controller manager.</summary>
+    public async Task WaitForOtherServerAsync(Task work, TimeProvider time)
+    {
+        await work.WaitAsync(SeatsWhileWaiting, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Dispose();
+        await work;
+    }
 
     /// <summary>Makes the seats free again. A watch does this when its first events are sent.</summary>
     public void Dispose()

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -12,6 +13,9 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
 {
     /// <summary>The seats of the request; null if it has none.</summary>
     public AdmittedRequest? Admitted { get; init; }
+
+    /// <summary>What the request uses of its user's share; null if it is not counted.</summary>
+    public RequestShares.Share? Share { get; init; }
 
     /// <summary>The only fields that this list or watch may return; null for all.</summary>
     public Projection? Projection { get; init; }

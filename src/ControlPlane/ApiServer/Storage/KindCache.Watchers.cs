@@ -22,6 +22,7 @@ public sealed partial class KindCache
     public CacheWatcher Watch(long since, ObjectFilter filter, bool bookmarks, out IReadOnlyList<WatchItem> missed)
     {
         var watcher = new CacheWatcher(this, filter, bookmarks);
+        CachedEvent[] changes;
         lock (_gate)
         {
             if (_contents is null)
@@ -29,9 +30,11 @@ public sealed partial class KindCache
             _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
             if (since < _window.Start)
                 throw ApiErrors.TooOldResourceVersion(since, _window.Start);
-            missed = [.. Missed(since, filter)];
+            changes = [.. _window.After(since)];
             _watchers.Add(watcher);
         }
+        // Selectors can take long, and the feed of all caches waits for the gate.
+        missed = [.. Missed(changes, filter)];
         return watcher;
     }
 
@@ -90,9 +93,9 @@ public sealed partial class KindCache
         }
     }
 
-    private IEnumerable<WatchItem> Missed(long since, ObjectFilter filter)
+    private static IEnumerable<WatchItem> Missed(CachedEvent[] changes, ObjectFilter filter)
     {
-        foreach (CachedEvent change in _window.After(since))
+        foreach (CachedEvent change in changes)
             if (CacheWatcher.Translate(change, filter) is { } item)
                 yield return item;
     }

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -53,11 +55,32 @@ public sealed class FlowConfigurationTests
         Assert.True(limits.Values.Where(l => l.Name is "system" or "node-high" or "leader-election").Sum(l => l.Min) >= 600 / 5);
     }
 
-    private static IReadOnlyList<CompiledSchema> Defaults()
+    [Fact]
+    public async Task A_request_that_waits_for_another_server_frees_its_seats()
+    {
+        var (time, answer) = (new FakeTimeProvider(), new TaskCompletionSource());
+        var seats = new SeatDispatcher(time);
+        var gate = new FlowGate(Configuration(seats), seats, time);
+        var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "list", "example.com", "things", "", "");
+        Task<AdmittedRequest> Enter() => gate.EnterAsync(new DefaultHttpContext(), request, seats: 1).AsTask();
+        Task<AdmittedRequest> next;
+        var waiting = new List<Task>();
+        while ((next = Enter()).IsCompleted) waiting.Add((await next).WaitForOtherServerAsync(answer.Task, time));
+
+        time.Advance(TimeSpan.FromSeconds(1));
+
+        (await next.WaitAsync(TimeSpan.FromMinutes(1))).Dispose();
+        Assert.DoesNotContain(waiting, w => w.IsCompleted);
+        answer.SetResult();
+        await Task.WhenAll(waiting);
+    }
+
+    private static IReadOnlyList<CompiledSchema> Defaults() => Configuration(new SeatDispatcher(TimeProvider.System)).Current();
+
+    private static FlowConfiguration Configuration(SeatDispatcher seats)
     {
         var objects = new InMemoryObjects();
         var status = new FlowStatus(objects, objects, TimeProvider.System, Microsoft.Extensions.Logging.Abstractions.NullLogger.Instance);
-        return new FlowConfiguration(() => null, () => null, new SeatDispatcher(TimeProvider.System),
-            new FlowMetrics(new MetricRegistry()), status, 600).Current();
+        return new FlowConfiguration(() => null, () => null, seats, new FlowMetrics(new MetricRegistry()), status, 600);
     }
 }

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -38,11 +39,48 @@ public sealed class RequestSharesTests
         Assert.Equal(ApiLimits.UserStreams, EnterAll(Account("x")));
         using RequestShares.Share one = _shares.Open(Account("y"));
 
-        StatusException error = Assert.Throws<StatusException>(one.EnterStream);
+        StatusException error = Assert.Throws<StatusException>(() => one.EnterStream());
 
         Assert.Equal(429, error.Code);
         Assert.True(error.RetryAfter > TimeSpan.Zero);
         Assert.Equal(100, EnterAll(Requests.User("admin", UserInfo.Masters), tries: 100));
+    }
+
+    [Fact]
+    public void LongSelectorsCountAsSeveralStreams()
+    {
+        static int Weight(string query) =>
+            RequestShares.WeightOfStream(new DefaultHttpContext { Request = { QueryString = new QueryString(query) } }.Request.Query);
+        Assert.Equal(1, Weight("?labelSelector=app=web&fieldSelector=metadata.name=" + new string('x', 253)));
+        Assert.Equal(101, Weight("?labelSelector=" + new string('x', 12_800)));
+        Assert.Equal(26, Weight("?fieldSelector=" + new string('x', 12_800)));
+
+        using RequestShares.Share other = _shares.Open(Account("x"));
+        using (RequestShares.Share heavy = _shares.Open(Account("x")))
+        {
+            heavy.EnterStream(ApiLimits.UserStreams - 1);
+            Assert.Throws<StatusException>(() => other.EnterStream(2));
+        }
+
+        other.EnterStream(ApiLimits.UserStreams);
+    }
+
+    [Fact]
+    public async Task OnlyAFewCopiesOfLargeEventsOfOneUserExistAtOnce()
+    {
+        var (read, begun) = (new TaskCompletionSource(), 0);
+        ValueTask Encode()
+        {
+            Interlocked.Increment(ref begun);
+            return new ValueTask(read.Task);
+        }
+
+        Task[] own = [.. Enumerable.Range(0, 100).Select(_ => _shares.Open(Account("x")).EncodeAsync(Encode, default))];
+        Task other = _shares.Open(Account("x", "b")).EncodeAsync(Encode, default);
+        Assert.Equal(ApiLimits.UserEncodings + 1, begun);
+        read.SetResult();
+        await Task.WhenAll([.. own, other]);
+        Assert.Equal(101, begun);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.Machinery.Api;
@@ -20,6 +21,8 @@ public sealed class RequestShares
         public int Streams { get; set; }
 
         public long BodyBytes { get; set; }
+
+        public SemaphoreSlim Encodings => field ??= new SemaphoreSlim(ApiLimits.UserEncodings);
 
         /// <summary>The number of requests that refer to this.</summary>
         public int Holders { get; set; }
@@ -59,6 +62,11 @@ public sealed class RequestShares
         return user.Extra.GetValueOrDefault(NodeOfToken) is [var node] ? $"{user.Name}@{node}" : user.Name;
     }
 
+    /// <summary>How many streams a request counts as. The selectors of all watches are compared with each change on the one loop that
+    /// updates all caches, so their total length is limited. A field selector with the longest usual name costs nothing extra.</summary>
+    public static int WeightOfStream(IQueryCollection query) =>
+        1 + (ListQuery.Text(query, "labelSelector").Length / 128) + (ListQuery.Text(query, "fieldSelector").Length / 512);
+
     public static bool IsComponent(UserInfo user) =>
         user.Name.StartsWith("system:kube-", StringComparison.Ordinal) || user.InGroup(NodeIdentity.Group)
             || user.InGroup("system:serviceaccounts:kube-system");
@@ -69,23 +77,23 @@ public sealed class RequestShares
         private readonly RequestShares _shares;
         private readonly UserLoad? _load;
         private readonly string _key;
-        private bool _streams;
+        private int _streams;
         private long _bodyBytes;
 
         internal Share(RequestShares shares, UserLoad? load, string key) => (_shares, _load, _key) = (shares, load, key);
 
-        /// <summary>Counts the request as a stream.</summary>
+        /// <summary>Counts the request as a stream, or as several.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void EnterStream()
+        public void EnterStream(int weight = 1)
         {
             if (_load is null)
                 return;
             lock (_shares._gate)
             {
-                if (_load.Streams >= ApiLimits.UserStreams)
+                if (_load.Streams + weight > ApiLimits.UserStreams)
                     throw ApiErrors.TooManyRequests();
-                _load.Streams++;
-                _streams = true;
+                _load.Streams += weight;
+                _streams = weight;
             }
         }
 
@@ -104,14 +112,31 @@ public sealed class RequestShares
             }
         }
 
+        /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
+        /// same time; the others wait.</summary>
+        public async Task EncodeAsync(Func<ValueTask> work, CancellationToken cancellationToken)
+        {
+            SemaphoreSlim? turns;
+            lock (_shares._gate)
+                turns = _load?.Encodings;
+            await (turns?.WaitAsync(cancellationToken) ?? Task.CompletedTask);
+            try
+            {
+                await work();
+            }
+            finally
+            {
+                turns?.Release();
+            }
+        }
+
         public void Dispose()
         {
             if (_load is null)
                 return;
             lock (_shares._gate)
             {
-                if (_streams)
-                    _load.Streams--;
+                _load.Streams -= _streams;
                 _load.BodyBytes -= _bodyBytes;
                 if (--_load.Holders == 0)
                     _shares._users.Remove(_key);

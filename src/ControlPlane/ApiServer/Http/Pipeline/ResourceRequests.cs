@@ -41,10 +41,11 @@ public sealed class ResourceRequests(
         using RequestShares.Share share = shares.Open(user);
         byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
-            share.EnterStream();
+            share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
-        await dispatcher.DispatchAsync(new ApiRequest(http, info, context, body) { Admitted = admitted, Projection = projection }, query);
+        var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
+        await dispatcher.DispatchAsync(request, query);
     }
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
@@ -77,7 +78,8 @@ public sealed class ResourceRequests(
         if (isStream)
             share.EnterStream();
         using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
-        await aggregated.HandleAsync(http, api, user, isStream);
+        Task forwarded = aggregated.HandleAsync(http, api, user, isStream);
+        await (admitted?.WaitForOtherServerAsync(forwarded, reach.Time) ?? forwarded);
     }
 
     private static FlowRequest Flow(RequestInfo info, UserInfo user, string verb)

@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -48,6 +49,18 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         }
         StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
         served = request.Projection?.Of(served) ?? served;
+        bool isCopied = _protobuf is not null || format.Form != ObjectForm.Full;
+        if (isCopied && served.Json.Length > BodySender.PieceBytes && request.Share is { } share)
+            await WriteInTurnAsync(share, item, served);
+        else
+            await WriteAsync(item, served);
+    }
+
+    private Task WriteInTurnAsync(RequestShares.Share share, WatchItem item, StoredObject served) =>
+        share.EncodeAsync(() => WriteAsync(item, served), request.Aborted);
+
+    private async ValueTask WriteAsync(WatchItem item, StoredObject served)
+    {
         if (_protobuf is not null)
         {
             await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));

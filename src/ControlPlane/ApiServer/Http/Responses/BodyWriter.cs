@@ -16,14 +16,14 @@ public static class BodyWriter
 {
     public const int CompressFrom = 128 * 1024;
 
+    private const int IndentationBytes = 2 * 1024 * 1024;
+
     public static ValueTask WriteAsync(HttpContext http, int status, ResponseFormat format, ReadOnlyMemory<byte> json)
     {
         if (!format.Protobuf)
             AuditedRequest.Of(http)?.SetResponse(json);
-        if (format.Yaml)
-            json = System.Text.Encoding.UTF8.GetBytes(YamlText.From(json));
-        else if (format.Pretty)
-            json = Indent(json);
+        if ((format.Yaml || format.Pretty) && !format.Protobuf && MayBeIndented(json.Span))
+            json = format.Yaml ? System.Text.Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
         HttpResponse response = http.Response;
         response.StatusCode = status;
         response.ContentType = format.ContentType;
@@ -54,6 +54,22 @@ public static class BodyWriter
             .Replace('\n', ' ');
         string ascii = new([.. quoted.Select(c => c is >= ' ' and <= '~' ? c : '?')]);
         http.Response.Headers.Append("Warning", string.Create(CultureInfo.InvariantCulture, $"299 - \"{ascii}\""));
+    }
+
+    /// <summary>Indentation can make a deep object sixty times as large, and the result is kept until the client has read it. Such an
+    /// object is sent as compact JSON, which is also valid YAML.</summary>
+    private static bool MayBeIndented(ReadOnlySpan<byte> json)
+    {
+        var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = ApiLimits.ReaderDepth });
+        long added = 0;
+        while (added <= IndentationBytes && reader.Read())
+        {
+            // YAML indents each line of a text. Its line breaks are escaped in JSON, or begin with one of these bytes.
+            int lines = reader.TokenType == JsonTokenType.PropertyName ? 0 : 1;
+            added += 2L * reader.CurrentDepth * (lines + reader.ValueSpan.CountAny((byte)'\\', (byte)0xC2, (byte)0xE2));
+        }
+
+        return added <= IndentationBytes;
     }
 
     private static byte[] Indent(ReadOnlyMemory<byte> json)
