@@ -19,6 +19,14 @@ public sealed class AddressPoolTests
     }
 
     [Fact]
+    public void AnAddressThatAnotherServiceStillShowsIsNotGiven()
+    {
+        HashSet<string> shown = ["192.0.2.4"];
+        Assert.Equal("192.0.2.5", _pool.Take("a", "", shown));
+        Assert.Throws<CloudException>(() => _pool.Take("b", "192.0.2.4", shown));
+    }
+
+    [Fact]
     public void ARequestedAddressMustBeFreeAndInThePool()
     {
         _pool.Restore("a", "192.0.2.5");

@@ -39,6 +39,19 @@ public sealed class LoadBalancerFlowTests
     }
 
     [Fact]
+    public async Task ADeletedServiceThatAnotherFinalizerKeepsLosesItsAddress()
+    {
+        await using var world = new CloudWorld(new TestCloud());
+        await world.AddServiceAsync("web");
+        await world.Api.UntilAsync(() => world.AddressOf("web") == "web.example", "an address");
+        await world.PatchAsync<Service>("default", "web", $$$"""{"metadata":{"finalizers":["{{{Finalizer}}}","example.com/keep"]}}""");
+        await world.DeleteServiceAsync("web");
+        await world.EventAsync("DeletedLoadBalancer");
+        Assert.NotNull(world.Find("services", "web"));
+        Assert.Equal("", world.AddressOf("web"));
+    }
+
+    [Fact]
     public async Task ARefusalIsInAnEventAndInTheStatus()
     {
         var cloud = new TestCloud { Refusal = "over quota" };

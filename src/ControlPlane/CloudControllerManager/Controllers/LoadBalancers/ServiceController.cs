@@ -82,10 +82,11 @@ public sealed class ServiceController : KeyedController
     private async Task DeleteAsync(Service service, CancellationToken cancellationToken)
     {
         Events.Event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
+        // Nodes send the traffic for these addresses to the Service's pods, and another finalizer can keep the Service for ever. So they
+        // leave the status before another Service can get them.
+        await _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
         await ReleaseAsync(LoadBalancerPlan.For(service, []), cancellationToken);
         _ensured.TryRemove(service.Key, out _);
-        if (!service.IsBeingDeleted)
-            await _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
         await _writer.RemoveFinalizerAsync(service, cancellationToken);
         Events.Event(service, "Normal", "DeletedLoadBalancer", "Deleted load balancer");
         EnqueueWaiting();

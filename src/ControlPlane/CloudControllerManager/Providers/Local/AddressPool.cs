@@ -23,13 +23,15 @@ public sealed class AddressPool
 
     /// <summary>The owner's address. It keeps the one it has, unless it asks for another.</summary>
     /// <param name="requested">The address it must be, or empty.</param>
+    /// <param name="shown">Addresses that other Services still have in their status, and so get the traffic for.</param>
     /// <exception cref="CloudException">There is none for it.</exception>
-    public string Take(string owner, string requested = "")
+    public string Take(string owner, string requested = "", IReadOnlySet<string>? shown = null)
     {
         var has = _addresses.GetValueOrDefault(owner);
         if (has is not null && (requested.Length == 0 || requested == has)) return has;
-        if (requested.Length > 0) Require(requested);
-        else if (!_free.TryPeek(out requested!)) throw new CloudException($"all {Size} addresses of the pool {this} are in use");
+        if (requested.Length > 0) Require(requested, shown);
+        else requested = _free.FirstOrDefault(a => shown?.Contains(a) != true)
+            ?? throw new CloudException($"all {Size} addresses of the pool {this} are in use");
         Release(owner);
         Give(requested, owner);
         return requested;
@@ -50,9 +52,10 @@ public sealed class AddressPool
 
     public override string ToString() => string.Join(", ", _networks);
 
-    private void Require(string address)
+    private void Require(string address, IReadOnlySet<string>? shown)
     {
-        if (_owners.ContainsKey(address)) throw new CloudException($"the address {address} is in use by another Service");
+        if (_owners.ContainsKey(address) || shown?.Contains(address) == true)
+            throw new CloudException($"the address {address} is in use by another Service");
         if (!IsFree(address)) throw new CloudException($"the address {address} is not in the pool {this}");
     }
 

@@ -15,7 +15,8 @@ internal sealed class LocalLoadBalancers(AddressPool pool, ILister<Service> serv
         lock (_gate)
         {
             Restore();
-            var address = pool.Take(wanted.Id, wanted.RequestedAddress);
+            var shown = services.List().Where(s => s.Uid != wanted.Id).SelectMany(s => s.Status?.LoadBalancer?.Ingress ?? []);
+            var address = pool.Take(wanted.Id, wanted.RequestedAddress, shown.Select(i => i.Ip ?? "").ToHashSet(StringComparer.Ordinal));
             return Task.FromResult<IReadOnlyList<LoadBalancerIngress>>([new LoadBalancerIngress { Ip = address, IpMode = "VIP" }]);
         }
     }
