@@ -96,10 +96,14 @@ public sealed class AggregatedServerTests
         var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
         await server.Asked.Task.WaitAsync(Patience);
 
+        // Nor do users who name such owners in their own objects.
+        Task AddAsync(string name, params OwnerReference[] owners) => client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, OwnerReferences = owners } }, default);
         var owner = new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "gone" };
-        await client.Resource<ConfigMap>().CreateAsync(
-            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "left", OwnerReferences = [owner] } }, default);
-        await api.UntilAsync(() => api.All("configmaps").Count == 0, "the ConfigMap is collected");
+        var silent = new OwnerReference { ApiVersion = "example.com/v1", Kind = "Thing", Name = "owner", Uid = "silent" };
+        for (var i = 0; i < 10; i++) await AddAsync($"stuck-{i}", owner, silent);
+        await AddAsync("left", owner with { Uid = "gone too" });
+        await api.UntilAsync(() => api.All("configmaps").Count == 10, "the last ConfigMap is collected");
         await stop.CancelAsync();
         await running;
         Assert.Equal(GroupLimits.Resources, server.Listed.Distinct().Count());

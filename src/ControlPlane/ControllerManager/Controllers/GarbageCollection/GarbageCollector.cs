@@ -35,7 +35,7 @@ public sealed class GarbageCollector : KeyedController
         _time = context.Time;
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf);
         _client = new MetadataClient(Client);
-        _groups = new GroupWorkers(ReconcileAsync, context.Time, Log);
+        _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), context.Time, Log);
         _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
@@ -45,12 +45,16 @@ public sealed class GarbageCollector : KeyedController
         .Add("slow worker", stop => ReconcileLoop.RunAsync(_slow, 1, ReconcileAsync, Log, stop))
         .RunAsync(cancellationToken);
 
-    protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
+        ReconcileAsync(key, mayWait: false, cancellationToken);
+
+    /// <param name="mayWait">Whether this worker may ask aggregated API servers for owners. They may never respond.</param>
+    private async Task ReconcileAsync(string key, bool mayWait, CancellationToken cancellationToken)
     {
         // Before every resource was listed, an unknown owner may simply not have been listed yet.
         await _monitors.Synced.WaitAsync(cancellationToken);
         if (OwnerToOrphan(key) is { } owner) await OrphanDependentsAsync(owner, cancellationToken);
-        else if (_graph.Find(key) is { } node) await CheckAsync(node, cancellationToken);
+        else if (_graph.Find(key) is { } node) await CheckAsync(node, mayWait, cancellationToken);
     }
 
     protected override string NamespaceOf(string key) => _graph.Find(key) is { } node
@@ -81,11 +85,20 @@ public sealed class GarbageCollector : KeyedController
             ? node.Object
             : null;
 
-    private Task CheckAsync(GraphNode node, CancellationToken cancellationToken)
+    private Task CheckAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
     {
-        if (node.IsVirtual) return VerifyAsync(node, cancellationToken);
+        if (node.IsVirtual)
+            return !mayWait && PassOn(node.Uid, [node.Reference!]) ? Task.CompletedTask : VerifyAsync(node, cancellationToken);
         if (node.WaitsForDependents) return ReleaseOwnerAsync(node, cancellationToken);
-        return node.Object!.IsBeingDeleted ? Task.CompletedTask : CollectAsync(node, cancellationToken);
+        return node.Object!.IsBeingDeleted ? Task.CompletedTask : CollectAsync(node, mayWait, cancellationToken);
+    }
+
+    /// <summary>Gives the key to the worker of an aggregated API group, if one of the owners is in such a group.</summary>
+    private bool PassOn(string uid, IEnumerable<OwnerReference> owners)
+    {
+        var queue = owners.Select(o => _groups.QueueOf(OwnerIdentity.Of(o, "").Group)).FirstOrDefault(q => q is not null);
+        queue?.Add(uid);
+        return queue is not null;
     }
 
     /// <summary>Handles an owner that no watch has reported. It may be new, of an unknown kind, or may never have existed. It is requested
@@ -111,10 +124,11 @@ public sealed class GarbageCollector : KeyedController
             await _client.RemoveFinalizerAsync(latest, OwnershipGraph.ForegroundFinalizer, cancellationToken);
     }
 
-    private async Task CollectAsync(GraphNode node, CancellationToken cancellationToken)
+    private async Task CollectAsync(GraphNode node, bool mayWait, CancellationToken cancellationToken)
     {
         if (node.Object!.Owners.Count == 0 || await LatestAsync(node.Object, cancellationToken) is not { } latest || latest.IsBeingDeleted)
             return;
+        if (!mayWait && PassOn(node.Uid, latest.Owners)) return;
         var owners = new List<OwnerState>();
         foreach (var owner in latest.Owners) owners.Add(await StateOfAsync(owner, latest.Namespace, cancellationToken));
         var plan = CollectionPlan.For(latest, owners, _graph.DependentsOf(node.Uid).Count > 0);

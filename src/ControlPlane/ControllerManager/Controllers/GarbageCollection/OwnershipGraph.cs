@@ -21,6 +21,8 @@ public sealed record GraphNode
 
     public bool IsVirtual => Object is null;
 
+    public bool HasOwnerIn(string group) => (Object?.Owners ?? [Reference!]).Any(o => OwnerIdentity.Of(o, "").Group == group);
+
     /// <summary>Whether it takes many requests to find out if the owners exist.</summary>
     public bool IsSlow => Object is null or { Owners.Count: > 4 };
 
@@ -85,13 +87,13 @@ public sealed class OwnershipGraph
         }
     }
 
-    /// <summary>All work that can be pending for the nodes of an API group.</summary>
+    /// <summary>All work that can be pending for the nodes of an API group, and for those that name an owner in it.</summary>
     public GraphWork WorkOf(string group)
     {
         var work = new GraphWork();
         lock (_gate)
         {
-            foreach (var node in _nodes.Values.Where(n => n.Group == group))
+            foreach (var node in _nodes.Values.Where(n => n.Group == group || n.HasOwnerIn(group)))
             {
                 work.Check.Add(node.Uid);
                 if (node.WaitsForOrphaning) work.Orphan.Add(node.Uid);
