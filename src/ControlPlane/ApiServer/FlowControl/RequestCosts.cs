@@ -6,11 +6,12 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Estimates what a request costs: a list by the number of its objects, a write by the number of watches that receive it.
-/// </summary>
+/// <summary>Estimates what a request costs: a list by the number of its objects, a request for one object by its size, a write by the
+/// number of watches that receive it.</summary>
 public sealed class RequestCosts(CacheSet caches)
 {
     private const int ObjectsPerSeat = 100;
+    private const int BytesPerSeat = 64 * 1024;
     private const int MostSeats = 10;
 
     /// <summary>The time that a seat is in use to send one event to ten watches.</summary>
@@ -24,12 +25,17 @@ public sealed class RequestCosts(CacheSet caches)
         bool lists = c.Verb is "list" or "deletecollection"
             || (c.Verb == "watch" && ListQuery.Text(request.Query, "resourceVersion") is "" or "0");
         if (!lists)
-            return 1;
+            return c.Name.Length == 0 ? 1 : SeatsOfObject(caches.For(c.Resource).SizeOf(c.Namespace, c.Name));
+        if (c.Verb == "deletecollection")
+            return MostSeats; // it works on several objects at a time
         int count = caches.For(c.Resource).Count;
         if (int.TryParse(ListQuery.Text(request.Query, "limit"), out int limit) && limit > 0 && limit < count)
             count = limit;
         return Math.Clamp((count + ObjectsPerSeat - 1) / ObjectsPerSeat, 1, MostSeats);
     }
+
+    /// <summary>However small a request is, it may parse and copy the whole object, which then takes fifty times its size.</summary>
+    internal static int SeatsOfObject(int bytes) => Math.Min(1 + (bytes / BytesPerSeat), MostSeats);
 
     public TimeSpan ExtraWorkOf(RequestContext c) => RequestVerbs.IsWrite(c.Verb) && c.Resource.Virtual is null
         ? EventWork * Math.Min(caches.For(c.Resource).WatcherCount / WatchesPerSeat, MostSeats)

@@ -2,6 +2,8 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -12,6 +14,11 @@ public static class VersionConversion
 {
     private const int MostGrowthFactor = 2;
     private const int MostAddedBytes = 4 * 1024;
+    private const int BatchBytes = 1024 * 1024;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+
+    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> Turns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
@@ -27,21 +34,20 @@ public static class VersionConversion
     {
         if (resource.StoredAs?.Converter is not { } converter)
             return objects;
-        StoredObject[] foreign = [.. objects.Where(o => !IsServed(resource, o) && !IsConverted(o))];
-        IReadOnlyList<JsonObject> converted =
-            await converter.ConvertAsync([.. foreign.Select(o => o.Parse())], resource.GroupVersion, cancellationToken);
-        var served = new StoredObject[objects.Count];
-        for (int i = 0, next = 0; i < served.Length; i++)
+        StoredObject[] served = [.. objects];
+        var batch = new List<int>();
+        long size = 0;
+        for (int i = 0; i < served.Length; i++)
         {
-            if (next == foreign.Length || !ReferenceEquals(objects[i], foreign[next]))
-            {
-                served[i] = await resource.ToServedAsync(objects[i], cancellationToken);
+            if (IsServed(resource, served[i]) || TakeConverted(ref served[i]))
                 continue;
-            }
-            served[i] = Served(resource, objects[i], converted[next++]);
-            if (MayKeep(objects[i], served[i]))
-                Converted.AddOrUpdate(objects[i], Task.FromResult(served[i]));
+            if (batch.Count > 0 && size + served[i].Json.Length > BatchBytes)
+                await ConvertBatchAsync(resource, converter, served, batch, cancellationToken);
+            size = (batch.Count == 0 ? 0 : size) + served[i].Json.Length;
+            batch.Add(i);
         }
+        if (batch.Count > 0)
+            await ConvertBatchAsync(resource, converter, served, batch, cancellationToken);
         return served;
     }
 
@@ -72,7 +78,49 @@ public static class VersionConversion
     private static bool IsServed(ResourceDescriptor resource, StoredObject obj) =>
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;
 
-    private static bool IsConverted(StoredObject obj) => Converted.TryGetValue(obj, out Task<StoredObject>? known) && !known.IsFaulted;
+    /// <summary>Replaces the object if its conversion is remembered.</summary>
+    private static bool TakeConverted(ref StoredObject obj)
+    {
+        if (!Converted.TryGetValue(obj, out Task<StoredObject>? known) || !known.IsCompletedSuccessfully)
+            return false;
+        obj = known.Result;
+        return true;
+    }
+
+    /// <summary>Parsed objects take fifty times their size. So the lists of a namespace convert one batch at a time, and those that have
+    /// waited use what the others have converted.</summary>
+    /// <param name="batch">Which of the objects to replace. It is empty afterwards.</param>
+    private static async Task ConvertBatchAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject[] objects,
+        List<int> batch, CancellationToken cancellationToken)
+    {
+        using IDisposable turn = await EnterAsync(resource, objects[batch[0]].Namespace, cancellationToken);
+        batch.RemoveAll(i => TakeConverted(ref objects[i]));
+        IReadOnlyList<JsonObject> converted =
+            await converter.ConvertAsync([.. batch.Select(i => objects[i].Parse())], resource.GroupVersion, cancellationToken);
+        foreach (var (i, document) in batch.Zip(converted))
+        {
+            StoredObject stored = objects[i];
+            objects[i] = Served(resource, stored, document);
+            if (MayKeep(stored, objects[i]))
+                Converted.AddOrUpdate(stored, Task.FromResult(objects[i]));
+        }
+        batch.Clear();
+    }
+
+    /// <exception cref="StatusException">504: the conversions of other requests take too long.</exception>
+    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, string ns, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        stop.CancelAfter(Patience);
+        try
+        {
+            return await Turns.GetOrAdd(resource, static _ => new KeyedLocks()).EnterAsync(ns, stop.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw ApiErrors.Timeout($"the conversion webhook for {resource.QualifiedResource} is busy with other requests");
+        }
+    }
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
     private static bool MayKeep(StoredObject obj, StoredObject converted) =>

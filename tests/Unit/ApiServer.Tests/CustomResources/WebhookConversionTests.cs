@@ -79,6 +79,16 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Lists_at_the_same_time_convert_each_object_once()
+    {
+        StoredObject[] stored =
+            [Stored("a", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("b", "example.com/v1", "\"hostPort\":\"y:2\"")];
+        var lists = await Task.WhenAll(Enumerable.Range(0, 10).Select(_ => _v2.ToServedAsync(stored, default).AsTask()));
+        Assert.All(lists, list => Assert.Equal(["x", "y"], list.Select(o => (string?)o.Parse()["host"])));
+        Assert.Single(_hook.Requests);
+    }
+
+    [Fact]
     public async Task Fields_are_selected_after_the_conversion()
     {
         var filter = new ObjectFilter(_v2, "", Selector.Everything, FieldSelector.Parse("host=x,metadata.name!=d"));

@@ -55,6 +55,14 @@ public sealed class FlowConfigurationTests
         Assert.True(limits.Values.Where(l => l.Name is "system" or "node-high" or "leader-election").Sum(l => l.Min) >= 600 / 5);
     }
 
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(60_000, 1)]
+    [InlineData(200_000, 4)]
+    [InlineData(1_500_000, 10)]
+    public void A_request_for_a_large_object_needs_more_seats(int bytes, int seats) =>
+        Assert.Equal(seats, RequestCosts.SeatsOfObject(bytes));
+
     [Fact]
     public async Task A_request_that_waits_for_another_server_frees_its_seats()
     {
