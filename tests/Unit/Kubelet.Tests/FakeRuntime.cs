@@ -18,6 +18,9 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     /// <summary>Why images cannot be pulled; null when they can.</summary>
     public string? PullError { get; set; }
 
+    /// <summary>Pulls from the registry <c>silent.example</c> wait for this.</summary>
+    public TaskCompletionSource<string> SilentPull { get; } = new();
+
     public HashSet<string> Images { get; } = ["docker.io/library/busybox:1.36"];
 
     public IReadOnlyList<Cri.RuntimeHandler> Handlers { get; set; } = [];
@@ -219,7 +222,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
         CancellationToken cancellationToken) =>
-            Do($"pull {image}", () =>
+            image.StartsWith("silent.example/", StringComparison.Ordinal) ? SilentPull.Task : Do($"pull {image}", () =>
             {
                 if (PullError is { } error) throw new RuntimeException("NotFound", error);
                 Images.Add(image);

@@ -10,6 +10,17 @@ public sealed class HostilePodTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
+    public async Task A_registry_that_never_responds_does_not_hold_up_other_namespaces()
+    {
+        Task PullAsync(string ns, string image) => _world.Images.EnsureAsync(
+            new Pod { Metadata = new ObjectMeta { Namespace = ns, Name = "p", Uid = ns } },
+            new Container { Image = image, ImagePullPolicy = "Always" }, new(), default);
+        Task[] hanging = [.. Enumerable.Range(0, 20).Select(i => PullAsync("hostile", $"silent.example/web:{i}"))];
+        await PullAsync("other", "web:1").WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.DoesNotContain(hanging, pull => pull.IsCompleted);
+    }
+
+    [Fact]
     public async Task References_that_double_a_variable_again_and_again_are_refused()
     {
         var doubling = Enumerable.Range(1, 60).Select(i => new EnvVar { Name = $"V{i}", Value = $"$(V{i - 1})$(V{i - 1})" });
