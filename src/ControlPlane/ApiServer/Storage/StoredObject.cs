@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
@@ -32,6 +33,10 @@ public sealed class StoredObject : ITypedObject
     public string EncryptionKey { get; init; } = "";
 
     public string Uid => JsonMember.Text(JsonMember.Metadata(Json), "uid"u8);
+
+    public DateTimeOffset? DeletionTimestamp => JsonMember.Text(JsonMember.Metadata(Json), "deletionTimestamp"u8) is { Length: > 0 } text
+        ? DateTimeOffset.Parse(text, CultureInfo.InvariantCulture)
+        : null;
 
     /// <summary>The object for use in a request.</summary>
     public ApiObject ToObject() => new(Json);

@@ -99,6 +99,20 @@ public class ServiceAccountTokensTests
         Assert.Contains("has another UID", (await Check(token, Rsa)).Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("pods", "p", "pod-1")]
+    [InlineData("serviceaccounts", "web", "sa-1")]
+    public async Task A_finalizer_keeps_a_token_valid_for_a_minute_only(string resource, string name, string uid)
+    {
+        var token = Issue(Rsa, c => c with { Pod = new BoundRef("p", "pod-1") });
+        _objects.With("", resource,
+            $$$"""{"metadata":{"name":"{{{name}}}","namespace":"default","uid":"{{{uid}}}","deletionTimestamp":"2026-01-01T00:00:30Z"}}""");
+        _time.Now += TimeSpan.FromSeconds(90);
+        Assert.NotNull((await Check(token, Rsa)).User);
+        _time.Now += TimeSpan.FromSeconds(1);
+        Assert.Contains("has been deleted", (await Check(token, Rsa)).Error, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Requesting_binds_to_pod_and_node_and_names_them_on_use()
     {

@@ -14,6 +14,10 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
 {
     private const int MaxRemembered = 4096;
     private const int LongestRemembered = 4096;
+
+    /// <summary>As in Kubernetes. Otherwise a finalizer, or a node that never confirms the end of a pod, would keep tokens valid.</summary>
+    private static readonly TimeSpan DeletionGrace = TimeSpan.FromMinutes(1);
+
     private readonly ConcurrentDictionary<string, TokenClaims> _verified = new(StringComparer.Ordinal);
 
     public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
@@ -77,9 +81,15 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
     private async ValueTask<string?> GoneAsync(string resource, string ns, BoundRef reference, CancellationToken cancellationToken)
     {
         var descriptor = objects.Resource("", resource);
-        if ((await objects.FindAsync(descriptor, ns, reference.Name, cancellationToken))?.Uid == reference.Uid) return null;
-        var latest = (await objects.FreshSnapshotAsync(descriptor, cancellationToken)).Find(ns, reference.Name);
-        if (latest is null) return $"{resource} {ns}/{reference.Name} of the token has been deleted";
-        return latest.Uid == reference.Uid ? null : $"{resource} {ns}/{reference.Name} of the token now has another UID";
+        var found = await objects.FindAsync(descriptor, ns, reference.Name, cancellationToken);
+        if (found?.Uid != reference.Uid)
+        {
+            found = (await objects.FreshSnapshotAsync(descriptor, cancellationToken)).Find(ns, reference.Name);
+            if (found is not null && found.Uid != reference.Uid)
+                return $"{resource} {ns}/{reference.Name} of the token now has another UID";
+        }
+        return found is null || time.GetUtcNow() - found.DeletionTimestamp > DeletionGrace
+            ? $"{resource} {ns}/{reference.Name} of the token has been deleted"
+            : null;
     }
 }
