@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Metrics.Scraping;
@@ -51,18 +52,19 @@ internal static class MetricsProcess
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = 0;
             kestrel.Listen(IPAddress.Parse(options.BindAddress), options.SecurePort, listen =>
             {
+                listen.Protocols = HttpProtocols.Http1; // an HTTP/2 connection can hold megabytes of headers
                 listen.Use(new ConnectionShares(HealthServer.MaxConnections).Limit);
                 listen.UseTls(() => certificate.Certificate, null, ClientCertificates.Requested);
             });
         });
         var app = builder.Build();
-        app.Run(api.HandleAsync);
+        app.Run(UntrustedClients.TakingTurns(api.HandleAsync));
         await app.StartAsync(cancellationToken);
         return app;
     }

@@ -8,6 +8,8 @@ namespace MiniKube.Machinery.Hosting.Health;
 /// </summary>
 public static class HealthHandler
 {
+    public static bool Handles(HttpRequest request) => TryEndpoint(request.Path.Value ?? "", out _, out _);
+
     /// <summary>False if the path is not a health endpoint; nothing was written then.</summary>
     public static async Task<bool> TryHandleAsync(HttpContext http, HealthChecks checks)
     {

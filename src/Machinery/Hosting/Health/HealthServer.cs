@@ -7,6 +7,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
@@ -70,8 +71,11 @@ public sealed class HealthServer : IAsyncDisposable
     /// <param name="metrics">Null serves health only, for a port that is open to pods.</param>
     /// <exception cref="IOException">The port is taken.</exception>
     public static Task<HealthServer> StartAsync(HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics,
-        ILoggerFactory logs, CancellationToken cancellationToken) =>
-        StartAsync(options, http => HandleAsync(http, options, checks, metrics), logs, cancellationToken);
+        ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        var turns = new KeyedLocks();
+        return StartAsync(options, http => HandleAsync(http, options, checks, metrics, turns), logs, cancellationToken);
+    }
 
     /// <param name="handler">Answers all requests.</param>
     /// <exception cref="IOException">The port is taken.</exception>
@@ -80,17 +84,18 @@ public sealed class HealthServer : IAsyncDisposable
     {
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logs);
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(kestrel =>
+        builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Listen(IPAddress.Parse(options.Address), options.Port, listen =>
             {
+                listen.Protocols = HttpProtocols.Http1; // an HTTP/2 connection can hold megabytes of headers
                 listen.Use(new ConnectionShares(MaxConnections).Limit);
                 Secure(listen, options);
             });
         });
         var app = builder.Build();
-        app.Run(handler);
+        app.Run(UntrustedClients.TakingTurns(handler));
         try
         {
             await app.StartAsync(cancellationToken);
@@ -126,7 +131,8 @@ public sealed class HealthServer : IAsyncDisposable
         listen.UseTls(certificate, options.ClientTrust, clients);
     }
 
-    private static async Task HandleAsync(HttpContext http, HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics)
+    private static async Task HandleAsync(HttpContext http, HealthServerOptions options, HealthChecks checks, MetricRegistry? metrics,
+        KeyedLocks turns)
     {
         if (await HealthHandler.TryHandleAsync(http, checks)) return;
         if (metrics is null || http.Request.Path != "/metrics")
@@ -146,9 +152,15 @@ public sealed class HealthServer : IAsyncDisposable
         }
         else
         {
-            if (options.BeforeMetrics is { } update) await update(http.RequestAborted);
+            string text;
+            // One client at a time, because this takes milliseconds, and pods may ask on all connections at once.
+            using (await turns.EnterAsync("metrics", http.RequestAborted))
+            {
+                if (options.BeforeMetrics is { } update) await update(http.RequestAborted);
+                text = metrics.Render();
+            }
             http.Response.ContentType = MetricRegistry.ContentType;
-            await http.Response.WriteAsync(metrics.Render(), http.RequestAborted);
+            await http.Response.WriteAsync(text, http.RequestAborted);
         }
     }
 

@@ -33,7 +33,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
         builder.Services.AddSingleton(logs);
         builder.Services.AddRoutingCore();
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(o => o.ShutdownTimeout = ShutdownGrace);
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration().ConfigureKestrel(Configure);
+        builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(Configure);
         await using var app = builder.Build();
         app.Use(AuthorizeAsync);
         app.UseRouting();
@@ -79,6 +79,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
                 return;
             }
             http.Response.StatusCode = code;
+            http.Response.Headers.Connection = "close"; // anybody could keep thousands open
             await http.Response.WriteAsync(ReasonPhrases.GetReasonPhrase(code), http.RequestAborted);
             return;
         }
