@@ -35,11 +35,10 @@ public static class WebServer
         builder.Services.AddSingleton(logs);
         builder.Services.AddSingleton(_ => new ConnectionTurns());
         builder.Services.AddSingleton<IHostLifetime, NoLifetime>();
-        builder.WebHost.UseKestrelCore()
-            .UseKestrelHttpsConfiguration()
+        builder.WebHost.UseKestrelForUntrustedClients()
             .ConfigureKestrel(kestrel => Configure(kestrel, options, time, logs.CreateLogger("http")));
         WebApplication app = builder.Build();
-        app.Run(pipeline.InvokeAsync);
+        app.Run(UntrustedClients.TakingTurns(pipeline.InvokeAsync));
         await app.StartAsync(cancellationToken);
         return app;
     }

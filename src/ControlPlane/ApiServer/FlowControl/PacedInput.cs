@@ -5,10 +5,16 @@ using System.IO.Pipelines;
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>The input of an HTTP/2 connection. Each read starts a limited number of requests, and waits for a turn if
-/// <see cref="ConnectionTurns"/> requires one. All other frames, such as bodies and pings, are passed on at once.</summary>
+/// <see cref="ConnectionTurns"/> requires one. All other frames, such as bodies and pings, are passed on at once, 64 in a row.
+/// <para>No request starts while the client does not read. Kestrel refuses malformed requests before <see cref="OpenRequests"/> can count
+/// them, and keeps their headers, up to 256 KiB each, until the refusal has been sent.</para></summary>
 public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeReader
 {
-    private const int RequestsPerRead = 16;
+    /// <summary>So many requests start before other work gets a thread, which may find that the client does not read.</summary>
+    private const int RequestsInARow = 4;
+
+    private const int ComponentRequestsInARow = 16;
+    private const int FramesInARow = 64;
     private const int PrefaceLength = 24;
     private const int FrameHeaderLength = 9;
     private const byte HeadersFrame = 1;
@@ -16,22 +22,38 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
     /// <summary>The length of the unconsumed input that may be passed on. It ends with a frame, which may not have arrived yet.</summary>
     private long _released = PrefaceLength;
     private ReadOnlySequence<byte> _buffer;
-    private bool _holdsRequest;
+    private bool _holdsFrame;
+    private (int Requests, int Frames) _inARow;
+    private volatile Task _blockedWrite = Task.CompletedTask;
 
     /// <summary>Components of the cluster do all their work over one connection, so a turn starts several of their requests.</summary>
     public bool IsOfComponent { get; set; }
 
+    internal bool IsHeld => !_blockedWrite.IsCompleted;
+
+    /// <summary>Starts no requests until this write to the client has ended. Thread-safe.</summary>
+    public void HoldUntil(Task write) => _blockedWrite = write;
+
     public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
     {
-        ReadResult read = await input.ReadAsync(cancellationToken);
+        ValueTask<ReadResult> reading = input.ReadAsync(cancellationToken);
+        if (!reading.IsCompleted)
+            _inARow = default;
+        ReadResult read = await reading;
         _buffer = read.Buffer;
-        Release(turns.AreNeeded ? 0 : RequestsPerRead);
-        if (_holdsRequest && _released == 0 && !read.IsCanceled)
+        (bool needsTurn, int most) = (turns.AreNeeded, IsOfComponent ? ComponentRequestsInARow : RequestsInARow);
+        Release(needsTurn || IsHeld ? 0 : most - _inARow.Requests);
+        if (_holdsFrame && _released == 0 && !read.IsCanceled)
         {
-            await turns.WaitAsync(cancellationToken);
-            Release(IsOfComponent ? RequestsPerRead : 1);
+            if (needsTurn)
+                await turns.WaitAsync(cancellationToken);
+            else
+                await Task.Yield();
+            await _blockedWrite.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _inARow = default;
+            Release(needsTurn && !IsOfComponent ? 1 : most);
         }
-        return read.IsCompleted && !_holdsRequest
+        return read.IsCompleted && !_holdsFrame
             ? read
             : new ReadResult(_buffer.Slice(0, Math.Min(_released, _buffer.Length)), read.IsCanceled, isCompleted: false);
     }
@@ -48,7 +70,7 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
     public override void AdvanceTo(SequencePosition consumed, SequencePosition examined)
     {
         // What follows is the beginning of a frame header. The next read has to wait for its rest.
-        if (!_holdsRequest && _buffer.Slice(0, examined).Length >= _released)
+        if (!_holdsFrame && _buffer.Slice(0, examined).Length >= _released)
             examined = _buffer.End;
         _released -= _buffer.Slice(0, consumed).Length;
         input.AdvanceTo(consumed, examined);
@@ -58,19 +80,19 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
 
     public override void Complete(Exception? exception = null) => input.Complete(exception);
 
-    /// <summary>Releases frames until one would start more than this many requests.</summary>
+    /// <summary>Releases frames until one would start more than this many requests, or there have been too many in a row.</summary>
     private void Release(int requests)
     {
         Span<byte> header = stackalloc byte[4]; // three bytes of length, and the type
-        _holdsRequest = false;
+        _holdsFrame = false;
         while (_buffer.Length - _released >= FrameHeaderLength)
         {
             _buffer.Slice(_released, header.Length).CopyTo(header);
-            if (header[3] == HeadersFrame && requests-- == 0)
-            {
-                _holdsRequest = true;
+            int starts = header[3] == HeadersFrame ? 1 : 0;
+            _holdsFrame = (starts > 0 && requests-- <= 0) || _inARow.Frames == FramesInARow;
+            if (_holdsFrame)
                 return;
-            }
+            _inARow = (_inARow.Requests + starts, _inARow.Frames + 1);
             _released += FrameHeaderLength + (BinaryPrimitives.ReadUInt32BigEndian(header) >> 8);
         }
     }

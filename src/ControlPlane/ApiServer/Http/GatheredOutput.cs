@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http;
@@ -46,7 +47,7 @@ public sealed class GatheredOutput(TimeProvider time)
     {
         try
         {
-            await buffer.CopyToAsync(tls, CancellationToken.None);
+            await CopyAsync(buffer, tls, connection.Features.Get<PacedInput>());
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
         {
@@ -55,6 +56,23 @@ public sealed class GatheredOutput(TimeProvider time)
         finally
         {
             await buffer.CompleteAsync();
+        }
+    }
+
+    private static async Task CopyAsync(PipeReader buffer, Stream tls, PacedInput? input)
+    {
+        for (ReadResult read = default; !read.IsCompleted; buffer.AdvanceTo(read.Buffer.End))
+        {
+            read = await buffer.ReadAsync();
+            foreach (ReadOnlyMemory<byte> segment in read.Buffer)
+            {
+                if (segment.IsEmpty)
+                    continue;
+                Task write = tls.WriteAsync(segment).AsTask();
+                if (!write.IsCompleted)
+                    input?.HoldUntil(write);
+                await write;
+            }
         }
     }
 }

@@ -15,7 +15,8 @@ public sealed class PacedInputTests
     [Theory]
     [InlineData(true, false, 1)]
     [InlineData(true, true, 16)]
-    [InlineData(false, false, 16)]
+    [InlineData(false, true, 16)]
+    [InlineData(false, false, 4)]
     public async Task A_read_starts_few_requests_and_includes_their_other_frames(bool isCongested, bool isComponent, int requests)
     {
         var input = new PacedInput(_socket.Reader, new ConnectionTurns(() => isCongested)) { IsOfComponent = isComponent };
@@ -45,6 +46,16 @@ public sealed class PacedInputTests
 
         await copying;
         Assert.Equal(sent, received.ToArray());
+    }
+
+    [Fact]
+    public async Task A_flood_of_pings_is_read_in_pieces()
+    {
+        var input = new PacedInput(_socket.Reader, new ConnectionTurns(() => false));
+        await _socket.Writer.WriteAsync((byte[])[.. Preface, .. Enumerable.Repeat(Ping, 1000).SelectMany(f => f)]);
+
+        Assert.Equal(Preface.Length + (64 * Ping.Length), (await ReadAsync(input)).Length);
+        Assert.Equal(64 * Ping.Length, (await ReadAsync(input)).Length);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.Machinery.Api;
 
@@ -56,6 +57,27 @@ public sealed class GatheredOutputTests
 
         Assert.NotNull(_connection.Reason);
         _tls.Released.SetResult();
+        await serving;
+    }
+
+    [Fact]
+    public async Task NoRequestStartsWhileTheClientDoesNotRead()
+    {
+        var socket = new Pipe();
+        await socket.Writer.WriteAsync("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8.ToArray());
+        var input = new PacedInput(socket.Reader, new ConnectionTurns(() => false));
+        input.AdvanceTo((await input.ReadAsync()).Buffer.End);
+        _connection.Features.Set(input);
+        Task serving = new GatheredOutput(_time).ServeAsync(_connection, c => c.Transport.Output.WriteAsync(new byte[1]).AsTask(), _tls);
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (!input.IsHeld) await Task.Delay(1, patience.Token);
+        await socket.Writer.WriteAsync(new byte[] { 0, 0, 0, 1, 5, 0, 0, 0, 1 });
+
+        ValueTask<ReadResult> request = input.ReadAsync();
+
+        Assert.False(request.IsCompleted);
+        _tls.Released.SetResult();
+        Assert.Equal(9, (await request).Buffer.Length);
         await serving;
     }
 

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -17,6 +18,8 @@ public sealed class ApiPipeline
 {
     /// <summary>Only for audit events. A write may have been applied nevertheless.</summary>
     private static readonly StatusException Disconnected = ApiErrors.Timeout("the client disconnected before the response");
+
+    private readonly OpenRequests _open = new(ApiLimits.UserOpenBytes);
 
     public required IAuthenticator Authenticator { get; init; }
 
@@ -59,6 +62,7 @@ public sealed class ApiPipeline
         }
         catch (Exception e)
         {
+            Count(http, trace, UserInfo.Anonymous);
             await AnswerAsync(http, error = ToStatus(http, trace, e));
         }
         finally
@@ -88,13 +92,16 @@ public sealed class ApiPipeline
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {
-        if (IsOpen(http.Request.Path) && await Paths.TryOpenAsync(http))
+        if (IsOpen(http.Request.Path) && PathRequests.IsOpen(http.Request))
         {
+            Count(http, trace, UserInfo.Anonymous);
+            await Paths.TryOpenAsync(http);
             if (Auditor is not null)
                 await Auditor.BeginAsync(http, trace, UserInfo.Anonymous, isAnswered: true);
             return;
         }
         UserInfo user = await IdentifyAsync(http, trace);
+        Count(http, trace, user);
         trace.User = user.Name;
         if (http.Features.Get<PacedInput>() is { IsOfComponent: false } connection)
             connection.IsOfComponent = RequestShares.IsComponent(user);
@@ -102,6 +109,14 @@ public sealed class ApiPipeline
             await Resources.HandleAsync(http, info, user, trace);
         else if (!await Paths.TryOpenAsync(http))
             await Paths.HandleAsync(http, user);
+    }
+
+    /// <summary>Counts a request once, before anything is written to its response.</summary>
+    private void Count(HttpContext http, RequestTrace trace, UserInfo user)
+    {
+        if (!trace.IsCounted && !user.InGroup(UserInfo.Masters))
+            _open.Add(http, RequestShares.KeyOf(user));
+        trace.IsCounted = true;
     }
 
     private async ValueTask<UserInfo> IdentifyAsync(HttpContext http, RequestTrace trace)

@@ -21,6 +21,9 @@ public sealed class PathRequests(
     HealthChecks health, VersionHandler version, IReadOnlyList<IPathHandler> handlers, IAuthorizer authorizer, FlowGate flows)
 {
     /// <summary>Health and version, which need neither credentials nor a store.</summary>
+    public static bool IsOpen(HttpRequest request) => HealthHandler.Handles(request) || VersionHandler.Handles(request);
+
+    /// <returns>False unless the request is for an open path.</returns>
     public async ValueTask<bool> TryOpenAsync(HttpContext http) =>
         await HealthHandler.TryHandleAsync(http, health) || await version.TryHandleAsync(http);
 

@@ -28,9 +28,11 @@ public sealed class VersionHandler : IPathHandler
         ["platform"] = $"linux/{(RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? "arm64" : "amd64")}",
     });
 
+    public static bool Handles(HttpRequest request) => request.Path == "/version" || request.Path == "/version/";
+
     public async ValueTask<bool> TryHandleAsync(HttpContext http)
     {
-        if (http.Request.Path != "/version" && http.Request.Path != "/version/")
+        if (!Handles(http.Request))
             return false;
         await BodyWriter.WriteAsync(http, StatusCodes.Status200OK, new ResponseFormat(false, ObjectForm.Full, true), _body);
         return true;

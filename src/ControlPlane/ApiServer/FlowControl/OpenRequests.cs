@@ -1,0 +1,104 @@
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Limits the memory of HTTP/2 requests until their responses have been written, which a client can delay by not reading.
+/// Header compression lets it fill 128 KiB with 20 bytes, 250 times in each connection. Even a refusal keeps that memory, so the connection
+/// of the client's oldest request is closed instead. Thread-safe.</summary>
+/// <param name="mostBytes">For the requests of one client.</param>
+public sealed class OpenRequests(long mostBytes)
+{
+    /// <summary>What a request takes without its headers.</summary>
+    internal const int RequestBytes = 8 * 1024;
+
+    private const int UsualHeaderLength = 2 * 1024;
+
+    /// <summary>Kestrel keeps these, although it does not list them.</summary>
+    private static readonly string[] PseudoHeaders = [":authority", ":method", ":path", ":protocol", ":scheme"];
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Client> _clients = new(StringComparer.Ordinal);
+
+    private sealed class Client(string key)
+    {
+        public string Key => key;
+
+        public LinkedList<(IConnectionLifetimeFeature Connection, long Bytes)> Requests { get; } = [];
+
+        public long Bytes { get; set; }
+    }
+
+    /// <summary>Counts the request until it is complete. An HTTP/1.1 connection has one request at a time anyway.</summary>
+    /// <param name="key">Identifies the client.</param>
+    public void Add(HttpContext http, string key)
+    {
+        if (http.Features.Get<PacedInput>() is null)
+            return;
+        long length = HeaderLength(http);
+        var request = new LinkedListNode<(IConnectionLifetimeFeature, long)>(
+            (http.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), RequestBytes + (sizeof(char) * length)));
+        Client client = Enter(key, request, out List<IConnectionLifetimeFeature>? closing);
+        http.Response.OnCompleted(() =>
+        {
+            lock (_gate)
+                Remove(client, request);
+            if (length > UsualHeaderLength)
+                DropHeaders(http);
+            return Task.CompletedTask;
+        });
+        closing?.ForEach(connection => connection.Abort());
+    }
+
+    private Client Enter(string key, LinkedListNode<(IConnectionLifetimeFeature, long Bytes)> request,
+        out List<IConnectionLifetimeFeature>? closing)
+    {
+        closing = null;
+        lock (_gate)
+        {
+            if (!_clients.TryGetValue(key, out Client? client))
+                _clients[key] = client = new Client(key);
+            client.Requests.AddLast(request);
+            client.Bytes += request.Value.Bytes;
+            while (client.Bytes > mostBytes && client.Requests.First is { } oldest)
+            {
+                (closing ??= []).Add(oldest.Value.Connection);
+                Remove(client, oldest);
+            }
+            return client;
+        }
+    }
+
+    private void Remove(Client client, LinkedListNode<(IConnectionLifetimeFeature, long Bytes)> request)
+    {
+        if (request.List is null)
+            return;
+        client.Requests.Remove(request);
+        client.Bytes -= request.Value.Bytes;
+        if (client.Requests.Count == 0)
+            _clients.Remove(client.Key);
+    }
+
+    /// <summary>Kestrel keeps a complete request until the client has read the last 4 KiB of the response, and then for reuse.</summary>
+    private static void DropHeaders(HttpContext http)
+    {
+        IHttpRequestFeature request = http.Features.GetRequiredFeature<IHttpRequestFeature>();
+        request.Method = request.RawTarget = request.Path = request.QueryString = "";
+        http.Features.Set<IQueryFeature>(null);
+        // Clear() would keep the values, in case the next request has the same.
+        foreach (string name in request.Headers.Keys.Concat(PseudoHeaders).Except(["Content-Length"]).ToList())
+            request.Headers[name] = "-";
+        request.Headers.Clear();
+    }
+
+    /// <summary>The target is kept three times: as it was sent, as path and query, and parsed.</summary>
+    private static long HeaderLength(HttpContext http)
+    {
+        long length = http.Request.Method.Length + (3 * http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Length);
+        foreach (var (name, values) in http.Request.Headers)
+            foreach (string? value in values)
+                length += name.Length + (value?.Length ?? 0);
+        return length;
+    }
+}
