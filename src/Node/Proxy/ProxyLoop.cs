@@ -134,8 +134,8 @@ public sealed class ProxyLoop
         var before = rules.Written;
         var changed = await rules.ApplyAsync(ports, AnsweredAddresses.Of(ports, _loadBalancers), _healthChecks.Port, set =>
         {
-            PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
             if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
+            PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);
         }, cancellationToken);
         _flows.Add(ConntrackPlan.Between(before, rules.Written, family));
         if (rules.IsBehind) _queue.Add(Rules);
@@ -149,6 +149,7 @@ public sealed class ProxyLoop
         return (published?.Endpoints ?? []).SelectMany(e => e.Addresses)
             .SelectMany(a => (published?.Ports ?? []).Select(p => (Address: a, Port: p.Port ?? 0)))
             .Append((Address: _server.Host, _server.Port))
+            .Concat(_options.ApiServers.Select(IPEndPoint.Parse).Select(s => (Address: s.Address.ToString(), s.Port)))
             .Where(s => s.Port > 0 && IpFamily.V4.Normalize(s.Address) is not null)
             .Distinct().Order()
             .Select(s => new IPEndPoint(IPAddress.Parse(s.Address), s.Port));

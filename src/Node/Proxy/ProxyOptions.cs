@@ -34,6 +34,9 @@ public sealed record ProxyOptions
     [Flag("metrics-clients", "The only IP addresses that may read metrics; empty allows all. Pods can reach every address of a node.")]
     public IReadOnlyList<string> MetricsClients { get; init; } = [];
 
+    [Flag("api-servers", "The IP:port of each API server behind the load balancer. The connections of pods to them are limited, too.")]
+    public IReadOnlyList<string> ApiServers { get; init; } = [];
+
     /// <summary>
     /// A write costs its changed chains only, some 20 ms; a pod that ends is given traffic for up to this long after it left its Service.
     /// </summary>
@@ -71,6 +74,11 @@ public sealed record ProxyOptions
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";
         if (MetricsClients.FirstOrDefault(c => !IPAddress.TryParse(c, out _)) is { } client)
             return $"--metrics-clients: \"{client}\" is not a valid IP address";
+        if (ApiServers.FirstOrDefault(s => !IPEndPoint.TryParse(s, out var at) || at.Port == 0 || IpFamily.Of(at.Address) != IpFamily.V4)
+            is { } server)
+        {
+            return $"--api-servers: \"{server}\" is not a valid IPv4 address with a port";
+        }
         foreach (var address in (string[])[HealthzBindAddress, MetricsBindAddress])
         {
             if (address.Length > 0 && !IPEndPoint.TryParse(address, out _)) return $"\"{address}\" is not a valid IP:port";

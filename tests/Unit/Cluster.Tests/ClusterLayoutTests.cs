@@ -68,6 +68,15 @@ public sealed class ClusterLayoutTests
     }
 
     [Fact]
+    public void Proxies_limit_the_connections_to_the_own_port_of_each_API_server()
+    {
+        var limited = ProxyProcess.Of(1, new ClusterSpec(), Paths).Arguments
+            .Single(a => a.StartsWith("--api-servers=", StringComparison.Ordinal)).Split('=', ',');
+        Assert.All(Plan(new ClusterSpec { ApiServers = ClusterSpec.MaxReplicas }).Where(p => p.Kind == ProcessKind.ApiServer),
+            server => Assert.Contains(new Uri(server.Address).Authority, limited));
+    }
+
+    [Fact]
     public void Nodes_have_different_IDs_for_user_namespaces()
     {
         var ranges = new[] { 1, 2, ClusterNetwork.ControlPlaneNode(1) }.Select(n => KubeletProcess.Of(n, new ClusterSpec(), Paths).Arguments
@@ -102,5 +111,6 @@ public sealed class ClusterLayoutTests
         var config = LoadBalancerProcess.Config(new ClusterSpec());
         Assert.Contains("timeout client-fin 10s", config, StringComparison.Ordinal);
         Assert.Contains("acl greedy sc0_conn_cur gt 1000", config, StringComparison.Ordinal);
+        Assert.Contains("track-sc0 src table pods if { src_port lt 32768 }", config, StringComparison.Ordinal);
     }
 }

@@ -146,8 +146,8 @@ public sealed class RealKernelTests : IAsyncLifetime
         ];
         var rules = Rules(services, Slice("plain", endpoints), Slice("udp", "UDP", endpoints), Slice("sticky", endpoints),
             Slice("local", endpoints), Slice("lb", endpoints));
-        PodNetworkRules.AddTo(rules, ["10.244.1.0/24"], ClusterCidr);
         PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
+        PodNetworkRules.AddTo(rules, ["10.244.1.0/24"], ClusterCidr);
         return rules;
     }
 }

@@ -18,6 +18,14 @@ public sealed class RoutePlanTests
             Assert.Single(rules.Filter["MK-POD-LIMIT"]!));
     }
 
+    [Fact]
+    public void PodsReachAnApiServerFromOtherPortsThanTheirNode()
+    {
+        var rules = new RuleSet(IpFamily.V4);
+        PodNetworkRules.AddLimits(rules, ["10.244.1.0/24"], [IPEndPoint.Parse("192.0.2.10:6443")]);
+        Assert.Matches("-d 192.0.2.10/32 .* --dport 6443 .*-j MASQUERADE --to-ports 1024-32767 ", Assert.Single(rules.Nat["MK-POD-MASQ"]!));
+    }
+
     private static Machinery.Api.Types.Core.Node Node(string name, string? cidr, string? ip) => new()
     {
         Metadata = new ObjectMeta { Name = name },

@@ -38,6 +38,7 @@ public static class LoadBalancerProcess
               timeout server-fin 10s
               timeout check 5s
               option clitcpka
+              clitcpka-idle 20s
               option srvtcpka
               option redispatch 1
               retries 3
@@ -46,10 +47,15 @@ public static class LoadBalancerProcess
               bind {spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}
               bind 127.0.0.1:{ClusterNetwork.LoadBalancerPort}
               stick-table type ip size 100k expire 1m store conn_cur
+              # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
+              tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
               tcp-request connection track-sc0 src
               acl greedy sc0_conn_cur gt 1000
               tcp-request connection reject if greedy
               default_backend apiservers
+
+            backend pods
+              stick-table type ip size 100k expire 1m store conn_cur
 
             backend apiservers
               balance leastconn

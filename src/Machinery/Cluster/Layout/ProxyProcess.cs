@@ -10,6 +10,8 @@ public static class ProxyProcess
         var node = ClusterNetwork.NodeName(n);
         var name = $"proxy-{node}";
         var address = $"{spec.Network.NodeIp(n)}:10256";
+        // Including those that can be added later, without a restart of the proxy.
+        var servers = Enumerable.Range(1, ClusterSpec.MaxReplicas).Select(new ControlPlaneAddresses(spec).ApiServer);
         return new ProcessSpec
         {
             Name = name,
@@ -28,6 +30,7 @@ public static class ProxyProcess
                 $"--cluster-cidr={spec.PodCidrs}",
                 $"--proxy-mode={spec.ProxyMode}",
                 $"--load-balancer-cidrs={spec.Network.LoadBalancerCidr}",
+                $"--api-servers={string.Join(',', servers.Select(s => $"{s.Host}:{s.Port}"))}",
                 $"--healthz-bind-address={address}",
                 $"--metrics-bind-address={spec.Network.NodeIp(n)}:10249",
                 $"--metrics-clients={spec.Network.ControlPlane}",

@@ -14,6 +14,9 @@ public static class PodNetworkRules
     /// <summary>Each pod is always allowed this many, so that one pod cannot lock out the others.</summary>
     private const int OwnApiConnections = 4;
 
+    /// <summary>Below the ports that Linux gives to the node's own connections.</summary>
+    private const string ApiSourcePorts = "1024-32767";
+
     /// <summary>Adds the chain for this node's pod CIDRs; without one yet, the chain is empty.</summary>
     public static void AddTo(RuleSet rules, IReadOnlyList<string> podCidrs, string clusterCidr)
     {
@@ -32,7 +35,9 @@ public static class PodNetworkRules
     }
 
     /// <summary>Limits the connections that the pods of this node have to API servers. They come from the node's address there: pods could
-    /// use up what a load balancer allows one address, and the kubelet could no longer connect.</summary>
+    /// use up what a load balancer allows one address, and the kubelet could no longer connect. A pod can get past the limit with
+    /// resets that only the node sees, so its connections also get source ports by which the load balancer counts them separately. To be
+    /// called before <see cref="AddTo"/>.</summary>
     /// <param name="servers">The addresses of the API servers and their load balancer.</param>
     public static void AddLimits(RuleSet rules, IReadOnlyList<string> podCidrs, IEnumerable<IPEndPoint> servers)
     {
@@ -40,12 +45,11 @@ public static class PodNetworkRules
         rules.Filter.Declare(LimitChain);
         foreach (var (server, cidr) in servers.SelectMany(s => podCidrs.Select(c => (s, c))))
         {
-            rules.Filter.Add(LimitChain, new Rule
+            var connection = new Rule { Source = cidr, Destination = server.Address.ToString(), Protocol = "tcp", Comment = Comment };
+            rules.Nat.Add(Chain,
+                connection with { DestinationPort = server.Port, Target = $"MASQUERADE --to-ports {ApiSourcePorts} --random-fully" });
+            rules.Filter.Add(LimitChain, connection with
             {
-                Source = cidr,
-                Destination = server.Address.ToString(),
-                Protocol = "tcp",
-                Comment = Comment,
                 Match = $"-m tcp --dport {server.Port} "
                     + $"-m connlimit --connlimit-above {OwnApiConnections} --connlimit-mask 32 --connlimit-saddr "
                     + $"-m connlimit --connlimit-above {ApiConnections} --connlimit-mask 0 --connlimit-saddr",
