@@ -219,7 +219,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
         CancellationToken cancellationToken) =>
-            Do($"pull {image}", () =>
+            image == "hangs.example/web:latest" ? new TaskCompletionSource<string>().Task : Do($"pull {image}", () =>
             {
                 if (PullError is { } error) throw new RuntimeException("NotFound", error);
                 Images.Add(image);

@@ -219,6 +219,16 @@ public sealed class HostilePodTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_registry_that_hangs_does_not_hold_up_the_pulls_of_another_namespace()
+    {
+        Task Pull(string ns, string image) => _world.Images.EnsureAsync(
+            new Pod { Metadata = new ObjectMeta { Namespace = ns, Uid = ns } }, new Container { Image = image }, new(), default);
+
+        for (var i = 0; i < 20; i++) Assert.False(Pull("a", "hangs.example/web").IsCompleted);
+        Assert.True(Pull("b", "web").IsCompletedSuccessfully);
+    }
+
+    [Fact]
     public async Task A_pull_secret_is_read_once_however_often_it_is_named()
     {
         var pod = new Pod

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
@@ -21,6 +22,8 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 }
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
+/// <param name="maxParallelPulls">For one namespace. The node has three times as many, so that a tenant whose registry hangs does not
+/// hold up the others.</param>
 public sealed class ImagePuller(
     IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int maxParallelPulls,
     ImageAccess access)
@@ -29,7 +32,8 @@ public sealed class ImagePuller(
     private sealed record Failure(DateTimeOffset At, string Message);
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly SemaphoreSlim _slots = new(maxParallelPulls);
+    private readonly KeyedLocks _ofNamespace = new(maxParallelPulls);
+    private readonly SemaphoreSlim _slots = new(3 * maxParallelPulls);
 
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
@@ -88,6 +92,7 @@ public sealed class ImagePuller(
         }
         events.Event(pod, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
+        using var share = await _ofNamespace.EnterAsync(pod.Namespace, cancellationToken);
         await _slots.WaitAsync(cancellationToken);
         try
         {
