@@ -33,9 +33,10 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
             var receiving = _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
             var wasWaiting = receiving.IsCompleted;
             var length = await receiving;
-            var address = ((IPEndPoint)AnyClient.Create(client)).Address;
-            if (busiest.ShouldDrop(address, wasWaiting)) continue;
-            var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, address, cancellationToken);
+            var from = (IPEndPoint)AnyClient.Create(client);
+            // Nothing can be sent to port 0, and each attempt would be logged.
+            if (busiest.ShouldDrop(from.Address, wasWaiting) || from.Port == 0) continue;
+            var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken);
             if (answer.IsCompleted) await answer;
             else client = new SocketAddress(AddressFamily.InterNetwork);
         }
