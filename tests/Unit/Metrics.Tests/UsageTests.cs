@@ -22,6 +22,10 @@ public sealed class UsageTests
     public void A_restarted_container_has_no_use_until_the_next_sample() =>
         Assert.Empty(new Usage(Sample(0, ("web", "app", 10)), Sample(10, ("web", "app", 1))).OfPods());
 
+    [Fact]
+    public void A_name_that_no_container_can_have_is_skipped() => Assert.Equal(63, Assert.Single(
+        Sample(0, (new string('p', 253), new string('c', 63), 1), ("web", new string('c', 2000), 1)).Containers).Key.Container.Length);
+
     [Theory]
     [InlineData("")]
     [InlineData("node_cpu_usage_seconds_total 1\n")]

@@ -6,6 +6,9 @@ namespace MiniKube.Addons.Metrics.Scraping;
 /// skipped.</summary>
 internal static class MetricsText
 {
+    /// <summary>Enough for the longest names. A node must not make up names of megabytes, which every response would repeat.</summary>
+    private const int MaxLineLength = 1024;
+
     private const string NodeCpu = "node_cpu_usage_seconds_total";
     private const string NodeMemory = "node_memory_working_set_bytes";
     private const string ContainerCpu = "container_cpu_usage_seconds_total";
@@ -19,7 +22,8 @@ internal static class MetricsText
         Dictionary<ContainerKey, (double Value, DateTimeOffset Time)> cpu = [], memory = [];
         foreach (var line in text.AsSpan().EnumerateLines())
         {
-            if (line.Length == 0 || line[0] == '#' || ReadLine(line, now) is not (var name, var labels, var value, var time)) continue;
+            if (line.Length is 0 or > MaxLineLength || line[0] == '#') continue;
+            if (ReadLine(line, now) is not (var name, var labels, var value, var time)) continue;
             switch (name)
             {
                 case NodeCpu: nodeCpu = (value, time); break;
