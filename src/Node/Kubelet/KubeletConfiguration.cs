@@ -5,7 +5,7 @@ using YamlDotNet.RepresentationModel;
 namespace MiniKube.Node.Kubelet;
 
 /// <summary>A KubeletConfiguration file. Each field is honoured, or refused by name.</summary>
-public sealed class KubeletConfiguration
+public sealed partial class KubeletConfiguration
 {
     /// <summary>Fields for which this kubelet supports only one value.</summary>
     private static readonly Dictionary<string, string> Fixed = new(StringComparer.Ordinal)

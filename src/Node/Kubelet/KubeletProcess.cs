@@ -227,7 +227,9 @@ public sealed class KubeletProcess : IAsyncDisposable
         var endpoints = new KubeletEndpoints(
             _pods, _parts.Health, _parts.Metrics, new ContainerLogs(lookup, _parts.Runtime, new LogReader(_parts.Time), _parts.Time),
             new Sessions(lookup, _parts.Runtime, _parts.Time, _parts.Log), new PortForwarding(lookup),
-            new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName, _parts.Time));
+            new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
+                () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
+            _parts.Settings);
         var tokens = new TokenAccess(_parts.Client, _parts.Settings.NodeName, _parts.Time);
         return new KubeletServer(_parts.Settings, endpoints, certificates.Serving, tokens, _parts.Logs, _parts.Time);
     }

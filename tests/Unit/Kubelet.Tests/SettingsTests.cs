@@ -8,6 +8,22 @@ namespace MiniKube.Kubelet.Tests;
 public sealed class SettingsTests
 {
     [Fact]
+    public void The_settings_are_shown_as_a_configuration_that_gives_the_same_settings()
+    {
+        var flags = new KubeletOptions { Kubeconfig = "k" };
+        var settings = KubeletSettings.From(
+            flags with { MaxPods = 20, ClusterDns = ["10.96.0.10"], ClientCaFile = "ca.crt", EvictionHard = ["nodefs.available<7.5%"] }, "node");
+        var shown = KubeletConfiguration.Of(settings);
+        Assert.Equal(20, (int)shown["maxPods"]!);
+        Assert.False((bool)shown["authentication"]!["anonymous"]!["enabled"]!);
+
+        var again = KubeletSettings.From(new KubeletConfiguration(shown.ToJsonString()).Complete(flags), "node");
+        Assert.Equal(settings.ClusterDns, again.ClusterDns);
+        Assert.Equal(settings,
+            again with { ClusterDns = settings.ClusterDns, Labels = settings.Labels, Taints = settings.Taints, Capacity = settings.Capacity });
+    }
+
+    [Fact]
     public void Flags_win_over_the_file_and_the_file_over_defaults()
     {
         var file = Path.GetTempFileName();

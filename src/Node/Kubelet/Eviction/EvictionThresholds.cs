@@ -8,6 +8,9 @@ public readonly record struct Threshold(long? Units, double? Share)
 {
     public bool IsUnder(long available, long total) =>
         Units is { } units ? available < units : Share is { } share && available < share * total;
+
+    /// <summary>As in a flag; null if it is off.</summary>
+    public string? Text => Units?.ToString(CultureInfo.InvariantCulture) ?? Share?.ToString("0.##%", CultureInfo.InvariantCulture);
 }
 
 /// <summary>Below which of these the node is under pressure.</summary>

@@ -93,6 +93,12 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
             Enumerable.Repeat(tasks, 1).SelectMany(ProcessFiles).SelectMany(Lines));
     }
 
+    /// <summary>The CPU time that was used in a cgroup and below it.</summary>
+    public double CpuSeconds(string path) => Unified
+        ? Number(Lines(mountPoint + path + "/cpu.stat").FirstOrDefault(l => l.StartsWith("usage_usec ", StringComparison.Ordinal))
+            ?.Split(' ')[1]) / 1e6
+        : Number(Lines(Controller("cpuacct", "cpu,cpuacct") + path + "/cpuacct.usage").FirstOrDefault()) / 1e9;
+
     private static long Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     private static string[] ProcessFiles(string cgroup)

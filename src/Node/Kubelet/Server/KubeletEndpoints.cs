@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
@@ -11,7 +13,7 @@ namespace MiniKube.Node.Kubelet.Server;
 /// <summary>The paths of the kubelet's port.</summary>
 public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
-    StatsSummary stats)
+    StatsSummary stats, KubeletSettings settings)
 {
     public void Map(IEndpointRouteBuilder app)
     {
@@ -36,7 +38,8 @@ public sealed class KubeletEndpoints(
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
         app.MapGet("/metrics/cadvisor", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
-        app.MapGet("/configz", http => WriteJsonAsync(http, "{\"kubeletconfig\":{}}"u8.ToArray()));
+        app.MapGet("/configz", http => WriteJsonAsync(http,
+            Encoding.UTF8.GetBytes(new JsonObject { ["kubeletconfig"] = KubeletConfiguration.Of(settings) }.ToJsonString())));
     }
 
     private async Task HealthAsync(HttpContext http) => await HealthHandler.TryHandleAsync(http, health);

@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
-using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Use of CPU and memory by the node, its pods and containers, as the runtime measures it.</summary>
-public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, string nodeName, TimeProvider time)
+public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, string nodeName, Func<NodeUsage> readNode, TimeProvider time)
 {
     /// <summary>The document of <c>/stats/summary</c>.</summary>
     public async Task<byte[]> SummaryAsync(CancellationToken cancellationToken)
@@ -27,16 +26,16 @@ public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, str
                 ["memory"] = Memory(stats.Sum(s => WorkingSet(s))),
             });
         }
-        var info = NodeRoomReader.MemoryInfo();
+        var usage = readNode();
         var node = new JsonObject
         {
             ["nodeName"] = nodeName,
-            ["cpu"] = Cpu(byPod.Values.SelectMany(s => s).Sum(Nanoseconds)),
+            ["cpu"] = Cpu((long)(usage.CpuSeconds * 1e9)),
             ["memory"] = new JsonObject
             {
                 ["time"] = Now(),
-                ["availableBytes"] = info.GetValueOrDefault("MemAvailable"),
-                ["workingSetBytes"] = info.GetValueOrDefault("MemTotal") - info.GetValueOrDefault("MemAvailable"),
+                ["availableBytes"] = usage.AvailableBytes,
+                ["workingSetBytes"] = usage.WorkingSetBytes,
             },
         };
         return Encoding.UTF8.GetBytes(new JsonObject { ["node"] = node, ["pods"] = list }.ToJsonString());
@@ -53,11 +52,11 @@ public sealed class StatsSummary(PodManager pods, IContainerRuntime runtime, str
             Measured(s.Cpu?.Timestamp));
         Metric("container_memory_working_set_bytes", "gauge", "Current working set of the container in bytes");
         foreach (var s in containers) Sample("container_memory_working_set_bytes", Labels(s), WorkingSet(s), Measured(s.Memory?.Timestamp));
-        var memory = NodeRoomReader.MemoryInfo();
+        var usage = readNode();
         Metric("node_cpu_usage_seconds_total", "counter", "Cumulative cpu time consumed by the node in core-seconds");
-        Sample("node_cpu_usage_seconds_total", "", MachineCpu.Seconds(await File.ReadAllTextAsync("/proc/stat", cancellationToken)), now);
+        Sample("node_cpu_usage_seconds_total", "", usage.CpuSeconds, now);
         Metric("node_memory_working_set_bytes", "gauge", "Current working set of the node in bytes");
-        Sample("node_memory_working_set_bytes", "", memory.GetValueOrDefault("MemTotal") - memory.GetValueOrDefault("MemAvailable"), now);
+        Sample("node_memory_working_set_bytes", "", usage.WorkingSetBytes, now);
         Metric("resource_scrape_error", "gauge", "1 if there was an error while getting container metrics, 0 otherwise");
         return text.Append("resource_scrape_error 0\n").ToString();
 
