@@ -33,7 +33,7 @@ public sealed class CrictlCommand(TimeProvider time)
             Bind(new Command("inspect", "Show the status of a container") { crictl._id }, crictl.InspectAsync),
             Bind(new Command("stop", "Stop a running container") { crictl._id }, crictl.StopAsync),
         };
-        command.Hidden = true;
+        command.Hidden = !SshCommand.IsOnNode;
         return command;
     }
 

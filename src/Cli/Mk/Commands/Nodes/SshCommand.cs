@@ -12,6 +12,9 @@ public static class SshCommand
     /// <summary>The environment variable that tells the tools their node.</summary>
     public const string NodeVariable = "MK_NODE";
 
+    /// <summary>The tools are hidden elsewhere. A hidden command prints no help.</summary>
+    public static bool IsOnNode => Environment.GetEnvironmentVariable(NodeVariable) is not null;
+
     /// <summary>Runs in new namespaces for mounts and the host name, so the machine's <c>/etc</c> is not changed.</summary>
     private const string Enter = $$"""
         mount -t overlay overlay -o "lowerdir=$0/etc:/etc" /etc && echo "${{NodeVariable}}" >/proc/sys/kernel/hostname || exit

@@ -21,7 +21,8 @@ public static class SystemdCommands
 
     public static Command Systemctl(TimeProvider time)
     {
-        var command = new Command("systemctl", $"Control the units of a node: {string.Join(", ", Units.Keys)}") { Hidden = true };
+        var command = new Command("systemctl", $"Control the units of a node: {string.Join(", ", Units.Keys)}");
+        command.Hidden = !SshCommand.IsOnNode;
         Add("status", "Show whether a unit runs, and the end of its log", async (unit, process, _) =>
         {
             await Console.Out.WriteLineAsync(Status(unit, process, time.GetUtcNow()));
@@ -58,7 +59,7 @@ public static class SystemdCommands
         var end = new Option<bool>("--pager-end", "-e") { Description = "show the last 1000 lines" };
         var catalog = new Option<bool>("--catalog", "-x") { Description = "add explanations from the message catalog, which is empty" };
         var command = new Command("journalctl", "Show the log of a unit of a node") { unit, follow, lines, end, catalog, NoPager() };
-        command.Hidden = true;
+        command.Hidden = !SshCommand.IsOnNode;
         command.SetAction((given, cancellationToken) => LogTail.CopyAsync(Find(given.GetValue(unit)!, time).Spec.LogFile,
             given.GetValue(lines) ?? (given.GetValue(follow) ? 10 : given.GetValue(end) ? 1000 : null), given.GetValue(follow),
             Console.Out, time, cancellationToken));
