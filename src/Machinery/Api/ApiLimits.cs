@@ -80,7 +80,7 @@ public static class ApiLimits
     /// nothing.</summary>
     public const int UserRequests = 2 * UserStreams;
 
-    /// <summary>The memory of one user's HTTP/2 requests, with their headers, until their responses have been written. Clients without
+    /// <summary>The memory of one user's HTTP/2 requests, with their headers, until their responses have been sent. Clients without
     /// valid credentials count as one user. Beyond this, connections of the user are closed.</summary>
     public const int UserOpenBytes = 64 * 1024 * 1024;
 

@@ -2,7 +2,6 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Text;
 using MiniKube.Integration.Tests.Parts;
 
 namespace MiniKube.Integration.Tests.ApiServer;
@@ -26,7 +25,7 @@ public sealed class OpenRequestTests
         foreach (SslStream connection in unread) await connection.DisposeAsync();
     }
 
-    /// <summary>Asks for responses of 5 KB, and gives the server no window to send them.</summary>
+    /// <summary>Asks for short responses, and gives the server no window to send them.</summary>
     private static async Task<SslStream> SendAsync(RunningApiServer server)
     {
         var client = new TcpClient();
@@ -34,10 +33,9 @@ public sealed class OpenRequestTests
         var stream = new SslStream(client.GetStream(), leaveInnerStreamOpen: false, (_, _, _, _) => true);
         await stream.AuthenticateAsClientAsync(
             new SslClientAuthenticationOptions { TargetHost = "127.0.0.1", ApplicationProtocols = [SslApplicationProtocol.Http2] });
-        byte[] path = Encoding.ASCII.GetBytes("/livez?verbose&exclude=".PadRight(5000, 'z'));
-        byte[] get = [0x82, 0x87, 4, 0x7f, 0x89, 0x26, .. path, 1, 1, (byte)'x'];
+        byte[] get = [0x82, 0x87, 0x84, 1, 1, (byte)'x'];
         byte[] define = [0x40, 1, (byte)'x', 0x7f, 0xa1, 0x1e, .. Enumerable.Repeat((byte)'y', 4000)];
-        byte[] again = [.. Enumerable.Repeat((byte)0xbe, 13)];
+        byte[] again = [.. Enumerable.Repeat((byte)0xbe, 15)];
         await stream.WriteAsync((byte[])[
             .. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, .. Frame(Settings, 0, 0, [0, 4, 0, 0, 0, 0]),
             .. Enumerable.Range(0, 250).SelectMany(i => Frame(Headers, 5, (2 * i) + 1, [.. get, .. i == 0 ? define : [], .. again]))]);

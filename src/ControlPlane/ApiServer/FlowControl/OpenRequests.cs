@@ -1,10 +1,11 @@
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Limits the memory of HTTP/2 requests until their responses have been written, which a client can delay by not reading.
+/// <summary>Limits the memory of HTTP/2 requests until their responses have been sent, which a client can delay by not reading.
 /// Header compression lets it fill 128 KiB with 20 bytes, 250 times in each connection. Even a refusal keeps that memory, so the connection
 /// of the client's oldest request is closed instead. Thread-safe.</summary>
 /// <param name="mostBytes">For the requests of one client.</param>
@@ -34,21 +35,30 @@ public sealed class OpenRequests(long mostBytes)
     /// <param name="key">Identifies the client.</param>
     public void Add(HttpContext http, string key)
     {
-        if (http.Features.Get<PacedInput>() is null)
+        if (http.Features.Get<PacedInput>() is not { } input)
             return;
         long length = HeaderLength(http);
         var request = new LinkedListNode<(IConnectionLifetimeFeature, long)>(
             (http.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), RequestBytes + (sizeof(char) * length)));
         Client client = Enter(key, request, out List<IConnectionLifetimeFeature>? closing);
+        int pending = 2; // the handler and the stream, which can end in either order
+        input.Streams.WhenEnded(http.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId, End);
         http.Response.OnCompleted(() =>
         {
-            lock (_gate)
-                Remove(client, request);
+            End();
             if (length > UsualHeaderLength)
                 DropHeaders(http);
             return Task.CompletedTask;
         });
         closing?.ForEach(connection => connection.Abort());
+
+        void End()
+        {
+            if (Interlocked.Decrement(ref pending) > 0)
+                return;
+            lock (_gate)
+                Remove(client, request);
+        }
     }
 
     private Client Enter(string key, LinkedListNode<(IConnectionLifetimeFeature, long Bytes)> request,
@@ -80,7 +90,7 @@ public sealed class OpenRequests(long mostBytes)
             _clients.Remove(client.Key);
     }
 
-    /// <summary>Kestrel keeps a complete request until the client has read the last 4 KiB of the response, and then for reuse.</summary>
+    /// <summary>Kestrel keeps a stream for reuse, with its headers, for seconds after it has ended.</summary>
     private static void DropHeaders(HttpContext http)
     {
         IHttpRequestFeature request = http.Features.GetRequiredFeature<IHttpRequestFeature>();

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Buffers.Binary;
 using System.IO.Pipelines;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -16,8 +15,6 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
     private const int ComponentRequestsInARow = 16;
     private const int FramesInARow = 64;
     private const int PrefaceLength = 24;
-    private const int FrameHeaderLength = 9;
-    private const byte HeadersFrame = 1;
 
     /// <summary>The length of the unconsumed input that may be passed on. It ends with a frame, which may not have arrived yet.</summary>
     private long _released = PrefaceLength;
@@ -28,6 +25,8 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
 
     /// <summary>Components of the cluster do all their work over one connection, so a turn starts several of their requests.</summary>
     public bool IsOfComponent { get; set; }
+
+    public OpenStreams Streams { get; } = new();
 
     internal bool IsHeld => !_blockedWrite.IsCompleted;
 
@@ -83,17 +82,18 @@ public sealed class PacedInput(PipeReader input, ConnectionTurns turns) : PipeRe
     /// <summary>Releases frames until one would start more than this many requests, or there have been too many in a row.</summary>
     private void Release(int requests)
     {
-        Span<byte> header = stackalloc byte[4]; // three bytes of length, and the type
+        Span<byte> header = stackalloc byte[OpenStreams.FrameHeaderLength];
         _holdsFrame = false;
-        while (_buffer.Length - _released >= FrameHeaderLength)
+        while (_buffer.Length - _released >= header.Length)
         {
             _buffer.Slice(_released, header.Length).CopyTo(header);
-            int starts = header[3] == HeadersFrame ? 1 : 0;
+            int starts = OpenStreams.StartsRequest(header) ? 1 : 0;
             _holdsFrame = (starts > 0 && requests-- <= 0) || _inARow.Frames == FramesInARow;
             if (_holdsFrame)
                 return;
             _inARow = (_inARow.Requests + starts, _inARow.Frames + 1);
-            _released += FrameHeaderLength + (BinaryPrimitives.ReadUInt32BigEndian(header) >> 8);
+            Streams.Received(header);
+            _released += header.Length + OpenStreams.PayloadLength(header);
         }
     }
 }

@@ -29,13 +29,15 @@ public sealed class GatheredOutput(TimeProvider time)
     {
         var buffer = new Pipe(Options);
         connection.Transport = new DuplexPipe(connection.Transport.Input, buffer.Writer);
-        Task sending = SendAsync(buffer.Reader, tls, connection);
+        PacedInput? input = connection.Features.Get<PacedInput>();
+        Task sending = SendAsync(buffer.Reader, tls, connection, input);
         try
         {
             await next(connection);
         }
         finally
         {
+            input?.Streams.EndAll();
             await buffer.Writer.CompleteAsync();
             await using ITimer deadline = time.CreateTimer(_ => connection.Abort(new("The client does not read its answer.")), null,
                 ApiLimits.AnswerGrace, Timeout.InfiniteTimeSpan);
@@ -43,11 +45,11 @@ public sealed class GatheredOutput(TimeProvider time)
         }
     }
 
-    private static async Task SendAsync(PipeReader buffer, Stream tls, ConnectionContext connection)
+    private static async Task SendAsync(PipeReader buffer, Stream tls, ConnectionContext connection, PacedInput? input)
     {
         try
         {
-            await CopyAsync(buffer, tls, connection.Features.Get<PacedInput>());
+            await CopyAsync(buffer, tls, input);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
         {
@@ -68,6 +70,7 @@ public sealed class GatheredOutput(TimeProvider time)
             {
                 if (segment.IsEmpty)
                     continue;
+                input?.Streams.Sent(segment.Span);
                 Task write = tls.WriteAsync(segment).AsTask();
                 if (!write.IsCompleted)
                     input?.HoldUntil(write);

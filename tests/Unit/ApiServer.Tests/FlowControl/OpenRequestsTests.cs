@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 
 namespace MiniKube.ApiServer.Tests.FlowControl;
@@ -36,17 +37,20 @@ public sealed class OpenRequestsTests
         var request = new Request();
         request.Http.Features.Set<IHttpResponseFeature>(request);
         request.Http.Features.Set<IConnectionLifetimeFeature>(request);
+        request.Http.Features.Set<IHttp2StreamIdFeature>(request);
         request.Http.Features.Set(new PacedInput(PipeReader.Create(Stream.Null), new ConnectionTurns()));
         request.Http.Request.Headers["x"] = new string('y', 16_000);
         _open.Add(request.Http, client);
         return request;
     }
 
-    private sealed class Request : HttpResponseFeature, IConnectionLifetimeFeature
+    private sealed class Request : HttpResponseFeature, IConnectionLifetimeFeature, IHttp2StreamIdFeature
     {
         public DefaultHttpContext Http { get; } = new();
 
         public Func<Task> CompleteAsync { get; private set; } = null!;
+
+        public int StreamId => 1;
 
         public bool IsAborted { get; private set; }
 
