@@ -107,6 +107,7 @@ public sealed class AggregatedServerTests
         await stop.CancelAsync();
         await running;
         Assert.Equal(GroupLimits.Resources, server.Listed.Distinct().Count());
+        Assert.False(server.HadSeveralWaiting);
     }
 
     [Fact]
@@ -133,6 +134,10 @@ public sealed class AggregatedServerTests
     /// <summary>Adds a group of 60 resources with one object each. It answers neither watches nor requests for their owners.</summary>
     private sealed class Silent(InMemoryApi api) : DelegatingHandler(api)
     {
+        private readonly ConcurrentQueue<CancellationToken> _requestsForOwners = new();
+
+        public bool HadSeveralWaiting { get; private set; }
+
         public TaskCompletionSource Asked { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public ConcurrentQueue<string> Listed { get; } = new();
@@ -143,7 +148,13 @@ public sealed class AggregatedServerTests
             if (path == "/apis") return Answer(Groups());
             if (path == ApiServices) return Answer(ApiServiceList);
             if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
-            if (path.EndsWith("/owner", StringComparison.Ordinal)) Asked.TrySetResult();
+            if (path.EndsWith("/owner", StringComparison.Ordinal))
+            {
+                if (_requestsForOwners.Any(earlier => !earlier.IsCancellationRequested)) HadSeveralWaiting = true;
+                _requestsForOwners.Enqueue(cancellationToken);
+                Asked.TrySetResult();
+            }
+
             if (isWatch || path.EndsWith("/owner", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
             Listed.Enqueue(path);
             return Answer(List([$$$"""

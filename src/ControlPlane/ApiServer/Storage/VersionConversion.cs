@@ -39,7 +39,7 @@ public static class VersionConversion
         long size = 0;
         for (int i = 0; i < served.Length; i++)
         {
-            if (IsServed(resource, served[i]) || TakeConverted(ref served[i]))
+            if (IsServed(resource, served[i]) || await TakeConvertedAsync(served, i))
                 continue;
             if (batch.Count > 0 && size + served[i].Json.Length > BatchBytes)
                 await ConvertBatchAsync(resource, converter, served, batch, cancellationToken);
@@ -78,12 +78,12 @@ public static class VersionConversion
     private static bool IsServed(ResourceDescriptor resource, StoredObject obj) =>
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;
 
-    /// <summary>Replaces the object if its conversion is remembered.</summary>
-    private static bool TakeConverted(ref StoredObject obj)
+    /// <summary>Replaces one of the objects if its conversion is remembered.</summary>
+    private static async ValueTask<bool> TakeConvertedAsync(StoredObject[] objects, int i)
     {
-        if (!Converted.TryGetValue(obj, out Task<StoredObject>? known) || !known.IsCompletedSuccessfully)
+        if (!Converted.TryGetValue(objects[i], out Task<StoredObject>? known) || !known.IsCompletedSuccessfully)
             return false;
-        obj = known.Result;
+        objects[i] = await known;
         return true;
     }
 
@@ -94,7 +94,9 @@ public static class VersionConversion
         List<int> batch, CancellationToken cancellationToken)
     {
         using IDisposable turn = await EnterAsync(resource, objects[batch[0]].Namespace, cancellationToken);
-        batch.RemoveAll(i => TakeConverted(ref objects[i]));
+        for (int at = batch.Count - 1; at >= 0; at--)
+            if (await TakeConvertedAsync(objects, batch[at]))
+                batch.RemoveAt(at);
         IReadOnlyList<JsonObject> converted =
             await converter.ConvertAsync([.. batch.Select(i => objects[i].Parse())], resource.GroupVersion, cancellationToken);
         foreach (var (i, document) in batch.Zip(converted))
