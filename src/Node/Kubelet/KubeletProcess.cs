@@ -49,7 +49,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         _checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
         _status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => _checkpoint.Save(pod with { Status = status }));
-        _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time, KubeletParts.MaxParallelPulls,
+        _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time, KubeletParts.PullsPerNamespace,
             new ImageAccess(parts.Paths.ImageAccess));
         _volumes = Volumes();
         _services = Services();

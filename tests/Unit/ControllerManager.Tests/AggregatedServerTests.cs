@@ -118,7 +118,7 @@ public sealed class AggregatedServerTests
         {
             started.SetResult(stop);
             return Task.Delay(Timeout.Infinite, stop);
-        }, new FakeTimeProvider(), NullLogger.Instance);
+        }, _ => "", new FakeTimeProvider(), NullLogger.Instance);
         await workers.AdjustAsync(["kept", "removed"], default);
         workers.QueueOf("removed")!.Add("key");
         var request = await started.Task.WaitAsync(Patience);

@@ -192,6 +192,16 @@ public sealed class PolicyRulesTests
     }
 
     [Fact]
+    public void APolicyThatIsTooLargeDoesNotIsolateOtherPods()
+    {
+        var large = new LabelSelector { MatchExpressions = [new() { Key = "k", Operator = "In", Values = [.. Enumerable.Repeat("v", 1999)] }] };
+        var egress = Policy(new() { Egress = [new() { To = [.. Enumerable.Repeat(new NetworkPolicyPeer { PodSelector = large }, 80)] }] });
+        var rules = Rules([egress, Policy(new() { Ingress = [] })], Web, Pod("unselected", "10.244.1.3"));
+        Assert.All(rules.Mangle.Chains.SelectMany(c => c.Value).Where(r => r.Contains("10.244.1.3", StringComparison.Ordinal)),
+            rule => Assert.EndsWith("RETURN", rule, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void PortsHaveProtocolsRangesAndNames()
     {
         NetworkPolicyPort[] ports = [new() { Port = 80 }, new() { Port = 8000, EndPort = 9000, Protocol = "UDP" }, new() { Port = "http" },

@@ -105,7 +105,8 @@ public sealed partial class SchedulingQueue : IDisposable
             pod.RejectedBy = rejectedBy;
             pod.Since = _time.GetUtcNow();
             var missed = _events.Where(e => e.Number > pod.PoppedAt).Select(e => e.Change).ToList();
-            if (rejectedBy.Count == 0 || !_inFlight.Contains(pod) || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
+            var hasWaited = !_inFlight.Contains(pod); // see Waits
+            if (rejectedBy.Count == 0 || hasWaited || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
             else Place(pod, QueuePlace.Unschedulable);
             DropOldEvents();
             SetTimer();

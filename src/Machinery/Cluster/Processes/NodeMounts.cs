@@ -40,6 +40,8 @@ public static class NodeMounts
     /// <summary>Removes all of them. The kernel removes the mounts of a node when its last process has ended.</summary>
     public static Task RemoveAsync(CancellationToken cancellationToken) => RunAsync(Remove, [Folder], cancellationToken);
 
+    public static bool Exists(int node) => File.Exists($"{Folder}/{ClusterNetwork.NodeNamespace(node)}");
+
     /// <summary>The options with which nsenter enters the mounts and the network of a node.</summary>
     /// <param name="name">See <see cref="ClusterNetwork.NodeNamespace"/>.</param>
     public static string[] Enter(string name) => [$"--mount={Folder}/{name}", $"--net=/run/netns/{name}"];

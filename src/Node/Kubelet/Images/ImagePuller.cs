@@ -22,18 +22,18 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 }
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
-/// <param name="maxParallelPulls">For one namespace. The node has three times as many, so that a registry that never responds does not hold
+/// <param name="pullsPerNamespace">At a time. The node has three times as many, so that a registry that never responds does not hold
 /// up the pods of other tenants.</param>
 public sealed class ImagePuller(
-    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int maxParallelPulls,
+    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int pullsPerNamespace,
     ImageAccess access)
         : IDisposable
 {
     private sealed record Failure(DateTimeOffset At, string Message);
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly KeyedLocks _ofNamespace = new(maxParallelPulls);
-    private readonly SemaphoreSlim _slots = new(3 * maxParallelPulls);
+    private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
+    private readonly SemaphoreSlim _slots = new(3 * pullsPerNamespace);
 
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,

@@ -92,7 +92,7 @@ public sealed class ApiPipeline
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {
-        if (IsOpen(http.Request.Path) && PathRequests.IsOpen(http.Request))
+        if (IsOpen(http.Request.Path) && PathRequests.IsHealthOrVersion(http.Request))
         {
             Count(http, trace, UserInfo.Anonymous);
             await Paths.TryOpenAsync(http);

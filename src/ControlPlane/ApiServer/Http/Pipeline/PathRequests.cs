@@ -21,7 +21,7 @@ public sealed class PathRequests(
     HealthChecks health, VersionHandler version, IReadOnlyList<IPathHandler> handlers, IAuthorizer authorizer, FlowGate flows)
 {
     /// <summary>Health and version, which need neither credentials nor a store.</summary>
-    public static bool IsOpen(HttpRequest request) => HealthHandler.Handles(request) || VersionHandler.Handles(request);
+    public static bool IsHealthOrVersion(HttpRequest request) => HealthHandler.Handles(request) || VersionHandler.Handles(request);
 
     /// <returns>False unless the request is for an open path.</returns>
     public async ValueTask<bool> TryOpenAsync(HttpContext http) =>

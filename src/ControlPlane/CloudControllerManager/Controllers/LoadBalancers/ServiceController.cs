@@ -27,8 +27,7 @@ public sealed class ServiceController : KeyedController
         (_balancers, _writer) = (balancers, new ServiceWriter(Client));
         var (services, nodes) = (Watch<Service>(), Watch<Node>());
         (_services, _nodes) = (services.Lister, nodes.Lister);
-        services.AddHandler(s => Queue.Add(s.Key), (before, now) => { if (LoadBalancerPlan.IsChanged(before, now)) Queue.Add(now.Key); },
-            s => Queue.Add(s.Key));
+        services.AddHandler(s => Queue.Add(s.Key), ServiceChanged, s => ServiceChanged(s, null));
         nodes.AddHandler(
             n => NodeChanged(null, LoadBalancerPlan.Target(n)),
             (before, now) => NodeChanged(LoadBalancerPlan.Target(before), LoadBalancerPlan.Target(now)),
@@ -125,6 +124,16 @@ public sealed class ServiceController : KeyedController
     private void EnqueueWaiting()
     {
         foreach (var key in _failures.Keys) Queue.Add(key);
+    }
+
+    /// <param name="now">Null if it was deleted.</param>
+    private void ServiceChanged(Service before, Service? now)
+    {
+        if (now is null || LoadBalancerPlan.IsChanged(before, now)) Queue.Add(before.Key);
+        // An address is not given to another Service while the cache still shows it in a status.
+        if (HasAddress(before) && !HasAddress(now)) EnqueueWaiting();
+
+        static bool HasAddress(Service? service) => service?.Status?.LoadBalancer?.Ingress is { Count: > 0 };
     }
 
     private void NodeChanged(CloudNode? before, CloudNode? now)

@@ -35,7 +35,7 @@ public sealed class GarbageCollector : KeyedController
         _time = context.Time;
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf);
         _client = new MetadataClient(Client);
-        _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), context.Time, Log);
+        _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
         _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }

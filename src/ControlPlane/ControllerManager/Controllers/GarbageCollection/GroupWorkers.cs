@@ -5,7 +5,8 @@ using MiniKube.Machinery.Client.WorkQueues;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 
 /// <summary>A queue and a worker for each aggregated API group, because its server may never respond.</summary>
-internal sealed class GroupWorkers(Func<string, CancellationToken, Task> reconcile, TimeProvider time, ILogger log)
+internal sealed class GroupWorkers(Func<string, CancellationToken, Task> reconcile, Func<string, string> namespaceOf, TimeProvider time,
+    ILogger log)
 {
     private readonly ConcurrentDictionary<string, Worker> _workers = new(StringComparer.Ordinal);
 
@@ -19,7 +20,8 @@ internal sealed class GroupWorkers(Func<string, CancellationToken, Task> reconci
     {
         foreach (var group in groups.Except(_workers.Keys))
         {
-            var (queue, stop) = (new WorkQueue<string>(time), CancellationTokenSource.CreateLinkedTokenSource(cancellationToken));
+            var queue = new WorkQueue<string>(time, groupOf: namespaceOf);
+            var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             _workers[group] = new Worker(queue, stop, ReconcileLoop.RunAsync(queue, 1, reconcile, log, stop.Token));
         }
 

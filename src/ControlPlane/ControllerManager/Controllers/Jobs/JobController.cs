@@ -84,6 +84,9 @@ public sealed class JobController : KeyedController
         foreach (var pod in _pods.Lister.OwnedBy(deleted)) Queue.Add(OrphanPod + pod.Key);
     }
 
+    protected override string NamespaceOf(string key) =>
+        base.NamespaceOf(key.StartsWith(OrphanPod, StringComparison.Ordinal) ? key[OrphanPod.Length..] : key);
+
     private void EnqueueIfOrphan(Pod pod)
     {
         if (HasNoJob(pod)) Queue.Add(OrphanPod + pod.Key);
