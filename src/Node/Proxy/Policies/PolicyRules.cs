@@ -98,7 +98,7 @@ public sealed class PolicyRules
         // Selecting has its own budget, so that a policy with too many peers does not affect pods that no policy selects.
         var selected = policies.GroupBy(p => p.Namespace, StringComparer.Ordinal)
             .Select(group => (Policies: group, Pods: local[group.Key].ToList(), Budget: new PolicyBudget()))
-            .SelectMany(ns => ns.Policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, ns.Pods, ns.Budget)))).ToList();
+            .SelectMany(ns => ns.Policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, ns.Pods, ns.Budget), ns.Budget))).ToList();
         var ofPod = selected.SelectMany(s => s.Pods, (s, pod) => (s.Policy, Pod: pod)).ToLookup(s => s.Pod, s => s.Policy);
         foreach (var pod in _local)
         {
@@ -109,11 +109,11 @@ public sealed class PolicyRules
             if (selecting.Length > 0) AddPod(direction, pod, selecting);
         }
         _rules.Mangle.Add(direction.Chain, new Rule { Comment = "pods whose policies are not known yet", Target = "DROP" });
-        foreach (var (policy, pods) in selected.Where(s => s.Pods.Count > 0))
+        foreach (var (policy, pods, selection) in selected.Where(s => s.Pods.Count > 0))
         {
             var count = _counts.GetValueOrDefault(policy.Namespace);
             (_table, _most) = (new TableRules(), MaxRulesPerNamespace - count);
-            if (!AddPolicy(direction, policy, pods))
+            if (selection.IsExceeded || !AddPolicy(direction, policy, pods))
             {
                 _tooLarge.Add(policy.Key);
                 BudgetOf(policy).Spend(_table.Count);
