@@ -18,8 +18,10 @@ public sealed class RequestCosts(CacheSet caches)
     private static readonly TimeSpan EventWork = TimeSpan.FromMilliseconds(5);
     private const int WatchesPerSeat = 10;
 
-    public int SeatsOf(HttpRequest request, RequestContext c)
+    public int SeatsOf(HttpRequest request, RequestContext c, byte[] body)
     {
+        if (MayExpand(request.ContentType, body))
+            return MostSeats;
         if (c.Resource.Virtual is not null)
             return 1;
         bool lists = c.Verb is "list" or "deletecollection"
@@ -36,6 +38,15 @@ public sealed class RequestCosts(CacheSet caches)
 
     /// <summary>However small a request is, it may parse and copy the whole object, which then takes fifty times its size.</summary>
     internal static int SeatsOfObject(int bytes) => Math.Min(1 + (bytes / BytesPerSeat), MostSeats);
+
+    /// <summary>Whether a small body may become a large object: YAML with aliases, or a JSON patch that copies.</summary>
+    internal static bool MayExpand(string? contentType, ReadOnlySpan<byte> body)
+    {
+        if (contentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true)
+            return body.Contains((byte)'&') && body.Contains((byte)'*');
+        return contentType?.Contains("json-patch", StringComparison.OrdinalIgnoreCase) == true
+            && (body.IndexOf("copy"u8) >= 0 || body.IndexOf("\\u"u8) >= 0);
+    }
 
     public TimeSpan ExtraWorkOf(RequestContext c) => RequestVerbs.IsWrite(c.Verb) && c.Resource.Virtual is null
         ? EventWork * Math.Min(caches.For(c.Resource).WatcherCount / WatchesPerSeat, MostSeats)

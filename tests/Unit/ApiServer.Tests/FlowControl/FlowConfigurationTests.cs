@@ -63,6 +63,16 @@ public sealed class FlowConfigurationTests
     public void A_request_for_a_large_object_needs_more_seats(int bytes, int seats) =>
         Assert.Equal(seats, RequestCosts.SeatsOfObject(bytes));
 
+    [Theory]
+    [InlineData("application/yaml", "a: &a [1]\nb: *a", true)]
+    [InlineData("application/apply-patch+yaml", "verbs: ['*']", false)]
+    [InlineData("application/json-patch+json", """[{"op":"copy"}]""", true)]
+    [InlineData("application/json-patch+json", """[{"op":"\u0063opy"}]""", true)]
+    [InlineData("application/json-patch+json", """[{"op":"add"}]""", false)]
+    [InlineData("application/json", """{"copy":"&*"}""", false)]
+    public void Aliases_and_copies_may_expand_a_body(string type, string body, bool expands) =>
+        Assert.Equal(expands, RequestCosts.MayExpand(type, System.Text.Encoding.UTF8.GetBytes(body)));
+
     [Fact]
     public async Task A_request_that_waits_for_another_server_frees_its_seats()
     {

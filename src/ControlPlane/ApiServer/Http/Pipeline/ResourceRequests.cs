@@ -42,7 +42,7 @@ public sealed class ResourceRequests(
         byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
-        using AdmittedRequest? admitted = await AdmitAsync(http, info, context);
+        using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
         await dispatcher.DispatchAsync(request, query);
@@ -63,10 +63,10 @@ public sealed class ResourceRequests(
     }
 
     /// <summary>A watch needs seats until its first events are sent. Other requests that last long need none.</summary>
-    private async ValueTask<AdmittedRequest?> AdmitAsync(HttpContext http, RequestInfo info, RequestContext c) =>
+    private async ValueTask<AdmittedRequest?> AdmitAsync(HttpContext http, RequestInfo info, RequestContext c, byte[] body) =>
         c.Verb != "watch" && RequestVerbs.IsLongRunning(c.Verb, c.Subresource)
             ? null
-            : await flows.EnterAsync(http, Flow(info, c.User, c.Verb), costs.SeatsOf(http.Request, c), costs.ExtraWorkOf(c));
+            : await flows.EnterAsync(http, Flow(info, c.User, c.Verb), costs.SeatsOf(http.Request, c, body), costs.ExtraWorkOf(c));
 
     private async Task ForwardAsync(HttpContext http, RequestInfo info, UserInfo user, string verb, AggregatedApi api, RequestTrace trace)
     {
