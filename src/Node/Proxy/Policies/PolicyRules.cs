@@ -98,7 +98,8 @@ public sealed class PolicyRules
         // Selecting has its own budget, so that a policy with too many peers does not affect pods that no policy selects.
         var selected = policies.GroupBy(p => p.Namespace, StringComparer.Ordinal)
             .Select(group => (Policies: group, Pods: local[group.Key].ToList(), Budget: new PolicyBudget()))
-            .SelectMany(ns => ns.Policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, ns.Pods, ns.Budget), ns.Budget))).ToList();
+            .SelectMany(ns => ns.Policies.Select(p => (Policy: p, Pods: PolicyObjects.SelectedBy(p, ns.Pods, ns.Budget), ns.Budget)))
+            .ToList();
         var ofPod = selected.SelectMany(s => s.Pods, (s, pod) => (s.Policy, Pod: pod)).ToLookup(s => s.Pod, s => s.Policy);
         foreach (var pod in _local)
         {
