@@ -114,7 +114,9 @@ public sealed class HealthAndMetricsTests
 
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         var closed = await Task.WhenAny(idle.Select(c => c.GetStream().ReadAsync(new byte[1], patience.Token).AsTask()));
-        Assert.Equal(0, await closed);
+        // The server may see them in another order. It closes one that it refuses, and resets one that it replaces.
+        if (closed.Exception?.InnerException?.InnerException is not SocketException { SocketErrorCode: SocketError.ConnectionReset })
+            Assert.Equal(0, await closed);
 
         using var other = new TcpClient(new IPEndPoint(IPAddress.Parse("127.0.0.2"), 0));
         await other.ConnectAsync(IPAddress.Loopback, server.Address.Port);
