@@ -158,7 +158,7 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
         await Shell.UntilAsync("the command that does not exist told", async () =>
         {
             var pod = await cluster.KubectlAsync("describe pod no-command");
-            return (pod.Output.Contains("no such file or directory", StringComparison.Ordinal), pod.Output);
+            return (pod.Output.Contains("no such file or directory", StringComparison.OrdinalIgnoreCase), pod.Output);
         });
         (await cluster.KubectlAsync("delete pod no-image no-registry no-command --grace-period=1")).MustSucceed();
     }

@@ -9,7 +9,10 @@ public sealed class NodeTests(LocalClusterFixture cluster)
     private static readonly string Disk = Path.Combine(LocalClusterFixture.Paths.Root, "disk");
 
     private static readonly string Manifests = $$$"""
-        {apiVersion: node.k8s.io/v1, kind: RuntimeClass, metadata: {name: runc}, handler: runc}
+        apiVersion: node.k8s.io/v1
+        kind: RuntimeClass
+        metadata: {name: runc}
+        handler: runc
         ---
         apiVersion: v1
         kind: Pod
