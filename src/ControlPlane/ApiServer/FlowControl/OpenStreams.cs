@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Finds out from the frames of an HTTP/2 connection when its streams end. Kestrel does not tell: it completes a request when the
+/// <summary>Finds out from the frames of an HTTP/2 connection when its streams end. Kestrel does not say: it completes a request when the
 /// last 4 KiB of the response are buffered, and keeps the stream until the client makes room for them. One thread may report what is
 /// received while another reports what is sent.</summary>
 public sealed class OpenStreams

@@ -3,7 +3,7 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <summary>Finds time zones by the names that users write.</summary>
 public static class TimeZones
 {
-    /// <summary>Null if the name is unknown. The runtime keeps a zone for ever under each name that leads to its file, so other spellings
+    /// <summary>Null if the name is unknown. The runtime caches a zone forever under each name that leads to its file, so other spellings
     /// of the path, such as <c>Europe//Berlin</c>, are unknown, too.</summary>
     public static TimeZoneInfo? Find(string name) =>
         !name.Split('/').Any(part => part is "" or "." or "..") && TimeZoneInfo.TryFindSystemTimeZoneById(name, out var zone) ? zone : null;

@@ -3,7 +3,7 @@ using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>What a node uses.</summary>
+/// <summary>The CPU and memory usage of a node.</summary>
 /// <param name="CpuSeconds">Since it started.</param>
 public sealed record NodeUsage(double CpuSeconds, long WorkingSetBytes, long AvailableBytes)
 {

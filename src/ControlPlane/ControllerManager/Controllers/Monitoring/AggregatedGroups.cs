@@ -13,7 +13,7 @@ internal sealed record GroupLimits(MetadataBudget Held, MetadataBudget Arriving)
     /// <summary>Each resource needs a buffer and one of the controller's limited watches.</summary>
     public const int Resources = 50;
 
-    /// <summary>Uids and names need a limit because they are kept after their objects are deleted.</summary>
+    /// <summary>UIDs and names need a limit because they are kept after their objects are deleted.</summary>
     /// <exception cref="TooMuchMetadataException">One of them is longer than that of any stored object.</exception>
     public static void CheckNames(PartialObject item)
     {
