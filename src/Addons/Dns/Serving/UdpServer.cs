@@ -22,26 +22,38 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
         return (IPEndPoint)_socket.LocalEndPoint!;
     }
 
-    /// <summary>Runs until cancelled.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
-    {
-        var buffer = new byte[LargestQuery];
-        var client = new SocketAddress(AddressFamily.InterNetwork);
-        var busiest = new BusiestClients(_socket, time);
-        while (true)
-        {
-            var length = await _socket.ReceiveFromAsync(buffer, SocketFlags.None, client, cancellationToken);
-            var from = (IPEndPoint)AnyClient.Create(client);
-            // Nothing can be sent to port 0, and each attempt would be logged.
-            if (busiest.ShouldDrop(from.Address) || from.Port == 0) continue;
-            var answer = RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken);
-            if (answer.IsCompleted) await answer;
-            else client = new SocketAddress(AddressFamily.InterNetwork);
-        }
-    }
+    /// <summary>Runs until cancelled, and then closes the socket. It has a thread of its own, because an asynchronous socket wakes three
+    /// threads for each query.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.Factory.StartNew(() => Run(cancellationToken), cancellationToken, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     public void Dispose() => _socket.Dispose();
 
+    private void Run(CancellationToken cancellationToken)
+    {
+        using var closing = cancellationToken.Register(_socket.Dispose);
+        var buffer = new byte[LargestQuery];
+        var client = new SocketAddress(AddressFamily.InterNetwork);
+        var busiest = new BusiestClients(_socket, time);
+        try
+        {
+            while (true)
+            {
+                var length = _socket.ReceiveFrom(buffer, SocketFlags.None, client);
+                var from = (IPEndPoint)AnyClient.Create(client);
+                // Nothing can be sent to port 0, and each attempt would be logged.
+                if (busiest.ShouldDrop(from.Address) || from.Port == 0) continue;
+                if (!RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken).IsCompleted)
+                    client = new SocketAddress(AddressFamily.InterNetwork);
+            }
+        }
+        catch (Exception e) when (e is SocketException or ObjectDisposedException && cancellationToken.IsCancellationRequested)
+        {
+            throw new OperationCanceledException(cancellationToken);
+        }
+    }
+
+    /// <summary>Never fails, so nobody has to wait for it.</summary>
     private async Task RespondAsync(byte[] packet, SocketAddress client, IPAddress address, CancellationToken cancellationToken)
     {
         try
@@ -49,7 +61,7 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
             if (await handler.AnswerAsync(packet, address, isUdp: true, cancellationToken) is { } response)
                 _socket.SendTo(response, SocketFlags.None, client);
         }
-        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        catch (Exception) when (cancellationToken.IsCancellationRequested)
         {
             // The process ends.
         }
