@@ -18,6 +18,9 @@ public static class RuntimeSettings
     /// <summary>For all other processes. Tiered compilation is disabled, so they keep running their precompiled code.</summary>
     public static IReadOnlyDictionary<string, string> Agent { get; } = Settings(newObjects: 1 << 20, recompiles: false);
 
+    /// <summary>The environment may set another one: optimizing early does not pay off for a cluster that lives for minutes.</summary>
+    private static string CallCountThreshold => Environment.GetEnvironmentVariable("DOTNET_TC_CallCountThreshold") ?? "8";
+
     /// <param name="newObjects">Bytes allocated between two collections. The default is the size of the last-level cache.</param>
     private static Dictionary<string, string> Settings(int newObjects, bool recompiles) => new()
     {
@@ -29,7 +32,7 @@ public static class RuntimeSettings
         ["DOTNET_TieredCompilation"] = recompiles ? "1" : "0",
         ["DOTNET_TieredPGO"] = "0",                                     // no instrumented code: fewer methods are compiled twice
         ["DOTNET_TC_CallCountingDelayMs"] = "800",                      // calls count after two seconds without new code, not at the start
-        ["DOTNET_TC_CallCountThreshold"] = "8",                         // periodic work is optimized within the first minute
+        ["DOTNET_TC_CallCountThreshold"] = CallCountThreshold,          // periodic work is optimized within the first minute
         ["DOTNET_EnableDiagnostics"] = "0",                             // no diagnostics socket and no thread for it
         ["MALLOC_ARENA_MAX"] = "2",                                     // native memory: one pool per processor instead of eight
     };
