@@ -68,7 +68,7 @@ spec:
         - {name: metrics, containerPort: 9153, protocol: TCP}
         startupProbe: {httpGet: {path: /readyz, port: 8080}, periodSeconds: 1, failureThreshold: 300}
         readinessProbe: {httpGet: {path: /readyz, port: 8080}, timeoutSeconds: 5}
-        livenessProbe: {httpGet: {path: /livez, port: 8080}, timeoutSeconds: 5, failureThreshold: 5}
+        livenessProbe: {httpGet: {path: /livez, port: 8080}, timeoutSeconds: 5, periodSeconds: 30}
         # Requests are sent here for a moment after the pod has left the Service.
         lifecycle: {preStop: {sleep: {seconds: 3}}}
         resources:

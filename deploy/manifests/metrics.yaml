@@ -144,7 +144,7 @@ spec:
         - {name: https, containerPort: 10250, protocol: TCP}
         startupProbe: {httpGet: {path: /readyz, port: 8080}, periodSeconds: 1, failureThreshold: 300}
         readinessProbe: {httpGet: {path: /readyz, port: 8080}, timeoutSeconds: 5}
-        livenessProbe: {httpGet: {path: /livez, port: 8080}, timeoutSeconds: 5, failureThreshold: 5}
+        livenessProbe: {httpGet: {path: /livez, port: 8080}, timeoutSeconds: 5, periodSeconds: 30}
         resources:
           requests: {cpu: 50m, memory: 70Mi}
           limits: {memory: 200Mi}

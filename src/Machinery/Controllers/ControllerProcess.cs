@@ -29,7 +29,7 @@ public sealed class ControllerProcess(string name, ControllerFlags flags, IReadO
             return;
         }
 
-        await using var client = Connect(Options("leader-election", null, limited: false).WithQuickPings());
+        await using var client = Connect(Options("leader-election", null, limited: false));
         var elector = new LeaderElector(client, ElectionOptions(), TimeProvider.System, _log);
         _metrics.Observe("leader_election_master_status", "1 while this process leads.", () => elector.IsLeader ? 1 : 0);
         await elector.RunAsync(leading => RunControllersAsync(elector, leading), cancellationToken);

@@ -30,8 +30,7 @@ public sealed class KubeletParts : IAsyncDisposable
         Facts = MachineFacts.Read(settings.RootDir);
         Paths = new KubeletPaths(settings.RootDir, settings.LogRoot);
         Client = KubeClient.FromConfig(NodeIdentity.Load(settings, time),
-            new KubeClientOptions { UserAgent = "kubelet/" + NodeBuilder.Version, TimeProvider = time, LoggerFactory = logs }
-                .WithQuickPings());
+            new KubeClientOptions { UserAgent = "kubelet/" + NodeBuilder.Version, TimeProvider = time, LoggerFactory = logs });
         Informers = new InformerFactory(Client, logs, time);
         Recorder = new EventRecorder(Client, "kubelet", settings.NodeName, time, logs.CreateLogger<EventRecorder>());
         Events = new LoggedEvents(Recorder, Log);

@@ -24,7 +24,7 @@ public sealed class StoreConnection : IDisposable
         _options = options;
         _time = time;
         Health = new StoreHealth(time);
-        _members = [.. options.Servers.Select(s => new StoreMember(s, options, time))];
+        _members = StoreMember.All(options, time);
         _current = start % _members.Length;
     }
 

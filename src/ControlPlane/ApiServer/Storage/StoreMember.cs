@@ -12,18 +12,9 @@ public sealed class StoreMember : IDisposable
 {
     private readonly GrpcChannel _channel;
 
-    public StoreMember(string endpoint, StoreOptions options, TimeProvider time)
+    private StoreMember(string endpoint, GrpcChannel channel)
     {
-        Endpoint = endpoint;
-        _channel = GrpcChannels.Open(endpoint, new ChannelSettings
-        {
-            Tls = Tls(endpoint, options, time),
-            ConnectTimeout = TimeSpan.FromSeconds(1),
-            HandshakeAllowance = TimeSpan.FromSeconds(10),
-            MaxReceiveMessageSize = null,
-            PingInterval = TimeSpan.FromSeconds(10),
-            PingTimeout = TimeSpan.FromSeconds(3),
-        });
+        (Endpoint, _channel) = (endpoint, channel);
         CallInvoker calls = _channel.CreateCallInvoker();
         Kv = new KV.KVClient(calls);
         Watch = new Watch.WatchClient(calls);
@@ -41,11 +32,25 @@ public sealed class StoreMember : IDisposable
 
     public Maintenance.MaintenanceClient Maintenance { get; }
 
+    public static StoreMember[] All(StoreOptions options, TimeProvider time)
+    {
+        GrpcChannel[] channels = GrpcChannels.OpenTogether(options.Servers, new ChannelSettings
+        {
+            Tls = Tls(options, time),
+            ConnectTimeout = TimeSpan.FromSeconds(1),
+            HandshakeAllowance = TimeSpan.FromSeconds(10),
+            MaxReceiveMessageSize = null,
+            PingInterval = TimeSpan.FromSeconds(10),
+            PingTimeout = TimeSpan.FromSeconds(3),
+        });
+        return [.. options.Servers.Zip(channels, (endpoint, channel) => new StoreMember(endpoint, channel))];
+    }
+
     public void Dispose() => _channel.Dispose();
 
-    private static SslClientAuthenticationOptions? Tls(string endpoint, StoreOptions options, TimeProvider time)
+    private static SslClientAuthenticationOptions? Tls(StoreOptions options, TimeProvider time)
     {
-        if (!endpoint.StartsWith("https", StringComparison.Ordinal))
+        if (!options.Servers.Any(s => s.StartsWith("https", StringComparison.Ordinal)))
             return null;
         var trust = new ReloadingTrust(options.CaFile, time);
         ReloadingCertificate? certificate = options.CertFile.Length == 0 ? null : new(options.CertFile, options.KeyFile, time);

@@ -42,19 +42,25 @@ public static class GrpcChannels
     /// <param name="address"><c>http://host:port</c> (HTTP/2 without TLS), <c>https://host:port</c> or <c>unix:///path</c>.</param>
     /// <param name="settings">Null for the defaults.</param>
     /// <exception cref="ArgumentException">The scheme is not supported.</exception>
-    public static GrpcChannel Open(string address, ChannelSettings? settings = null)
+    public static GrpcChannel Open(string address, ChannelSettings? settings = null) =>
+        OpenTogether([address], settings ?? new ChannelSettings())[0];
+
+    /// <summary>Channels to the members of a group. They share one timer for their pings; disposing of one closes all.</summary>
+    /// <param name="addresses">As for <see cref="Open"/>; a unix socket must be the only one.</param>
+    /// <exception cref="ArgumentException">A scheme is not supported.</exception>
+    public static GrpcChannel[] OpenTogether(IReadOnlyList<string> addresses, ChannelSettings settings)
     {
-        settings ??= new ChannelSettings();
-        var uri = new Uri(address);
-        if (uri.Scheme is not ("http" or "https" or UnixScheme))
-            throw new ArgumentException($"gRPC does not support the scheme \"{uri.Scheme}\"", nameof(address));
-        return GrpcChannel.ForAddress(uri.Scheme == UnixScheme ? new Uri("http://localhost") : uri, new GrpcChannelOptions
+        var servers = addresses.Select(address => new Uri(address)).ToList();
+        if (servers.Find(s => s.Scheme is not ("http" or "https") && (s.Scheme != UnixScheme || servers.Count > 1)) is { } other)
+            throw new ArgumentException($"gRPC does not support the scheme \"{other.Scheme}\"", nameof(addresses));
+        var options = new GrpcChannelOptions
         {
-            HttpHandler = new ConnectionErrors(CreateHandler(uri, settings)),
+            HttpHandler = new ConnectionErrors(CreateHandler(servers[0], settings)),
             DisposeHttpClient = true,
             MaxReceiveMessageSize = settings.MaxReceiveMessageSize,
             CompressionProviders = [],
-        });
+        };
+        return [.. servers.Select(s => GrpcChannel.ForAddress(s.Scheme == UnixScheme ? new Uri("http://localhost") : s, options))];
     }
 
     private static SocketsHttpHandler CreateHandler(Uri address, ChannelSettings settings)

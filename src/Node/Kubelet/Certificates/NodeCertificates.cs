@@ -9,7 +9,7 @@ namespace MiniKube.Node.Kubelet.Certificates;
 /// <summary>The certificates of a running kubelet, and their renewal if it is enabled.</summary>
 public sealed class NodeCertificates(KubeletParts parts)
 {
-    private static readonly TimeSpan KubeconfigInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan KubeconfigInterval = TimeSpan.FromSeconds(10);
 
     private readonly KubeletSettings _settings = parts.Settings;
     private readonly CertificateFile? _requested = parts.Settings.ServerTlsBootstrap ? NodeIdentity.Serving(parts.Settings) : null;
