@@ -26,7 +26,9 @@ build() {
   say "… build            compiling the executables (about two minutes the first time)"
   local begin=$SECONDS log=$here/artifacts/bundle-build.log
   mkdir -p "$here/artifacts"
-  if ! dotnet publish "$here/deploy/bundle/Bundle.csproj" -c Release -v minimal -nologo >"$log" 2>&1; then
+  # Analyzers are left to `./mk test`. The tools of the SDK would spend much of their short lives optimizing themselves.
+  if ! RunAnalyzers=${RunAnalyzers:-false} DOTNET_TieredPGO=0 DOTNET_TC_CallCountThreshold=400 DOTNET_EnableWriteXorExecute=0 \
+      dotnet publish "$here/deploy/bundle/Bundle.csproj" -c Release -v minimal -nologo >"$log" 2>&1; then
     grep -E 'error|Error' "$log" | sort -u | head -20 >&2
     say "error: the build failed; see $log"
     exit 1

@@ -10,7 +10,7 @@ RUN /mk/system /out
 # The executables. They are compiled here, unless this machine has done that since the last change.
 FROM ${SDK} AS build
 COPY . /src
-RUN RunAnalyzers=false /src/mk --version && rm -f /src/artifacts/bundle/*.pdb && /src/deploy/images/runtime /src/artifacts/bundle /out
+RUN /src/mk --version && rm -f /src/artifacts/bundle/*.pdb && /src/deploy/images/runtime /src/artifacts/bundle /out
 
 FROM scratch
 COPY --from=system /out /
