@@ -67,6 +67,7 @@ public static class ClientTls
     {
         if (peer is not X509Certificate2 certificate || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return false;
         var sent = chain is null ? null : new X509Certificate2Collection(chain.ChainElements.Select(e => e.Certificate).ToArray());
-        return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent);
+        return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent)
+            || TrustAnchors.HaveSigned(trust, certificate, TimeProvider.System.GetUtcNow());
     }
 }

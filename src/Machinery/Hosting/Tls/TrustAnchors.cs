@@ -1,0 +1,77 @@
+using System.Formats.Asn1;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace MiniKube.Machinery.Hosting.Tls;
+
+/// <summary>
+/// Verifies the certificates of servers that Kubernetes accepts and <see cref="X509Chain"/> does not. In Go, each certificate of a bundle
+/// is a trust anchor. OpenSSL requires a self-signed one, and takes any certificate with the name of its issuer for self-signed.
+/// Only certificates that an anchor has signed directly are accepted here, and only without constraints that are not checked here.
+/// </summary>
+internal static class TrustAnchors
+{
+    private const string AlternativeNames = "2.5.29.17";
+    private const string NameConstraints = "2.5.29.30";
+
+    public static bool HaveSigned(X509Certificate2Collection anchors, X509Certificate2 server, DateTimeOffset now) =>
+        anchors.Any(anchor => (!IsNamedAsIssuer(anchor, anchor) || IsNamedAsIssuer(server, server)) && IsNamedAsIssuer(anchor, server)
+            && HasSigned(anchor, server, now));
+
+    private static bool IsNamedAsIssuer(X509Certificate2 issuer, X509Certificate2 certificate) =>
+        issuer.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
+
+    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 server, DateTimeOffset now)
+    {
+        try
+        {
+            return MaySign(anchor) && IsValidForServers(anchor, now) && IsValidForServers(server, now) && HasSignatureOf(server, anchor);
+        }
+        catch (Exception e) when (e is CryptographicException or AsnContentException)
+        {
+            return false;
+        }
+    }
+
+    private static bool MaySign(X509Certificate2 anchor) =>
+        anchor.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority)
+        && anchor.Extensions.OfType<X509KeyUsageExtension>().All(e => e.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
+
+    private static bool IsValidForServers(X509Certificate2 certificate, DateTimeOffset now) =>
+        certificate.NotBefore <= now && now <= certificate.NotAfter && certificate.Extensions.All(extension => extension switch
+        {
+            X509EnhancedKeyUsageExtension usage => usage.EnhancedKeyUsages.Cast<Oid>().Any(u => u.Value == TlsTrust.ServerPurpose.Value),
+            X509BasicConstraintsExtension or X509KeyUsageExtension or { Oid.Value: AlternativeNames } => true,
+            _ => !extension.Critical && extension.Oid?.Value != NameConstraints,
+        });
+
+    private static bool HasSignatureOf(X509Certificate2 certificate, X509Certificate2 signer)
+    {
+        var fields = new AsnReader(certificate.RawDataMemory, AsnEncodingRules.DER).ReadSequence();
+        var signed = fields.ReadEncodedValue().Span;
+        var algorithm = fields.ReadSequence().ReadObjectIdentifier();
+        var signature = fields.ReadBitString(out _);
+        using var rsa = signer.GetRSAPublicKey();
+        using var ecdsa = signer.GetECDsaPublicKey();
+        if (rsa is not null && RsaHash(algorithm) is { } rsaHash)
+            return rsa.VerifyData(signed, signature, rsaHash, RSASignaturePadding.Pkcs1);
+        return ecdsa is not null && EcdsaHash(algorithm) is { } hash
+            && ecdsa.VerifyData(signed, signature, hash, DSASignatureFormat.Rfc3279DerSequence);
+    }
+
+    private static HashAlgorithmName? RsaHash(string algorithm) => algorithm switch
+    {
+        "1.2.840.113549.1.1.11" => HashAlgorithmName.SHA256,
+        "1.2.840.113549.1.1.12" => HashAlgorithmName.SHA384,
+        "1.2.840.113549.1.1.13" => HashAlgorithmName.SHA512,
+        _ => null,
+    };
+
+    private static HashAlgorithmName? EcdsaHash(string algorithm) => algorithm switch
+    {
+        "1.2.840.10045.4.3.2" => HashAlgorithmName.SHA256,
+        "1.2.840.10045.4.3.3" => HashAlgorithmName.SHA384,
+        "1.2.840.10045.4.3.4" => HashAlgorithmName.SHA512,
+        _ => null,
+    };
+}
