@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
+using Microsoft.AspNetCore.WebUtilities;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
@@ -7,9 +8,13 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <summary>The path and query for an aggregated API server.</summary>
 internal static class AggregatedPath
 {
+    /// <summary>The parameters that a request is authorized by. This server ignores their case, but others do not.</summary>
+    private static readonly string[] Authorized = ["watch", "fieldSelector", "labelSelector"];
+
     /// <summary>The target as the client sent it, without empty segments. Another server must not find another resource in it than the one
     /// that was authorized here.</summary>
-    /// <exception cref="StatusException">400: a segment contains a slash, or is one or two dots.</exception>
+    /// <exception cref="StatusException">400: a segment contains a slash, or is one or two dots; or a parameter is misspelled.
+    /// </exception>
     public static string Of(HttpContext http)
     {
         string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
@@ -18,6 +23,12 @@ internal static class AggregatedPath
         string[] segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (!path.StartsWith('/') || segments.Select(Uri.UnescapeDataString).Any(s => s is "." or ".." || s.Contains('/')))
             throw ApiErrors.BadRequest("the path of a request to an aggregated API must not contain \".\", \"..\" or \"%2F\" in a segment");
+        foreach (QueryStringEnumerable.EncodedNameValuePair pair in new QueryStringEnumerable(target[path.Length..]))
+        {
+            string name = pair.DecodeName().ToString();
+            if (Authorized.FirstOrDefault(p => p != name && p.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } meant)
+                throw ApiErrors.BadRequest($"the parameter \"{name}\" must be spelled \"{meant}\"");
+        }
         return $"/{string.Join('/', segments)}{target[path.Length..]}";
     }
 }

@@ -31,7 +31,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
     {
         if (proxyResponse is null)
             return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-        if ((int)proxyResponse.StatusCode is >= 300 and < 400 && proxyResponse.Headers.Location is not null)
+        // Clients follow some locations that .NET cannot parse.
+        if ((int)proxyResponse.StatusCode is >= 300 and < 400 && proxyResponse.Headers.NonValidated.Contains("Location"))
             throw ApiErrors.BadGateway("the backend attempted to redirect this request, which is not permitted");
         foreach (string name in proxyResponse.Headers.Select(h => h.Key).Where(IsOwn).ToList())
             proxyResponse.Headers.Remove(name);

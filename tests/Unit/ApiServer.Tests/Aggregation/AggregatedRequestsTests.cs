@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -9,6 +10,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Tls;
@@ -45,12 +47,25 @@ public sealed class AggregatedRequestsTests : IDisposable
             answer.Body);
     }
 
-    [Fact]
-    public async Task A_redirect_is_an_error_and_no_cookie_is_set()
+    [Theory]
+    [InlineData("?a=\u00e9")]
+    [InlineData("?a= HTTP/1.1")]
+    public async Task A_target_that_is_not_escaped_is_refused(string query)
+    {
+        var http = new DefaultHttpContext();
+        http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = $"{Root}/things{query}";
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => ReverseProxy.SendAsync(null!, http, "", null!, null!, default));
+        Assert.Equal(400, refusal.Code);
+    }
+
+    [Theory]
+    [InlineData("https://evil.example/")]
+    [InlineData("https://a$b.evil.example/")]
+    public async Task A_redirect_is_an_error_and_no_cookie_is_set(string location)
     {
         var refused = await AskAsync(http =>
         {
-            http.Response.Redirect("https://evil.example/");
+            http.Response.Redirect(location);
             return Task.CompletedTask;
         });
         Assert.Equal(502, refused.Code);
@@ -68,10 +83,12 @@ public sealed class AggregatedRequestsTests : IDisposable
     [InlineData(Root + "/nodes//n1?x=%2F", Root + "/nodes/n1?x=%2F")]
     [InlineData(Root + "/namespaces/a%2Fpods/b", null)]
     [InlineData(Root + "/nodes/%2e%2e/secrets", null)]
+    [InlineData(Root + "/nodes?fieldSelector=a&watch=1", Root + "/nodes?fieldSelector=a&watch=1")]
+    [InlineData(Root + "/nodes?%46ieldSelector=a&fieldSelector=b", null)]
     public async Task The_server_gets_the_path_that_was_authorized(string target, string? expected)
     {
         var answer = await AskAsync(http => http.Response.WriteAsync(
-            http.Features.Get<Microsoft.AspNetCore.Http.Features.IHttpRequestFeature>()!.RawTarget), target);
+            http.Features.Get<IHttpRequestFeature>()!.RawTarget), target);
         if (expected is null) Assert.Equal(400, answer.Code);
         else Assert.Equal(expected, answer.Body);
     }

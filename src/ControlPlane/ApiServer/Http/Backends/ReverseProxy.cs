@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
@@ -37,10 +38,14 @@ public static class ReverseProxy
         await SendAsync(forwarder, http, backend, client, new ProxyTransformer(path, host), stop.Token);
     }
 
-    /// <exception cref="StatusException">503: the backend cannot be reached; or what the transformer has thrown.</exception>
+    /// <exception cref="StatusException">400: the target is not escaped; 503: the backend cannot be reached; or what the transformer has
+    /// thrown.</exception>
     public static async Task SendAsync(IHttpForwarder forwarder, HttpContext http, string backend, HttpMessageInvoker client,
         HttpTransformer transformer, CancellationToken cancellationToken)
     {
+        // HTTP/2 allows other characters. In their place, HttpClient would send what an earlier request has left in its buffer.
+        if (http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.AsSpan().ContainsAnyExceptInRange('!', '~'))
+            throw ApiErrors.BadRequest("spaces, control and non-ASCII characters in the URL of a proxied request must be escaped");
         ForwarderError error = await forwarder.SendAsync(http, backend, client, Config, transformer, cancellationToken);
         if (error != ForwarderError.None && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
             throw Refusal(http.GetForwarderErrorFeature()?.Exception);
