@@ -54,6 +54,14 @@ public sealed class DocumentTests
         Assert.Equal("true", compilation.Program!.Evaluate(Inputs).Value.ToString());
     }
 
+    [Fact]
+    public void A_long_text_with_a_format_is_parsed_once()
+    {
+        var self = CelDocument.Of(new JsonObject { ["spec"] = new JsonObject { ["data"] = new string('a', 100) } }, Schema);
+        var program = Environment.Compile("self.spec.data").Program!;
+        Assert.Same(program.Evaluate([self, self]).Value.AsObject, program.Evaluate([self, self]).Value.AsObject);
+    }
+
     [Theory]
     [InlineData("self.spec.free.x == 1", "undefined field 'x'")]
     [InlineData("self.metadata.labels == {}", "undefined field 'labels'")]

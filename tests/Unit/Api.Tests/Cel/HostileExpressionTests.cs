@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Cel.Values;
 
 namespace MiniKube.Api.Tests.Cel;
 
@@ -29,6 +30,11 @@ public sealed class HostileExpressionTests
     [InlineData("self.numbers.all(n, self.map == self.map)")]
     [InlineData("self.numbers.all(n, !(n in self.texts))")]
     [InlineData("self.text.matches('[ab]*a[ab]{900}c')")]
+    [InlineData("[self.text].all(t, self.numbers.all(n, {t: 1}.size() == 1))")]
+    [InlineData("[optional.of(self.text)].all(t, self.numbers.all(n, t.hasValue()))")]
+    [InlineData("[url('/' + self.text)].all(u, self.numbers.all(n, u.getPort() == ''))")]
+    [InlineData("[semver('1.0.0-' + self.text)].all(v, self.numbers.all(n, v.compareTo(v) == 0))")]
+    [InlineData("[[self.text]].all(l, self.numbers.all(n, l.sort().size() == 1))")]
     [InlineData("self.text.findAll('a(.*c)?') == []")]
     public void A_long_text_is_not_read_again_and_again(string expression)
     {
@@ -43,6 +49,37 @@ public sealed class HostileExpressionTests
         var outcome = Compile(expression).Evaluate([CelDocument.Of(JsonNode.Parse(self.ToJsonString()))]);
         Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("[self.map(n, optional.of(n))].all(l, self.all(n, l.unwrapOpt().size() > 0))")]
+    [InlineData("[url('/?' + self.map(n, 'a').join('&'))].all(u, lists.range(200).all(n, u.getQuery().size() == 1))")]
+    [InlineData("[self.map(n, '')].all(l, self.all(n, l.join() == ''))")]
+    [InlineData("self.all(n, !sets.intersects(self, []))")]
+    [InlineData("self.exists(n, {1: true}[self])")]
+    [InlineData("self.all(n, {1: true}[self] || true)")]
+    [InlineData("self.exists(n, timestamp(0).getHours('No/Such') == 0)")]
+    public void What_costs_little_and_does_much_is_counted(string expression)
+    {
+        var outcome = Compile(expression).Evaluate([CelValue.ListOf([.. Enumerable.Range(0, 3000).Select(n => (CelValue)n)])]);
+        Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Deeply_nested_optionals_have_a_size_and_a_short_text()
+    {
+        CelValue value = "abc";
+        for (var i = 0; i < 200_000; i++) value = CelOptional.Of(value);
+        Assert.True(Compile("self != 1").Evaluate([value]).Value.IsTrue);
+        Assert.InRange(Compile("{1: 1}[self]").Evaluate([value]).Value.Error!.Length, 4000, 4200);
+    }
+
+    [Fact]
+    public void An_error_shows_the_ends_of_a_long_text() =>
+        Assert.InRange(Compile("int(self)").Evaluate([new string('x', 100_000)]).Value.Error!.Length, 8000, 8300);
+
+    [Fact]
+    public void A_value_of_another_type_than_the_checker_expects_is_an_error() =>
+        Assert.Equal("no such overload: trim", Compile("(['a'] + self)[1].trim()").Evaluate([CelValue.ListOf(CelValue.Null)]).Value.Error);
 
     [Fact]
     public void A_pattern_from_an_object_is_paid_for_before_it_is_prepared()

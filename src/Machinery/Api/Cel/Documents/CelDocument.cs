@@ -12,8 +12,14 @@ public static class CelDocument
 {
     private const int LongText = 1024;
 
+    /// <summary>More than any usual time or duration.</summary>
+    private const int LongFormattedText = 40;
+
     /// <summary>A parsed document would decode a text whenever it is read.</summary>
     private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
+
+    /// <summary>A duration can have any number of parts, but reading it costs 1.</summary>
+    private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> LongFormattedTexts = [];
 
     /// <summary>A document without a schema: numbers are of the type that fits them, and all strings are strings.</summary>
     public static CelValue Of(JsonNode? node) => node switch
@@ -41,7 +47,9 @@ public static class CelDocument
             SchemaType.Number => ToDouble(OfScalar(node as JsonValue)),
             SchemaType.Boolean => OfScalar(node as JsonValue) is { Kind: CelKind.Bool } value ? value : Invalid("bool"),
             SchemaType.String or SchemaType.Time or SchemaType.MicroTime or SchemaType.Bytes =>
-                OfScalar(node as JsonValue) is { Kind: CelKind.String } text ? OfText(text.AsString, FormatOf(schema)) : Invalid("string"),
+                OfScalar(node as JsonValue) is { Kind: CelKind.String } text
+                    ? OfFormatted(node, text.AsString, FormatOf(schema))
+                    : Invalid("string"),
             _ => Of(node),
         };
     }
@@ -86,6 +94,10 @@ public static class CelDocument
         CelKind.Int => (double)number.AsInt,
         _ => Invalid("float"),
     };
+
+    private static CelValue OfFormatted(JsonNode node, string text, string? format) => format is null || text.Length <= LongFormattedText
+        ? OfText(text, format)
+        : LongFormattedTexts.GetOrAdd(node, static (_, s) => new StrongBox<CelValue>(OfText(s.text, s.format)), (text, format)).Value;
 
     private static CelValue OfText(string text, string? format)
     {

@@ -3,9 +3,9 @@ using MiniKube.Machinery.Api.Cel.Costs;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
-/// <summary>Calls the first overload that takes the arguments.</summary>
-/// <param name="isCertain">The checker has seen that the only overload takes them.</param>
-internal sealed class CallNode(string function, CelOverload[] overloads, Node[] arguments, bool isCertain) : Node
+/// <summary>Calls the first overload that takes the arguments. The checker's types are not enough: an element can be null, and a list can
+/// contain dynamic values.</summary>
+internal sealed class CallNode(string function, CelOverload[] overloads, Node[] arguments) : Node
 {
     public override CelValue Evaluate(Frame frame)
     {
@@ -25,7 +25,7 @@ internal sealed class CallNode(string function, CelOverload[] overloads, Node[] 
 
         foreach (var overload in overloads)
         {
-            if (!isCertain && !overload.Accepts(values)) continue;
+            if (!overload.Accepts(values)) continue;
             frame.Budget.Charge(overload.Cost is { } cost ? Charge(cost(new CelSizes(values)).Cost) : 1);
             return overload.Body(new CelCall(values, frame.Budget));
         }

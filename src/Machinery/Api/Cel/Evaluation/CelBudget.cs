@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
@@ -7,6 +8,9 @@ namespace MiniKube.Machinery.Api.Cel.Evaluation;
 /// comparing nested lists, replacing with a long text, or reading one. Those are held by a second measure, <see cref="Work"/>.</summary>
 public sealed class CelBudget
 {
+    private const int CharactersPerStep = 4;
+    private const int ShortestCounted = 32;
+
     private long _limit;
     private long _work;
 
@@ -41,11 +45,18 @@ public sealed class CelBudget
     /// <summary>Counts a value that was read. The characters of a text are counted whenever a function takes it.</summary>
     public void Read(in CelValue value)
     {
-        const int charactersPerStep = 4;
-        const int shortestCounted = 32;
-        if (value.Kind == CelKind.String && value.AsString.Length >= shortestCounted) Work(value.AsString.Length / charactersPerStep);
-        else if (value.Kind == CelKind.Bytes) Work(value.AsBytes.Length / charactersPerStep);
+        if (StepsToRead(value) is > 0 and var steps) Work(steps);
     }
+
+    /// <summary>An error counts more than a text: it has been created, and the evaluation goes on if something hides it.</summary>
+    internal static long StepsToRead(in CelValue value) => value.Kind switch
+    {
+        CelKind.String => value.AsString.Length >= ShortestCounted ? value.AsString.Length / CharactersPerStep : 0,
+        CelKind.Bytes => value.AsBytes.Length / CharactersPerStep,
+        CelKind.Object => (value.AsObject as CelObject)?.StepsToRead ?? 0,
+        CelKind.Error => 4L * value.Error!.Length,
+        _ => 0,
+    };
 
     internal void Reset(long limit) => (Cost, _limit, _work) = (0, limit, CelLimits.CreatedCharacters);
 }

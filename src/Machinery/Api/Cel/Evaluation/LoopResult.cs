@@ -33,6 +33,7 @@ internal abstract class LoopResult
         public override CelValue? Add(in CelValue element, in CelValue value, CelBudget budget)
         {
             if (value.Kind == CelKind.Bool) return value.AsBool == decisive ? value : default(CelValue?);
+            budget.Read(value);
             if (!_result.IsError) _result = value.IsError ? value : CelValue.Fail("no such overload");
             return null;
         }
@@ -91,7 +92,7 @@ internal abstract class LoopResult
 
         private CelValue? Insert(in CelValue key, in CelValue value, CelBudget budget)
         {
-            budget.Work(32);
+            budget.Work(32 + CelBudget.StepsToRead(key));
             if (DictionaryMap.Add(_entries, key, value) is null) return null;
             return CelValue.Fail($"insert failed: key {key} already exists");
         }
@@ -106,7 +107,7 @@ internal abstract class LoopResult
             if (value.IsError) return value;
             if (_pairs.Count > 0 && Equality.Compare(_pairs[0].Key, value) is null)
                 return CelValue.Fail("list elements must be comparable");
-            budget.Work(32);
+            budget.Work(32 + CelBudget.StepsToRead(value));
             _pairs.Add((element, value));
             return null;
         }

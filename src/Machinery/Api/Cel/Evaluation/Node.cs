@@ -51,6 +51,7 @@ internal sealed class SelectNode(Node operand, string field, bool isOptional) : 
         }
 
         if (target.Kind != CelKind.Map) return CelValue.Fail("no such overload");
+        frame.Budget.Work(field.Length);
         var isFound = target.AsMap.TryGetField(field, out var value);
         frame.Budget.Read(value);
         if (!wraps) return isFound ? value : CelValue.Fail($"no such key: {field}");
@@ -74,6 +75,7 @@ internal sealed class PresenceNode(Node operand, string field) : Node
         }
 
         if (target.Kind != CelKind.Map) return CelValue.Fail("no such overload");
+        frame.Budget.Work(field.Length);
         var isFound = target.AsMap.TryGetField(field, out var value);
         frame.Budget.Read(value);
         return isFound;
@@ -89,6 +91,7 @@ internal sealed class LogicNode(Node[] terms, bool decisive) : Node
         foreach (var term in terms)
         {
             var value = term.Evaluate(frame);
+            frame.Budget.Work(1 + CelBudget.StepsToRead(value));
             if (value.Kind != CelKind.Bool) failure ??= NotBool(value);
             else if (value.AsBool == decisive) return decisive;
         }
@@ -145,6 +148,7 @@ internal sealed class MapNode((Node Key, Node Value, bool IsOptional)[] entries,
         {
             var key = keyNode.Evaluate(frame);
             if (key.IsError) return key;
+            frame.Budget.Read(key);
             var value = valueNode.Evaluate(frame);
             if (isOptional && !value.IsError)
             {

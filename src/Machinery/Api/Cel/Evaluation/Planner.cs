@@ -37,11 +37,7 @@ internal static class Planner
             "_&&_" => new LogicNode(arguments, decisive: false),
             "_||_" => new LogicNode(arguments, decisive: true),
             "_?_:_" => new ConditionalNode(arguments[0], arguments[1], arguments[2]),
-            _ => new CallNode(call.Function, [.. call.Overloads], arguments, IsCertain(call)),
+            _ => new CallNode(call.Function, [.. call.Overloads], arguments),
         };
     }
-
-    /// <summary>Whether the types leave no doubt about the overload.</summary>
-    private static bool IsCertain(CallExpression call) =>
-        call.Overloads.Count == 1 && call.Operands.All(o => o.Type.Kind is > CelKind.Null and < CelKind.Error);
 }

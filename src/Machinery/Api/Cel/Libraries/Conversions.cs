@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Unicode;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
@@ -12,7 +13,6 @@ internal static class Conversions
     private const string OutOfRange = "range error converting";
 
     private static readonly CelType T = CelType.Parameter("T");
-    private static readonly UTF8Encoding Utf8 = new(false, throwOnInvalidBytes: true);
 
     public static IEnumerable<CelOverload> All =>
     [
@@ -97,17 +97,8 @@ internal static class Conversions
         _ => Failed(value, "bool"),
     };
 
-    private static CelValue ToText(in CelValue value)
-    {
-        try
-        {
-            return Utf8.GetString(value.AsBytes.Span);
-        }
-        catch (DecoderFallbackException)
-        {
-            return CelValue.Fail("invalid UTF-8 in bytes, cannot convert to string");
-        }
-    }
+    private static CelValue ToText(in CelValue value) =>
+        Utf8.IsValid(value.AsBytes.Span) ? value.ToString() : CelValue.Fail("invalid UTF-8 in bytes, cannot convert to string");
 
     private static CelValue ToDuration(CelValue value) => value.Kind switch
     {

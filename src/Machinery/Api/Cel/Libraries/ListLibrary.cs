@@ -180,6 +180,7 @@ internal static class ListLibrary
 
     private static bool Contains(CelCall call, CelList list, in CelValue sought)
     {
+        call.Budget.Work(4);
         for (var i = 0; i < list.Count; i++)
         {
             if (call.AreEqual(list[i], sought)) return true;

@@ -30,6 +30,7 @@ internal static class OptionalLibrary
 
     private static CelValue Unwrap(CelCall call)
     {
+        call.Budget.Work(16L * call[0].AsList.Count);
         var values = new List<CelValue>();
         foreach (var element in call[0].AsList.ToArray())
         {

@@ -31,7 +31,7 @@ internal static class SemverLibrary
 
     private static CelValue Parse(string text, bool isTolerant) =>
         Semver.Parse(isTolerant ? Semver.Complete(text) : text) is { } version
-            ? new CelObject<Semver>(Type, version)
+            ? new CelObject<Semver>(Type, version) { StepsToRead = 8L * version.Labels.Length }
             : CelValue.Fail($"\"{text}\" is not a semantic version");
 }
 

@@ -41,16 +41,23 @@ internal static class StandardMethods
     private static IEnumerable<CelOverload> Clock(string name, Func<DateTime, int> read, long nanoseconds = 0)
     {
         yield return Method(name, CelType.Timestamp, [], CelType.Int, c => (long)read(c[0].AsTimestamp.Utc));
-        yield return Method(name, CelType.Timestamp, [CelType.String], CelType.Int, c => InZone(c[0].AsTimestamp.Utc, c[1].AsString, read));
+        yield return Method(name, CelType.Timestamp, [CelType.String], CelType.Int, c => InZone(c, read));
         if (nanoseconds == 0) yield break;
         yield return Method(name, CelType.Duration, [], CelType.Int,
             c => name == "getMilliseconds" ? c[0].AsDuration / nanoseconds % 1000 : c[0].AsDuration / nanoseconds);
     }
 
-    /// <param name="zone">A name such as <c>Europe/Berlin</c>, or an offset such as <c>-02:00</c>.</param>
-    private static CelValue InZone(DateTime utc, string zone, Func<DateTime, int> read)
+    /// <summary>The zone is a name such as <c>Europe/Berlin</c>, or an offset such as <c>-02:00</c>.</summary>
+    private static CelValue InZone(CelCall call, Func<DateTime, int> read)
     {
-        if (OffsetOf(zone, utc) is not { } offset) return CelValue.Fail($"unknown time zone {zone}");
+        const int workToSearchFiles = 32 * 1024;
+        var (utc, zone) = (call[0].AsTimestamp.Utc, call[1].AsString);
+        if (OffsetOf(zone, utc) is not { } offset)
+        {
+            call.Budget.Work(workToSearchFiles);
+            return CelValue.Fail($"unknown time zone {zone}");
+        }
+
         var ticks = utc.Ticks + offset.Ticks;
         return ticks < 0 || ticks > DateTime.MaxValue.Ticks ? CelValue.Fail("timestamp overflow") : (long)read(new DateTime(ticks));
     }

@@ -131,7 +131,7 @@ internal static class StringLibrary
         {
             var part = list[i];
             if (part.Kind != CelKind.String) return part.IsError ? part : CelValue.Fail($"join: invalid input: {part}");
-            call.Budget.Work(part.AsString.Length + separator.Length);
+            call.Budget.Work(4 + part.AsString.Length + separator.Length);
             if (i > 0) result.Append(separator);
             result.Append(part.AsString);
         }

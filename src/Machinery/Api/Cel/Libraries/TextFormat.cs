@@ -125,6 +125,7 @@ internal static class TextFormat
             var text = new StringBuilder();
             if (AppendText(text, value, budget) is { } error) return error;
             entries.Add((key.ToString(), text.ToString()));
+            budget.Work(32 + entries[^1].Key.Length + text.Length);
         }
 
         var sorted = entries.OrderBy(e => e.Key, StringComparer.Ordinal).Select(e => $"{e.Key}: {e.Value}");

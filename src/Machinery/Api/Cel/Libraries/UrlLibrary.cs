@@ -14,7 +14,7 @@ internal static class UrlLibrary
     [
         Global("url", [CelType.String], Url, c => UrlParts.TryParse(c[0].AsString, out var url) is { } error
             ? CelValue.Fail($"URL parse error during conversion from string: parse \"{c[0]}\": {error}")
-            : new CelObject<UrlParts>(Url, url)) with { Cost = CelCosts.Transform },
+            : new CelObject<UrlParts>(Url, url) { StepsToRead = c[0].AsString.Length }) with { Cost = CelCosts.Transform },
         Global("isURL", [CelType.String], CelType.Bool, c => UrlParts.TryParse(c[0].AsString, out _) is null) with
         {
             Cost = CelCosts.ReadFirst,
@@ -25,15 +25,17 @@ internal static class UrlLibrary
         Part("getHostname", u => u.HostName),
         Part("getPort", u => u.Port),
         Part("getEscapedPath", u => u.Path),
-        Method("getQuery", Url, [], CelType.Map(CelType.String, CelType.List(CelType.String)), c => Query(Of(c[0]).Query)),
+        Method("getQuery", Url, [], CelType.Map(CelType.String, CelType.List(CelType.String)), Query),
     ];
 
     private static CelOverload Part(string name, Func<UrlParts, string> part) => Method(name, Url, [], CelType.String, c => part(Of(c[0])));
 
     private static UrlParts Of(in CelValue value) => ((CelObject<UrlParts>)value.AsObject).Value;
 
-    private static CelValue Query(string query)
+    private static CelValue Query(CelCall call)
     {
+        var query = Of(call[0]).Query;
+        call.Budget.Work(32L * query.Length);
         var values = query.Split('&', StringSplitOptions.RemoveEmptyEntries)
             .Where(part => !part.Contains(';', StringComparison.Ordinal) && UrlParts.HasValidEscapes(part))
             .Select(part => part.Split('=', 2))

@@ -65,6 +65,9 @@ public abstract class CelObject
     /// <summary>For the cost of functions: the size of what is inside.</summary>
     public virtual long Size => 1;
 
+    /// <summary>The work that is counted whenever a function takes the value. It must not be 0 if the value can be large.</summary>
+    public long StepsToRead { get; init; }
+
     public abstract bool IsEqualTo(CelObject other, CelBudget? budget);
 }
 
@@ -88,7 +91,8 @@ public sealed class CelOptional : CelObject
 
     private readonly CelValue _value;
 
-    private CelOptional(CelValue value, bool hasValue) => (_value, HasValue) = (value, hasValue);
+    private CelOptional(CelValue value, bool hasValue) =>
+        (_value, HasValue, StepsToRead) = (value, hasValue, 4 + CelBudget.StepsToRead(value));
 
     public static CelOptional None { get; } = new(default, false);
 
@@ -96,7 +100,15 @@ public sealed class CelOptional : CelObject
 
     public override CelType Type => AnyOptional;
 
-    public override long Size => HasValue ? ValueSize.Of(_value) : 1;
+    public override long Size
+    {
+        get
+        {
+            var inner = this;
+            while (inner._value.Is<CelOptional>(out var next)) inner = next;
+            return ValueSize.Of(inner._value);
+        }
+    }
 
     public CelValue Value => HasValue ? _value : CelValue.Fail("optional.none() dereference");
 
@@ -105,5 +117,5 @@ public sealed class CelOptional : CelObject
     public override bool IsEqualTo(CelObject other, CelBudget? budget) =>
         other is CelOptional optional && HasValue == optional.HasValue && (!HasValue || Equality.AreEqual(_value, optional._value, budget));
 
-    public override string ToString() => HasValue ? $"optional({_value})" : "optional.none()";
+    public override string ToString() => HasValue ? ValueText.OfContainer(this) : "optional.none()";
 }

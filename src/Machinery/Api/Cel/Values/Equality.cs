@@ -39,9 +39,7 @@ internal static class Equality
         budget?.Read(value);
         return value.Kind switch
         {
-            CelKind.Int => ((double)value.AsInt).GetHashCode(),
-            CelKind.Uint => ((double)value.AsUint).GetHashCode(),
-            CelKind.Double => (value.AsDouble == 0 ? 0.0 : value.AsDouble).GetHashCode(),
+            CelKind.Int or CelKind.Uint or CelKind.Double => HashNumber(Real(value)),
             CelKind.Bool => value.AsBool ? 1 : 2,
             CelKind.String => string.GetHashCode(value.AsString),
             CelKind.Bytes => HashBytes(value.AsBytes.Span),
@@ -71,6 +69,13 @@ internal static class Equality
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static bool IsNumber(CelKind kind) => kind is CelKind.Int or CelKind.Uint or CelKind.Double;
+
+    /// <summary>Randomized: numbers with the same <see cref="double.GetHashCode"/> are easy to find.</summary>
+    private static int HashNumber(double number)
+    {
+        var bits = number == 0 ? 0 : BitConverter.DoubleToInt64Bits(number);
+        return HashCode.Combine((int)bits, (int)(bits >> 32));
+    }
 
     private static int HashBytes(ReadOnlySpan<byte> bytes)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
@@ -26,16 +27,24 @@ internal static class ValueText
     };
 
     /// <summary>For messages, where a long value is cut.</summary>
-    private static string OfContainer(in CelValue value)
+    public static string OfContainer(in CelValue value)
     {
         var text = new StringBuilder();
         Append(text, value);
-        return text.Length > Longest ? text.ToString(0, Longest) + "..." : text.ToString();
+        return Cut(text.ToString());
     }
+
+    /// <summary>A message that quotes a long text, without its middle: the reason can be at either end.</summary>
+    public static string Shorten(string message) => message.Length <= 2 * Longest
+        ? message
+        : Cut(message) + message[^(char.IsLowSurrogate(message[^Longest]) ? Longest - 1 : Longest)..];
+
+    private static string Cut(string text) =>
+        text.Length > Longest ? text[..(char.IsHighSurrogate(text[Longest - 1]) ? Longest - 1 : Longest)] + "..." : text;
 
     private static void Append(StringBuilder text, in CelValue value)
     {
-        if (text.Length > Longest) return;
+        if (text.Length > Longest || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return;
         var separator = "";
         if (value.Kind == CelKind.List)
         {
@@ -50,16 +59,22 @@ internal static class ValueText
             foreach (var key in value.AsMap.Keys)
             {
                 value.AsMap.TryGet(key, out var entry);
-                Append(text.Append(separator).Append(Of(key)).Append(": "), entry);
+                Append(text.Append(separator).Append(Cut(Of(key))).Append(": "), entry);
                 separator = ", ";
                 if (text.Length > Longest) break;
             }
 
             text.Append('}');
         }
+        else if (value.Is<CelOptional>(out var optional) && optional.HasValue)
+        {
+            Append(text.Append("optional("), optional.Value);
+            text.Append(')');
+        }
         else
         {
-            text.Append(Of(value));
+            var shown = value.Kind == CelKind.Bytes && value.AsBytes.Length > Longest ? value.AsBytes[..Longest].ToArray() : value;
+            text.Append(Cut(Of(shown)));
         }
     }
 }
