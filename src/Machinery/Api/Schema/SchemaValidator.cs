@@ -28,13 +28,15 @@ public static class SchemaValidator
         var errors = Validate(document, schema);
         if (!schema.IsStructural || errors.Count == 0) return errors;
         // There can be many errors for the same large value.
-        var known = new Dictionary<(string, bool), bool>();
+        var known = new Dictionary<string, bool>();
         return [.. errors.Where(e => !IsKnown(e))];
 
         bool IsKnown(FieldError error)
         {
-            var place = (error.Path.ToString(), error.Type == FieldErrorType.Required);
-            return known.TryGetValue(place, out var isOld) ? isOld : known[place] = IsOld(error, document, old);
+            // A member is missing in the object around it, and an element repeats another one of its list.
+            var path = error.Type is FieldErrorType.Required or FieldErrorType.Duplicate ? error.Path.Parent : error.Path;
+            var place = $"{path}";
+            return known.TryGetValue(place, out var isOld) ? isOld : known[place] = IsOld(path, document, old);
         }
     }
 
@@ -42,12 +44,8 @@ public static class SchemaValidator
     public static IReadOnlyList<FieldError> ValidateStatus(JsonObject document, SchemaNode schema) =>
         Validate(document["status"], schema.Find("status")!.Node, FieldPath.Of("status"));
 
-    private static bool IsOld(FieldError error, JsonObject document, JsonObject old)
-    {
-        // A member is missing in the object around it.
-        var path = error.Type == FieldErrorType.Required ? error.Path.Parent : error.Path;
-        return path?.Find(old) is { } before && JsonNode.DeepEquals(path.Find(document), before);
-    }
+    private static bool IsOld(FieldPath? path, JsonObject document, JsonObject old) =>
+        path?.Find(old) is { } before && JsonNode.DeepEquals(path.Find(document), before);
 
     /// <summary>Checks a value and everything below it.</summary>
     /// <param name="budget">Null gives the value a budget of its own.</param>
@@ -60,7 +58,7 @@ public static class SchemaValidator
 
     internal static void CheckValue(JsonNode? value, SchemaNode schema, FieldPath path, SchemaErrors errors)
     {
-        if (!errors.Spend(1)) return;
+        if (!errors.Spend(1 + ValueTypes.StepsOfFormat(value, schema))) return;
         if (schema.IsStructural && ValueTypes.Mismatch(value, schema) is var (expected, found))
         {
             errors.Add(FieldError.TypeInvalid(path, found, $"{path} in body must be of type {expected}: \"{found}\""));

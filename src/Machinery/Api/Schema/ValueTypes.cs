@@ -26,10 +26,16 @@ internal static class ValueTypes
             _ => kind == JsonValueKind.String,
         };
         if (!fits) return (schema.GoName, NameOf(value, kind));
-        if (schema is not { Type: SchemaType.String, Format: { } format }) return null;
+        if (kind != JsonValueKind.String || schema.Format is not { } format) return null; // the parts of anyOf have no type
         var text = value.GetValue<string>();
         return ValueFormats.Fits(text, format) ? null : (format, text);
     }
+
+    /// <summary>What <see cref="Mismatch"/> takes to check the format of a text.</summary>
+    public static int StepsOfFormat(JsonNode? value, SchemaNode schema) =>
+        schema is { IsStructural: true, Format: not null } && value?.GetValueKind() == JsonValueKind.String
+            ? value.GetValue<string>().Length / 8
+            : 0;
 
     /// <summary>The number as it stands in the document; null for numbers that are beyond all bounds.</summary>
     public static decimal? Number(JsonNode value) =>

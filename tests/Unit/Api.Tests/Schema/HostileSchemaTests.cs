@@ -18,6 +18,7 @@ public sealed class HostileSchemaTests
         { "{\"type\":\"string\",\"anyOf\":[" + Repeat(2000, _ => "{\"maxLength\":0}") + "]}", "\"x\"" },
         { "{\"type\":\"string\",\"pattern\":\"[ab]*a[ab]{900}c\"}", $"\"{new string('a', 100)}\"" },
         { "{\"type\":\"integer\",\"allOf\":[" + Repeat(100, _ => "{\"maximum\":9}") + "]}", "1" },
+        { "{\"type\":\"string\",\"allOf\":[" + Repeat(50, _ => "{\"format\":\"byte\"}") + "]}", $"\"{new string('a', 100)}\"" },
     };
 
     [Fact]
@@ -32,6 +33,13 @@ public sealed class HostileSchemaTests
     public void A_stored_pattern_that_is_not_valid_accepts_nothing() => Assert.Contains("pattern is invalid",
         Assert.Single(SchemaValidator.Validate(ListOf(1, "\"a\""), SchemaOf("""{"type":"string","pattern":"("}"""))).Detail,
         StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("10.0.0.1", 0)]
+    [InlineData("::1", 0)]
+    [InlineData("neither", 1)]
+    public void The_formats_of_alternatives_are_checked(string text, int errors) => Assert.Equal(errors, SchemaValidator.Validate(
+        ListOf(1, $"\"{text}\""), SchemaOf("""{"type":"string","anyOf":[{"format":"ipv4"},{"format":"ipv6"}]}""")).Count);
 
     [Fact]
     public void A_pattern_is_prepared_once_for_all_places()

@@ -94,6 +94,17 @@ public class StructuralSchemaTests
         else Assert.Contains(complaint, errors);
     }
 
+    [Theory]
+    [InlineData("""{"tags":["a","b"]}""", """{"tags":["b","b"]}""", 1)]
+    [InlineData("""{"steps":[{"name":"a"},{"name":"b"}]}""", """{"steps":[{"name":"b","command":"x"},{"name":"b"}]}""", 1)]
+    [InlineData("""{"tags":["b","b"]}""", """{"tags":["b","b"],"replicas":2}""", 0)]
+    public void An_update_keeps_duplicates_only_in_a_list_that_it_does_not_change(string before, string now, int duplicates)
+    {
+        static JsonObject Tab(string spec) => new() { ["spec"] = JsonNode.Parse(spec) };
+        var errors = SchemaValidator.ValidateUpdate(Tab(now), Tab(before), Tabs);
+        Assert.Equal(duplicates, errors.Count(e => e.Type == FieldErrorType.Duplicate));
+    }
+
     [Fact]
     public void Names_can_be_restricted_and_required_members_are_missed()
     {
