@@ -94,6 +94,14 @@ public sealed class ValidatingPolicyTests
     }
 
     [Fact]
+    public async Task Selected_parameters_are_not_kept_parsed()
+    {
+        var found = await new PolicyParams(_objects, () => Served).FindAsync(
+            new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, "default", default);
+        Assert.NotSame(Assert.Single(found), Assert.Single(found));
+    }
+
+    [Fact]
     public async Task A_variable_that_uses_itself()
     {
         // As deep as an expression can be, so that the stack is known to suffice.

@@ -27,6 +27,10 @@ public sealed class ScaleViewTests
     }
 
     [Fact]
+    public void ASelectorInACustomResourceCanHaveAnyForm() => Assert.Equal("1,a=2", ScaleView.SelectorText(
+        JsonNode.Parse("""{"matchLabels":{"a":2},"matchExpressions":[null,3,{"key":1,"operator":4,"values":[5]}]}""")));
+
+    [Fact]
     public void NegativeReplicasAreRefused()
     {
         var scale = new Scale { Spec = new ScaleSpec { Replicas = -1 } };

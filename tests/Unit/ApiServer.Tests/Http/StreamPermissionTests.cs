@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -32,7 +33,7 @@ public sealed class StreamPermissionTests
     public async Task A_stream_needs_create_whatever_opened_it(string subresource, string verbs, bool upgrades, string? refusal)
     {
         var authorizer = new RbacAuthorizer(Allowing(verbs, $"pods/{subresource}"));
-        var http = new DefaultHttpContext();
+        HttpContext http = Http($"/api/v1/namespaces/default/pods/p/{subresource}");
         if (upgrades) http.Request.Headers.Upgrade = "websocket";
         RequestContext context = Requests.Context(new InMemoryObjects(), "", "pods", verb: "get", name: "p", subresource: subresource,
             services: s => s.AddSingleton<IAuthorizer>(authorizer));
@@ -54,6 +55,31 @@ public sealed class StreamPermissionTests
             () => gate.MutateAsync(context, AdmissionOperation.Create, new ApiObject(new JsonObject()), null, default).AsTask(), refusal);
         await gate.MutateAsync(context, AdmissionOperation.Update, new ApiObject(new JsonObject()), new ApiObject(new JsonObject()),
             default);
+    }
+
+    [Theory]
+    [InlineData("/api/v1/namespaces/proxy-a/pods/proxy/proxy/%61dmin/proxy", "/admin/proxy")]
+    [InlineData("/api/v1/nodes/n/proxy", "/")]
+    public void Admission_sees_the_path_that_the_backend_gets(string target, string path) => Assert.Equal(path,
+        (string?)ConnectOptions.Of(Http(target).Request, new SubresourceDescriptor(new SubresourceType("proxy"))).Document["path"]);
+
+    [Theory]
+    [InlineData("""{"metadata":{"namespace":"kube-system"}}""", "namespace of the provided object does not match")]
+    [InlineData("""{"metadata":{"name":"other"}}""", "name in URL does not match name in TokenRequest object")]
+    [InlineData("""{"metadata":{"name":"a","namespace":"default"}}""", null)]
+    public async Task Admission_does_not_see_another_object_than_the_one_in_the_path(string body, string? refusal)
+    {
+        RequestContext context = Requests.Context(new InMemoryObjects(), "", "serviceaccounts", name: "a", subresource: "token");
+        var request = new ApiRequest(new DefaultHttpContext(), default, context, System.Text.Encoding.UTF8.GetBytes(body));
+        var descriptor = new SubresourceDescriptor(context.Resource.Subresource("token")!.Type) { Handler = new Reached() };
+        await CheckAsync(() => new HandledSubresource(NoAdmission.Instance).HandleAsync(request, descriptor, new WriteQuery()), refusal);
+    }
+
+    private static DefaultHttpContext Http(string target)
+    {
+        var http = new DefaultHttpContext { Request = { Path = Uri.UnescapeDataString(target) } };
+        http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = target;
+        return http;
     }
 
     private static InMemoryObjects Allowing(string verbs, string resource) => new InMemoryObjects()

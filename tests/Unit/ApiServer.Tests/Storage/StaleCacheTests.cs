@@ -19,7 +19,7 @@ using Mvccpb;
 namespace MiniKube.ApiServer.Tests.Storage;
 
 /// <summary>The cache has an object as it was and the store as it is: every answer must be about the latter.</summary>
-public sealed class StaleCacheTests : IAsyncLifetime
+public sealed partial class StaleCacheTests : IAsyncLifetime
 {
     private readonly CancellationTokenSource _end = new();
     private WebApplication _app = null!;

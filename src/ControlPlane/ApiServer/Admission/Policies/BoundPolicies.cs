@@ -14,7 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// <param name="Error">Why the binding cannot be applied, if it cannot.</param>
 internal sealed record BoundPolicy(
     string Name, IPolicySpec Spec, CompiledPolicy Compiled, string BindingName, IPolicyBindingSpec Binding, ResourceDescriptor Resource,
-    JsonObject? Namespace, IReadOnlyList<JsonObject?> Parameters, string? Error)
+    JsonObject? Namespace, IEnumerable<JsonObject?> Parameters, string? Error)
 {
     public bool IgnoresErrors => Spec.FailurePolicy == "Ignore";
 
@@ -69,7 +69,7 @@ internal sealed class BoundPolicies(
         return found;
     }
 
-    private async ValueTask<(IReadOnlyList<JsonObject?> Parameters, string? Error)> ParametersAsync(
+    private async ValueTask<(IEnumerable<JsonObject?> Parameters, string? Error)> ParametersAsync(
         IPolicySpec policy, IPolicyBindingSpec binding, AdmissionAttributes a, CancellationToken cancellationToken)
     {
         try

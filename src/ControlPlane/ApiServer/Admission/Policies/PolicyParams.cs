@@ -12,7 +12,7 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
     /// <summary>The policy is evaluated once for each; a single null means without parameters.</summary>
     /// <exception cref="PolicyConfigurationException">The binding does not fit the kind, or demands parameters that do not
     /// exist.</exception>
-    public async ValueTask<IReadOnlyList<JsonObject?>> FindAsync(
+    public async ValueTask<IEnumerable<JsonObject?>> FindAsync(
         ParamKind? kind, ParamRef? reference, string requestNamespace, CancellationToken cancellationToken)
     {
         if (kind is null || reference is null) return [null];
@@ -31,7 +31,8 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             var selector = Selector.From(reference.Selector);
             var all = await objects.SnapshotAsync(resource, cancellationToken);
             StoredObject[] selected = [.. all.InNamespace(space).Where(o => selector.Matches(o.Labels))];
-            found.AddRange((await resource.ToServedAsync(selected, cancellationToken)).Select(o => o.Parse()));
+            // Parsed one at a time: users may be able to create any number of them.
+            if (selected.Length > 0) return (await resource.ToServedAsync(selected, cancellationToken)).Select(o => o.Parse());
         }
 
         return found.Count > 0 || reference.ParameterNotFoundAction != "Deny"

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -29,9 +30,7 @@ internal static class ConnectOptions
                     .Select(p => int.TryParse(p, out int port) ? port : 0).Where(p => p > 0).Select(p => (JsonNode)p)]);
                 break;
             default:
-                string path = request.Path.Value ?? "";
-                int end = path.IndexOf("/proxy", StringComparison.Ordinal) + "/proxy".Length;
-                options["path"] = end < path.Length ? path[end..] : "/";
+                options["path"] = ProxyPath.Of(request.HttpContext).Rest is { Length: > 0 } path ? Uri.UnescapeDataString(path) : "/";
                 break;
         }
         return new ApiObject(options);

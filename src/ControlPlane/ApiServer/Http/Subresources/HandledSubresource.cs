@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Subresources;
@@ -34,10 +35,11 @@ public sealed class HandledSubresource(IAdmissionGate admission)
     private static ApiObject Body(ApiRequest request, SchemaNode schema, WriteQuery query)
     {
         ApiObject body = ObjectBody.Read(request, schema, query.Validation);
-        if (!body.Metadata.Has("name"))
-            body.Metadata.Name = request.Context.Name;
-        if (!body.Metadata.Has("namespace"))
-            body.Metadata.Namespace = request.Context.Namespace;
+        // Policies and webhooks decide by the body, but the handler acts on the object in the path.
+        ObjectBody.CheckIdentity(request, body, named: false);
+        if (body.Metadata.Name.Length > 0 && body.Metadata.Name != request.Context.Name)
+            throw ApiErrors.BadRequest($"name in URL does not match name in {body.Kind} object");
+        body.Metadata.Name = request.Context.Name;
         Defaulter.Apply(body.Edit(), schema);
         return body;
     }

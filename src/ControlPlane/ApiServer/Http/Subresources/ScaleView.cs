@@ -64,17 +64,17 @@ public static class ScaleView
         bool isSelector = selector.Count == 0 || selector.ContainsKey("matchLabels") || selector.ContainsKey("matchExpressions");
         var terms = new List<string>();
         foreach (var (key, value) in (isSelector ? selector["matchLabels"] as JsonObject : selector) ?? [])
-            terms.Add($"{key}={(string?)value}");
-        foreach (JsonNode? e in selector["matchExpressions"] as JsonArray ?? [])
-            terms.Add(Expression(e!));
+            terms.Add($"{key}={value}");
+        foreach (JsonObject e in (selector["matchExpressions"] as JsonArray ?? []).OfType<JsonObject>())
+            terms.Add(Expression(e));
         return string.Join(',', terms.OrderBy(term => term.TrimStart('!').Split('=', ' ')[0], StringComparer.Ordinal));
     }
 
-    private static string Expression(JsonNode expression)
+    private static string Expression(JsonObject expression)
     {
-        string key = (string?)expression["key"] ?? "";
-        string values = string.Join(',', (expression["values"] as JsonArray ?? []).Select(v => (string?)v));
-        return (string?)expression["operator"] switch
+        string key = $"{expression["key"]}";
+        string values = string.Join(',', (expression["values"] as JsonArray ?? []).Select(v => $"{v}"));
+        return $"{expression["operator"]}" switch
         {
             "In" => $"{key} in ({values})",
             "NotIn" => $"{key} notin ({values})",
