@@ -59,7 +59,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
     }
 }
 
-/// <summary>A request that is being served. Not thread-safe.</summary>
+/// <summary>A request that is being served.</summary>
 public sealed class AdmittedRequest : IDisposable
 {
     private static readonly TimeSpan SeatsWhileWaiting = TimeSpan.FromSeconds(1);
@@ -81,8 +81,9 @@ public sealed class AdmittedRequest : IDisposable
     /// <summary>Makes the seats free again. A watch does this when its first events are sent.</summary>
     public void Dispose()
     {
+        if (Interlocked.Exchange(ref _series, null) is not { } series)
+            return;
         _seat?.Dispose();
-        _series?.Executing.Add(-1);
-        _series = null;
+        series.Executing.Add(-1);
     }
 }

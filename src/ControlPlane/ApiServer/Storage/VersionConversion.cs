@@ -87,13 +87,15 @@ public static class VersionConversion
         return true;
     }
 
-    /// <summary>Parsed objects take fifty times their size. So the lists of a namespace convert one batch at a time, and those that have
-    /// waited use what the others have converted.</summary>
+    /// <summary>Parsed objects take fifty times their size. So the readers of a namespace convert one batch at a time, and those that
+    /// have waited use what the others have converted.</summary>
     /// <param name="batch">Which of the objects to replace. It is empty afterwards.</param>
     private static async Task ConvertBatchAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject[] objects,
         List<int> batch, CancellationToken cancellationToken)
     {
-        using IDisposable turn = await EnterAsync(resource, objects[batch[0]].Namespace, cancellationToken);
+        // An object that makes the webhook hang must not hold up the other namespaces of its batch.
+        string ns = objects[batch[0]].Namespace;
+        using IDisposable turn = await EnterAsync(resource, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
         for (int at = batch.Count - 1; at >= 0; at--)
             if (await TakeConvertedAsync(objects, batch[at]))
                 batch.RemoveAt(at);
@@ -133,7 +135,11 @@ public static class VersionConversion
         CancellationToken cancellationToken)
     {
         Task<StoredObject> conversion = Converted.GetValue(obj, async source =>
-            Served(resource, source, (await converter.ConvertAsync([source.Parse()], resource.GroupVersion, CancellationToken.None))[0]));
+        {
+            StoredObject[] one = [source];
+            await ConvertBatchAsync(resource, converter, one, [0], CancellationToken.None);
+            return one[0];
+        });
         return await ForgetUnlessKeptAsync(obj, conversion).WaitAsync(cancellationToken);
     }
 

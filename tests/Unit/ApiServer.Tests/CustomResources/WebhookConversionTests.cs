@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -87,6 +88,21 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         Assert.All(lists, list => Assert.Equal(["x", "y"], list.Select(o => (string?)o.Parse()["host"])));
         Assert.Single(_hook.Requests);
     }
+
+    [Fact]
+    public async Task Single_reads_wait_for_the_other_conversions_of_their_namespace()
+    {
+        var (a, b) = (Stored("a", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("b", "example.com/v1", "\"hostPort\":\"y:2\""));
+        await Task.WhenAll(_v2.ToServedAsync([a, b], default).AsTask(), _v2.ToServedAsync(b, default).AsTask());
+        Assert.Single(_hook.Requests);
+    }
+
+    [Theory]
+    [InlineData("system:kube-controller-manager", "watch", true)]
+    [InlineData("system:kube-controller-manager", "patch", false)]
+    [InlineData("alice", "list", false)]
+    public void Only_reads_of_components_wait_for_the_webhook_without_seats(string user, string verb, bool expected) =>
+        Assert.Equal(expected, ResourceRequests.MayWaitWithoutSeats(Context(_v2, user, verb)));
 
     [Fact]
     public async Task Fields_are_selected_after_the_conversion()
@@ -199,10 +215,10 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         return (string)write.Object!.Document["hostPort"]!;
     }
 
-    private RequestContext Context(ResourceDescriptor resource) => new()
+    private RequestContext Context(ResourceDescriptor resource, string user = "alice", string verb = "create") => new()
     {
-        User = Requests.User("alice"),
-        Verb = "create",
+        User = Requests.User(user),
+        Verb = verb,
         Resource = resource,
         Namespace = "default",
         Time = TimeProvider.System,

@@ -47,6 +47,14 @@ public sealed class RequestSharesTests
     }
 
     [Fact]
+    public void WatchesOfExtensionsDoNotUseUpTheShareOfAComponent()
+    {
+        foreach (UserInfo user in (UserInfo[])[Requests.User("system:kube-controller-manager"), Account("x")])
+            _shares.Open(user, "aggregated").EnterStream(ApiLimits.UserStreams);
+        Assert.Equal((1, 0), (EnterAll(Requests.User("system:kube-controller-manager"), tries: 1), EnterAll(Account("x"), tries: 1)));
+    }
+
+    [Fact]
     public void LongSelectorsCountAsSeveralStreams()
     {
         static int Weight(string query) =>

@@ -29,12 +29,14 @@ public sealed class RequestShares
     }
 
     /// <summary>Starts counting a request for its user. Dispose the result when the request is complete.</summary>
+    /// <param name="extension">Set for aggregated APIs and for custom resources. Components have a separate share for each of the two: they
+    /// watch all resources, and must still be able to watch the built-in ones however many others there are.</param>
     /// <exception cref="StatusException">429.</exception>
-    public Share Open(UserInfo user)
+    public Share Open(UserInfo user, string? extension = null)
     {
         if (user.InGroup(UserInfo.Masters))
             return new Share(this, null, "");
-        string key = KeyOf(user);
+        string key = extension is not null && IsComponent(user) ? $"{KeyOf(user)} {extension}" : KeyOf(user);
         lock (_gate)
         {
             if (!_users.TryGetValue(key, out UserLoad? load))

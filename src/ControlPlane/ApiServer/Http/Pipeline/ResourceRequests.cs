@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -38,15 +39,21 @@ public sealed class ResourceRequests(
         RequestContext context = Context(http, info, user, verb, resource, query);
         if (resource.Warning is { } warning)
             context.AddWarning(warning);
-        using RequestShares.Share share = shares.Open(user);
+        using RequestShares.Share share = shares.Open(user, resource.Strategy is CustomResourceStrategy ? "custom" : null);
         byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
-        await dispatcher.DispatchAsync(request, query);
+        Task handled = dispatcher.DispatchAsync(request, query);
+        await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
+
+    /// <summary>A component reads all resources, so a conversion webhook that hangs for many would occupy all its seats. Conversions for
+    /// readers have a memory limit of their own.</summary>
+    internal static bool MayWaitWithoutSeats(RequestContext c) =>
+        c.Resource.StoredAs?.Converter is not null && !RequestVerbs.IsWrite(c.Verb) && RequestShares.IsComponent(c.User);
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
     private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)
@@ -74,7 +81,7 @@ public sealed class ResourceRequests(
             trace.Describe(verb, info);
         await AuthorizeAsync(http, info, user, verb);
         bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource) || http.Request.Headers.Upgrade.Count > 0;
-        using RequestShares.Share share = shares.Open(user);
+        using RequestShares.Share share = shares.Open(user, "aggregated");
         if (isStream)
             share.EnterStream();
         using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
