@@ -13,7 +13,8 @@ namespace MiniKube.Machinery.Controllers;
 /// <summary>A controller whose informers put the keys of objects on a queue, and whose workers reconcile one key at a time.
 /// A reconcile that throws is retried with growing delay.</summary>
 /// <param name="name">The source of the controller's events, and part of its client's user agent.</param>
-/// <param name="workers">How many keys are reconciled at the same time.</param>
+/// <param name="workers">How many keys of a namespace are reconciled at the same time. As many again are reserved for other namespaces, one
+/// for each, because a webhook or an aggregated server can keep workers waiting. With 1, there is only one worker.</param>
 public abstract class KeyedController(ControllerContext context, string name, int workers = 5) : IController
 {
     private readonly List<Func<CancellationToken, Task>> _synced = [];
@@ -26,16 +27,17 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected ILogger Log { get; } = context.Logs.CreateLogger(name);
 
     /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
-    protected WorkQueue<string> Queue =>
-        _queue ?? LazyInitializer.EnsureInitialized(ref _queue, () => new WorkQueue<string>(context.Time, groupOf: NamespaceOf));
+    protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
+        ref _queue, () => new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: workers));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(_synced.Select(wait => wait(cancellationToken)));
+        var all = workers == 1 ? 1 : 2 * workers;
         await new LoopGroup(context.Time)
-            .Add("workers", stop => ReconcileLoop.RunAsync(Queue, workers, ReconcileUnlessNamespaceTerminatesAsync, Log, stop))
+            .Add("workers", stop => ReconcileLoop.RunAsync(Queue, all, ReconcileUnlessNamespaceTerminatesAsync, Log, stop))
             .AddTask("background work", RunInBackgroundAsync)
             .RunAsync(cancellationToken);
     }

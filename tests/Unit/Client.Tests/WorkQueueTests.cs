@@ -35,6 +35,21 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public async Task Beyond_the_shared_workers_a_group_has_one()
+    {
+        var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1], sharedWorkers: 2);
+        foreach (var key in "a1 a2 a3".Split(' ')) queue.Add(key);
+        Assert.Equal(("a1", "a2"), (await queue.GetAsync(None), await queue.GetAsync(None)));
+        var next = queue.GetAsync(None);
+        queue.Add("b1");
+        Assert.Equal("b1", await next);
+        next = queue.GetAsync(None);
+        queue.Done("a1");
+        queue.Done("b1");
+        Assert.Equal("a3", await next);
+    }
+
+    [Fact]
     public void A_delay_may_be_longer_than_any_timer()
     {
         var time = new FakeTimeProvider();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
+using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
@@ -129,7 +130,40 @@ public sealed class AggregatedServerTests
         Assert.Equal(["kept"], await workers.AdjustAsync([], default));
     }
 
+    [Fact]
+    public async Task A_namespace_whose_work_hangs_leaves_workers_for_the_others()
+    {
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(
+            new InformerFactory(client, logs, time), name => api.Client(name), new MetricRegistry(), time, logs);
+        using var stop = new CancellationTokenSource(Patience);
+        var controller = new Hanging(context);
+        var running = controller.RunAsync(stop.Token);
+        for (var i = 0; i < 20; i++) controller.Add($"a/{i}");
+        for (var i = 0; i < 5; i++) await controller.Begun.Reader.ReadAsync(stop.Token);
+
+        controller.Add("b/1");
+
+        Assert.Equal("b/1", await controller.Begun.Reader.ReadAsync(stop.Token));
+        await stop.CancelAsync();
+        await running;
+    }
+
     private static string List(IEnumerable<string> items) => $$"""{"items":[{{string.Join(',', items)}}]}""";
+
+    private sealed class Hanging(ControllerContext context) : KeyedController(context, "hanging", workers: 5)
+    {
+        public Channel<string> Begun { get; } = Channel.CreateUnbounded<string>();
+
+        public void Add(string key) => Queue.Add(key);
+
+        protected override Task ReconcileAsync(string key, CancellationToken cancellationToken)
+        {
+            Begun.Writer.TryWrite(key);
+            return Task.Delay(Timeout.Infinite, cancellationToken);
+        }
+    }
 
     /// <summary>Adds a group of 60 resources with one object each. It answers neither watches nor requests for their owners.</summary>
     private sealed class Silent(InMemoryApi api) : DelegatingHandler(api)

@@ -9,7 +9,7 @@ public sealed record KubeClientOptions
     /// <summary>The <c>User-Agent</c>. It is also the field manager of writes that do not name one.</summary>
     public string UserAgent { get; init; } = "minikube";
 
-    /// <summary>The sustained number of requests per second. 0 or less does not limit them.</summary>
+    /// <summary>The sustained number of requests per second, without watches. 0 or less does not limit them.</summary>
     public double Qps { get; init; }
 
     /// <summary>How many requests can be sent at once before <see cref="Qps"/> applies.</summary>

@@ -11,7 +11,16 @@ internal sealed class RequestRate(double qps, int burst, TimeProvider time)
     {
         if (qps <= 0) return;
         var delay = Reserve();
-        if (delay > TimeSpan.Zero) await Task.Delay(delay, time, cancellationToken);
+        try
+        {
+            if (delay > TimeSpan.Zero) await Task.Delay(delay, time, cancellationToken);
+        }
+        catch (OperationCanceledException)
+        {
+            // Otherwise requests that time out here and are repeated would make the wait longer and longer, and none would be sent.
+            lock (_gate) _tokens++;
+            throw;
+        }
     }
 
     private TimeSpan Reserve()

@@ -17,14 +17,19 @@ internal sealed class KeysInTurns<TKey>
         keys.Enqueue(key);
     }
 
-    /// <exception cref="InvalidOperationException">The queue is empty.</exception>
-    public TKey Dequeue()
+    /// <summary>Takes the next key of a group that is accepted. Other groups lose their turn.</summary>
+    public (TKey Key, string Group)? Dequeue(Func<string, bool> accepts)
     {
-        var group = _turns.Dequeue();
-        var keys = _groups[group];
-        var key = keys.Dequeue();
-        if (keys.Count > 0) _turns.Enqueue(group);
-        else _groups.Remove(group);
-        return key;
+        for (var left = _turns.Count; left > 0; left--)
+        {
+            var group = _turns.Dequeue();
+            var keys = _groups[group];
+            (TKey, string)? taken = accepts(group) ? (keys.Dequeue(), group) : null;
+            if (keys.Count > 0) _turns.Enqueue(group);
+            else _groups.Remove(group);
+            if (taken is not null) return taken;
+        }
+
+        return null;
     }
 }

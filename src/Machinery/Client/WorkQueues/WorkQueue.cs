@@ -9,33 +9,42 @@ public sealed class WorkQueue<TKey>
 {
     private readonly Lock _gate = new();
     private readonly HashSet<TKey> _waiting = [];
-    private readonly HashSet<TKey> _working = [];
     private readonly Dictionary<TKey, int> _failures = [];
     private readonly DelayedKeys<TKey> _delayed;
     private readonly RetryBackoff _backoff;
     private readonly Func<TKey, string>? _groupOf;
+    private readonly Func<string, bool> _mayStart;
     private readonly KeysInTurns<TKey> _order = new();
 
-    // One item for each key in _order. Bounded by the number of keys: each is in it at most once.
-    private readonly Channel<bool> _ready = Channel.CreateUnbounded<bool>();
+    // The keys that workers have, with their groups.
+    private readonly Dictionary<TKey, string> _working = [];
+
+    // Wakes one worker. If it finds a key, it wakes the next.
+    private readonly Channel<bool> _wake =
+        Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private volatile int _count;
 
     /// <param name="groupOf">Groups of keys take turns, so that one with much work does not delay the others. It is called with the
     /// queue's lock held. Null for a single group.</param>
-    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null)
+    /// <param name="sharedWorkers">Further workers get only keys of groups that no worker has, so that a group whose work hangs cannot
+    /// occupy them all.</param>
+    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, int sharedWorkers = int.MaxValue)
     {
+        _mayStart = group => _working.Count < sharedWorkers || !_working.ContainsValue(group);
         _groupOf = groupOf;
         _backoff = backoff ?? RetryBackoff.Default;
         _delayed = new DelayedKeys<TKey>(time, Add);
     }
 
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
-    public int Count => _ready.Reader.Count;
+    public int Count => _count;
 
     public void Add(TKey key)
     {
         lock (_gate)
         {
-            if (_waiting.Add(key) && !_working.Contains(key)) MakeReady(key);
+            if (_waiting.Add(key) && !_working.ContainsKey(key)) MakeReady(key);
         }
     }
 
@@ -74,13 +83,21 @@ public sealed class WorkQueue<TKey>
     /// <summary>Waits for the next key. The caller must call <see cref="Done"/> for it.</summary>
     public async ValueTask<TKey> GetAsync(CancellationToken cancellationToken)
     {
-        await _ready.Reader.ReadAsync(cancellationToken);
-        lock (_gate)
+        cancellationToken.ThrowIfCancellationRequested();
+        while (true)
         {
-            var key = _order.Dequeue();
-            _waiting.Remove(key);
-            _working.Add(key);
-            return key;
+            lock (_gate)
+            {
+                if (_order.Dequeue(_mayStart) is var (key, group))
+                {
+                    _waiting.Remove(key);
+                    _working.Add(key, group);
+                    if (--_count > 0) _wake.Writer.TryWrite(true);
+                    return key;
+                }
+            }
+
+            await _wake.Reader.ReadAsync(cancellationToken);
         }
     }
 
@@ -90,13 +107,15 @@ public sealed class WorkQueue<TKey>
         {
             _working.Remove(key);
             if (_waiting.Contains(key)) MakeReady(key);
+            else if (_count > 0) _wake.Writer.TryWrite(true);
         }
     }
 
     private void MakeReady(TKey key)
     {
         _order.Enqueue(key, _groupOf?.Invoke(key) ?? "");
-        _ready.Writer.TryWrite(true);
+        _count++;
+        _wake.Writer.TryWrite(true);
     }
 }
 

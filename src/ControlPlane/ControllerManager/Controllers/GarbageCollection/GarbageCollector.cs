@@ -24,8 +24,8 @@ public sealed class GarbageCollector : KeyedController
     private readonly Gauge _objects;
     private readonly TimeProvider _time;
 
-    /// <summary>Objects that need many requests have a separate queue with one worker, so that they do not delay all others: users can
-    /// refer to any number of owners that do not exist.</summary>
+    /// <summary>Objects that need many requests have a separate queue with one worker for each namespace, so that they do not delay
+    /// all others: users can refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
     private readonly GroupWorkers _groups;
 
@@ -33,16 +33,18 @@ public sealed class GarbageCollector : KeyedController
         : base(context, "garbage-collector-controller", workers: 8)
     {
         _time = context.Time;
-        _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf);
+        _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
         _client = new MetadataClient(Client);
         _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
-        _monitors = new ResourceMonitors(Client, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
+        // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
+        var lists = context.ClientFor("garbage-collector-monitors");
+        _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
     protected override Task RunInBackgroundAsync(CancellationToken cancellationToken) => new LoopGroup(_time)
         .Add("monitors", MonitorAsync)
-        .Add("slow worker", stop => ReconcileLoop.RunAsync(_slow, 1, ReconcileAsync, Log, stop))
+        .Add("slow workers", stop => ReconcileLoop.RunAsync(_slow, 4, ReconcileAsync, Log, stop))
         .RunAsync(cancellationToken);
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
