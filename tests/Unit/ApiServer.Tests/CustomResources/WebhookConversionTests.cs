@@ -100,8 +100,10 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     [Theory]
     [InlineData("system:kube-controller-manager", "watch", true)]
     [InlineData("system:kube-controller-manager", "patch", false)]
+    [InlineData("system:kube-controller-manager", "create", true)]
+    [InlineData("alice", "create", false)]
     [InlineData("alice", "list", false)]
-    public void Only_reads_of_components_wait_for_the_webhook_without_seats(string user, string verb, bool expected) =>
+    public void Only_components_wait_for_the_webhook_without_seats(string user, string verb, bool expected) =>
         Assert.Equal(expected, ResourceRequests.MayWaitWithoutSeats(Context(_v2, user, verb)));
 
     [Fact]

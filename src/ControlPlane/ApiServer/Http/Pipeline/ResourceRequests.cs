@@ -50,10 +50,11 @@ public sealed class ResourceRequests(
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
 
-    /// <summary>A component reads all resources, so a conversion webhook that hangs for many would occupy all its seats. Conversions for
-    /// readers have a memory limit of their own.</summary>
-    internal static bool MayWaitWithoutSeats(RequestContext c) =>
-        c.Resource.StoredAs?.Converter is not null && !RequestVerbs.IsWrite(c.Verb) && RequestShares.IsComponent(c.User);
+    /// <summary>A webhook that hangs would occupy all seats of a component that reads all resources, and of the controller manager, which
+    /// creates hundreds of pods at a time. Conversions for readers, and bodies, have memory limits of their own.</summary>
+    internal static bool MayWaitWithoutSeats(RequestContext c) => RequestVerbs.IsWrite(c.Verb)
+        ? c is { Verb: "create", User.Name: "system:kube-controller-manager" }
+        : c.Resource.StoredAs?.Converter is not null && RequestShares.IsComponent(c.User);
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>
     private static Projection? FindProjection(HttpRequest request, RequestInfo info, string verb, ResourceDescriptor resource)
