@@ -40,10 +40,10 @@ public sealed class WorkQueueTests
         var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1], sharedWorkers: 2);
         foreach (var key in "a1 a2 a3".Split(' ')) queue.Add(key);
         Assert.Equal(("a1", "a2"), (await queue.GetAsync(None), await queue.GetAsync(None)));
-        var next = queue.GetAsync(None);
+        var next = queue.GetAsync(None).AsTask();
         queue.Add("b1");
         Assert.Equal("b1", await next);
-        next = queue.GetAsync(None);
+        next = queue.GetAsync(None).AsTask();
         queue.Done("a1");
         queue.Done("b1");
         Assert.Equal("a3", await next);
