@@ -140,21 +140,16 @@ public static class VersionConversion
             await ConvertBatchAsync(resource, converter, one, [0], CancellationToken.None);
             return one[0];
         });
-        return await ForgetUnlessKeptAsync(obj, conversion).WaitAsync(cancellationToken);
+        await ForgetUnlessKeptAsync(obj, conversion).WaitAsync(cancellationToken);
+        return await conversion;
     }
 
     /// <summary>Also if every request that has waited for the conversion is gone.</summary>
-    private static async Task<StoredObject> ForgetUnlessKeptAsync(StoredObject obj, Task<StoredObject> conversion)
+    private static async Task ForgetUnlessKeptAsync(StoredObject obj, Task<StoredObject> conversion)
     {
-        try
-        {
-            return await conversion;
-        }
-        finally
-        {
-            if (!conversion.IsCompletedSuccessfully || !MayKeep(obj, await conversion))
-                Converted.Remove(obj);
-        }
+        await ((Task)conversion).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!conversion.IsCompletedSuccessfully || !MayKeep(obj, await conversion))
+            Converted.Remove(obj);
     }
 
     private static StoredObject Served(ResourceDescriptor resource, StoredObject obj, JsonObject converted)
