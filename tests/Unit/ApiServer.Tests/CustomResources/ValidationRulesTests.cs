@@ -61,6 +61,17 @@ public sealed class ValidationRulesTests
             JsonNode.Parse("""{"spec":{"min":5,"replicas":1}}""")!.AsObject()));
 
     [Fact]
+    public void Only_transition_rules_check_an_unchanged_value()
+    {
+        RuleTree tree = Build("""
+            {"type":"object","properties":{"l":{"type":"array","maxItems":1,"x-kubernetes-validations":[{"rule":"self != oldSelf"}],
+              "items":{"type":"integer","x-kubernetes-validations":[{"rule":"self > 1"}]}}}}
+            """);
+        var obj = new JsonObject { ["l"] = new JsonArray(1) };
+        Assert.Equal("failed rule: self != oldSelf", Assert.Single(RuleEvaluation.Check(tree, obj, obj)).Detail);
+    }
+
+    [Fact]
     public void Rules_end_when_more_have_failed_than_are_reported() =>
         Assert.Equal(ApiLimits.FieldErrors + 1, CheckList("false", rules: 10, elements: 100).Count);
 

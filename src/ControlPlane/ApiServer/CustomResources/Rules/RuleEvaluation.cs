@@ -9,8 +9,8 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 
-/// <summary>Evaluates the rules of a schema for one object, within one budget. Values that an update leaves as they are are not checked
-/// again, so that objects remain changeable when their definition becomes stricter.</summary>
+/// <summary>Evaluates the rules of a schema for one object, within one budget. A value that an update does not change is checked only by
+/// transition rules, so that objects remain changeable when their definition becomes stricter.</summary>
 internal sealed class RuleEvaluation
 {
     /// <summary>A rule such as <c>true</c> has no cost, but takes time.</summary>
@@ -33,11 +33,13 @@ internal sealed class RuleEvaluation
 
     private void Check(RuleTree tree, JsonNode? value, JsonNode? old, FieldPath path)
     {
-        if (value is null || (old is not null && JsonNode.DeepEquals(value, old)))
+        bool isUnchanged = old is not null && JsonNode.DeepEquals(value, old);
+        if (value is null || (isUnchanged && !tree.ReadsOld))
             return;
         foreach (CompiledRule rule in tree.Rules)
         {
-            if (_budget >= 0 && _errors.Count <= ApiLimits.FieldErrors && (old is not null || rule.HandlesNewValues))
+            bool applies = old is null ? rule.HandlesNewValues : rule.ReadsOld || !isUnchanged;
+            if (applies && _budget >= 0 && _errors.Count <= ApiLimits.FieldErrors)
                 Evaluate(rule, tree.Schema, value, old, path);
         }
         switch (value)
@@ -51,7 +53,7 @@ internal sealed class RuleEvaluation
                         Check(element, member, (old as JsonObject)?[name], path.Key(name));
                 }
                 break;
-            case JsonArray list when tree.Element is { } element:
+            case JsonArray list when tree.Element is { } element && (element.ReadsOld || !isUnchanged):
                 var before = new Dictionary<string, JsonNode?>(StringComparer.Ordinal);
                 foreach (JsonNode? item in tree.Schema.ListType == ListType.Map ? old as JsonArray ?? [] : [])
                     before[KeysOf(item, tree.Schema)] = item;

@@ -18,6 +18,9 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
 {
     private const string Keyword = "x-kubernetes-validations";
 
+    /// <summary>Whether a rule here or below compares with the value before an update.</summary>
+    public bool ReadsOld { get; } = Rules.Any(r => r.ReadsOld) || Fields.Values.Any(f => f.ReadsOld) || Element?.ReadsOld == true;
+
     /// <returns>Null if there are no rules.</returns>
     /// <param name="path">Of the schema in its definition.</param>
     /// <param name="errors">Receives what is wrong with the rules.</param>
