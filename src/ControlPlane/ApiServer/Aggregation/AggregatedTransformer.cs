@@ -23,6 +23,9 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
         proxyRequest.Headers.Host = null;
         proxyRequest.Headers.Remove(Auditor.IdHeader);
         proxyRequest.Headers.TryAddWithoutValidation(Auditor.IdHeader, httpContext.Response.Headers[Auditor.IdHeader].ToString());
+        // After the addresses that the client claims, so that the server's audit log has the true one.
+        if (httpContext.Connection.RemoteIpAddress is { } client)
+            proxyRequest.Headers.TryAddWithoutValidation("X-Forwarded-For", client.ToString());
         FrontProxyIdentity.Set(proxyRequest.Headers, user);
     }
 

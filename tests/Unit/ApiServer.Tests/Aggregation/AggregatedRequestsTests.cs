@@ -47,6 +47,14 @@ public sealed class AggregatedRequestsTests : IDisposable
             answer.Body);
     }
 
+    [Fact]
+    public async Task The_server_is_told_the_address_of_the_client()
+    {
+        var answer = await AskAsync(http => http.Response.WriteAsync($"{http.Request.Headers["X-Forwarded-For"]}"),
+            headers: ("X-Forwarded-For", "192.0.2.1"));
+        Assert.Equal("192.0.2.1, 127.0.0.1", answer.Body);
+    }
+
     [Theory]
     [InlineData("?a=\u00e9")]
     [InlineData("?a= HTTP/1.1")]
