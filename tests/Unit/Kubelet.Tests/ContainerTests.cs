@@ -160,7 +160,19 @@ public sealed class ContainerTests
     }
 
     [Theory]
+    [InlineData("", 0L)]
+    [InlineData("app", null)]
+    public void The_group_is_set_even_if_no_user_is(string name, long? uid)
+    {
+        var pod = Pod().With(s => s with { SecurityContext = new PodSecurityContext { RunAsGroup = 2 } });
+        var context = SecurityContexts.Build(pod, pod.Spec!.Containers[0], new ImageUser(null, name), "/profiles");
+        Assert.Equal((uid, name, 2L), (context.RunAsUser?.Value, context.RunAsUsername, context.RunAsGroup?.Value));
+    }
+
+    [Theory]
     [InlineData(0L, "", false)]
+    [InlineData(1L << 32, "", false)]
+    [InlineData(-1L, "", false)]
     [InlineData(null, "", false)]
     [InlineData(null, "app", false)]
     [InlineData(100L, "", true)]

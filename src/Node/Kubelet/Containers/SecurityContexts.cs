@@ -98,8 +98,9 @@ public static class SecurityContexts
     {
         if (user is { } uid) result.RunAsUser = new Cri.Int64Value { Value = uid };
         else if (image.Uid is { } imageUid) result.RunAsUser = new Cri.Int64Value { Value = imageUid };
-        else result.RunAsUsername = image.Username;
-        if (group is { } gid && (user ?? image.Uid) is not null) result.RunAsGroup = new Cri.Int64Value { Value = gid };
+        else if (image.Username.Length > 0) result.RunAsUsername = image.Username;
+        else result.RunAsUser = new Cri.Int64Value { Value = 0 }; // the runtime refuses a group without a user
+        if (group is { } gid) result.RunAsGroup = new Cri.Int64Value { Value = gid };
     }
 
     private static void VerifyNonRoot(Pod pod, Container container, bool? nonRoot, long? user, ImageUser image)
@@ -110,6 +111,9 @@ public static class SecurityContexts
         if (user is not null) return;
         if (image.Uid == 0 || (image.Uid is null && image.Username.Length == 0))
             throw new ContainerConfigException($"container has runAsNonRoot and image will run as root {where}");
+        // Runtimes keep only 32 bits of the ID, and may take -1 as "do not change the user".
+        if (image.Uid is < 0 or > int.MaxValue)
+            throw new ContainerConfigException($"container has runAsNonRoot and image has an invalid user id ({image.Uid}) {where}");
         if (image.Uid is null)
             throw new ContainerConfigException(
                 $"container has runAsNonRoot and image has non-numeric user ({image.Username}), cannot verify user is non-root {where}");
