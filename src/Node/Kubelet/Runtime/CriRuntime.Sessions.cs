@@ -2,6 +2,9 @@ namespace MiniKube.Node.Kubelet.Runtime;
 
 public sealed partial class CriRuntime
 {
+    /// <summary>Twice this is less than the metrics server waits.</summary>
+    private static readonly TimeSpan StatsTimeout = TimeSpan.FromSeconds(4);
+
     public async Task<Cri.ExecSyncResponse> ExecSyncAsync(string id, IEnumerable<string> command, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
@@ -28,8 +31,27 @@ public sealed partial class CriRuntime
         Call(_runtime.ReopenContainerLogAsync(new Cri.ReopenContainerLogRequest { ContainerId = id }, Options(cancellationToken)),
             cancellationToken);
 
-    public async Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken) =>
-        [.. (await Call(
-            _runtime.ListContainerStatsAsync(new Cri.ListContainerStatsRequest { Filter = new Cri.ContainerStatsFilter() },
-                Options(cancellationToken)), cancellationToken)).Stats];
+    /// <summary>A pod can make the start of its container hang, and with it every call that asks for its statistics. Such a pod is left
+    /// out, so that evictions and the metrics of the others go on.</summary>
+    public async Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken)
+    {
+        if (await StatsAsync("", cancellationToken) is { } all) return all;
+        var sandboxes = await ListPodSandboxesAsync(null, cancellationToken);
+        return [.. (await Task.WhenAll(sandboxes.Select(s => StatsAsync(s.Id, cancellationToken)))).SelectMany(stats => stats ?? [])];
+    }
+
+    /// <param name="sandboxId">Empty for all.</param>
+    /// <returns>Null if the runtime did not answer in time.</returns>
+    private async Task<IReadOnlyList<Cri.ContainerStats>?> StatsAsync(string sandboxId, CancellationToken cancellationToken)
+    {
+        var request = new Cri.ListContainerStatsRequest { Filter = new Cri.ContainerStatsFilter { PodSandboxId = sandboxId } };
+        try
+        {
+            return (await Call(_runtime.ListContainerStatsAsync(request, Options(cancellationToken, StatsTimeout)), cancellationToken)).Stats;
+        }
+        catch (RuntimeException e) when (e.Code == "DeadlineExceeded")
+        {
+            return null;
+        }
+    }
 }

@@ -1,0 +1,45 @@
+using System.Net;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class CriRuntimeTests
+{
+    [Fact]
+    public async Task A_pod_whose_statistics_hang_does_not_hide_those_of_the_others()
+    {
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HangingRuntime() });
+        var stats = await new CriRuntime(channel, TimeProvider.System).ListContainerStatsAsync(default);
+        Assert.Equal("good", Assert.Single(stats).Attributes.Id);
+    }
+
+    /// <summary>Has two sandboxes. Every call for statistics that include the second one exceeds its deadline.</summary>
+    private sealed class HangingRuntime : HttpMessageHandler
+    {
+        private const int PrefixLength = 5;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (request.RequestUri!.Segments[^1] == "ListPodSandbox")
+                return Response(StatusCode.OK, new Cri.ListPodSandboxResponse { Items = { Sandbox("good"), Sandbox("bad") } });
+            var body = await request.Content!.ReadAsByteArrayAsync(cancellationToken);
+            var id = Cri.ListContainerStatsRequest.Parser.ParseFrom(body[PrefixLength..]).Filter.PodSandboxId;
+            return Response(id == "good" ? StatusCode.OK : StatusCode.DeadlineExceeded,
+                new Cri.ListContainerStatsResponse { Stats = { new Cri.ContainerStats { Attributes = new() { Id = id } } } });
+        }
+
+        private static Cri.PodSandbox Sandbox(string id) => new() { Id = id, Labels = { [RuntimeLabels.PodUid] = id } };
+
+        private static HttpResponseMessage Response(StatusCode code, IMessage message) => new()
+        {
+            Version = HttpVersion.Version20,
+            Content = new ByteArrayContent([0, 0, 0, 0, (byte)message.CalculateSize(), .. message.ToByteArray()])
+            {
+                Headers = { ContentType = new("application/grpc") },
+            },
+            TrailingHeaders = { { "grpc-status", code.ToString("D") } },
+        };
+    }
+}
