@@ -18,6 +18,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     /// <summary>Why images cannot be pulled; null when they can.</summary>
     public string? PullError { get; set; }
 
+    public string? ExecError { get; set; }
+
     /// <summary>Pulls from the registry <c>silent.example</c> wait for this.</summary>
     public TaskCompletionSource<string> SilentPull { get; } = new();
 
@@ -140,6 +142,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
         CancellationToken cancellationToken) =>
             Do($"create {config.Metadata.Name}", () =>
             {
+                if (config.Metadata.Name == "broken") throw new RuntimeException("Unknown", $"mount callback failed on /tmp/{++_next}");
                 var status = new Cri.ContainerStatus
                 {
                     Id = $"c-{++_next}",
@@ -203,7 +206,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public Task<Cri.ExecSyncResponse> ExecSyncAsync(string id, IEnumerable<string> command, TimeSpan timeout,
         CancellationToken cancellationToken) =>
-            Do($"exec {NameOf(id)} {string.Join(' ', command)}", () => new Cri.ExecSyncResponse());
+            Do($"exec {NameOf(id)} {string.Join(' ', command)}",
+                () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : new Cri.ExecSyncResponse());
 
     public Task<Uri> ExecAsync(Cri.ExecRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
 

@@ -168,6 +168,27 @@ public sealed class PodWorkerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_container_that_cannot_be_created_is_tried_again_only_after_a_pause()
+    {
+        _world.Start(Pod(Container("broken"), Container("main")));
+        await _world.SeeAsync(s => s.ContainerStatuses?[1].State?.Running is not null);
+        _world.HearExit(_world.Runtime.Exit("main", 1));
+        await _world.SeeAsync(s => s.ContainerStatuses?[1] is { RestartCount: 1, State.Running: not null });
+        Assert.Single(_world.Runtime.Calls, "create broken");
+        await _world.SeeLaterAsync((_, _) => _world.Runtime.Calls.Count(c => c == "create broken") > 1);
+    }
+
+    [Theory]
+    [InlineData("exec: \"check\": executable file not found in $PATH", ProbeVerdict.Failure)]
+    [InlineData("executable file `check` not found in $PATH: No such file or directory", ProbeVerdict.Failure)]
+    [InlineData("connection closed", ProbeVerdict.Unknown)]
+    public async Task A_probe_whose_command_is_missing_fails_with_runc_and_crun(string error, ProbeVerdict verdict)
+    {
+        _world.Runtime.ExecError = error;
+        Assert.Equal(verdict, (await new ExecProber(_world.Runtime).RunAsync("id", ["check"], TimeSpan.FromSeconds(1), default)).Verdict);
+    }
+
+    [Fact]
     public async Task Without_the_api_server_a_container_starts_with_the_environment_it_had()
     {
         var pod = Pod(Container("main") with { EnvFrom = [new EnvFromSource { ConfigMapRef = new ConfigMapEnvSource { Name = "cfg" } }] });

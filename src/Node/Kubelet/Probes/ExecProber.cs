@@ -34,7 +34,7 @@ public sealed class ExecProber(IContainerRuntime runtime) : IProber
         catch (RuntimeException e)
         {
             return e.Detail.Contains("executable file not found", StringComparison.Ordinal)
-                || e.Detail.Contains("no such file or directory", StringComparison.Ordinal)
+                || e.Detail.Contains("no such file or directory", StringComparison.OrdinalIgnoreCase)
                 ? ProbeOutcome.Failure(e.Message) : ProbeOutcome.Unknown(e.Message);
         }
     }
