@@ -15,11 +15,12 @@ using MiniKube.Machinery.Api;
 namespace MiniKube.ApiServer.Tests.Http;
 
 /// <summary>An answer of one megabyte, and a client that reads when the test does.</summary>
-public sealed class BodySenderTests : IHttpResponseBodyFeature
+public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLifetimeFeature
 {
     private const int Length = 1024 * 1024;
     private readonly FakeTimeProvider _time = new();
     private readonly DefaultHttpContext _http = new();
+    private readonly TaskCompletionSource _aborted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Pipe _answer = new(new PipeOptions(
         readerScheduler: PipeScheduler.Inline, writerScheduler: PipeScheduler.Inline, pauseWriterThreshold: 1, resumeWriterThreshold: 1,
         useSynchronizationContext: false));
@@ -27,12 +28,15 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature
     public BodySenderTests()
     {
         _http.Features.Set<IHttpResponseBodyFeature>(this);
+        _http.Features.Set<IHttpRequestLifetimeFeature>(this);
         _http.Features.Set(new BodySender(_time));
     }
 
     public Stream Stream => _answer.Writer.AsStream();
 
     public PipeWriter Writer => _answer.Writer;
+
+    public CancellationToken RequestAborted { get; set; }
 
     public static TheoryData<Func<HttpContext, Task>> Answers =>
     [
@@ -83,6 +87,8 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature
         Assert.Equal(Length, received);
     }
 
+    void IHttpRequestLifetimeFeature.Abort() => _aborted.SetResult();
+
     public void DisableBuffering()
     {
     }
@@ -102,6 +108,9 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature
 
         _time.Advance(ApiLimits.AnswerGrace);
 
+        await _aborted.Task.WaitAsync(TimeSpan.FromMinutes(5));
+        Assert.False(answer.IsCompleted, "the request has ended while it was still being written");
+        _answer.Writer.CancelPendingFlush();
         await Assert.ThrowsAsync<ConnectionAbortedException>(() => answer.WaitAsync(TimeSpan.FromMinutes(5)));
     }
 }

@@ -46,15 +46,17 @@ public sealed class BodySender(TimeProvider time)
             await sender.WaitAsync(http, flush.AsTask());
     }
 
+    /// <summary>Never ends before the flush, which an abort cancels. Kestrel would close the TLS stream while it is being written.</summary>
     private async Task WaitAsync(HttpContext http, Task flush)
     {
         try
         {
-            await flush.WaitAsync(ApiLimits.AnswerGrace, time, http.RequestAborted);
+            await flush.WaitAsync(ApiLimits.AnswerGrace, time, CancellationToken.None);
         }
         catch (TimeoutException e)
         {
             http.Abort();
+            await flush.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw new ConnectionAbortedException("The client does not read its answer.", e);
         }
     }
