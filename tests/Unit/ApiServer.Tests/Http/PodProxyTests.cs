@@ -42,6 +42,13 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_address_of_a_pod_that_has_ended_is_not_used()
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true, "Succeeded");
+        Assert.Equal("503 error trying to reach service: pod p has ended", await GetAsync(front, Prefix + "/x"));
+    }
+
+    [Fact]
     public async Task Credentials_stay_behind_and_the_rest_goes_through()
     {
         await using LoopbackServer front = await FrontAsync(_ => true);
@@ -156,10 +163,10 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     /// <summary>The API server's side of pods/proxy, with a pod that says it lives where the backend does.</summary>
-    private async Task<LoopbackServer> FrontAsync(Func<IPAddress, bool> allows)
+    private async Task<LoopbackServer> FrontAsync(Func<IPAddress, bool> allows, string phase = "Running")
     {
         InMemoryObjects objects = new InMemoryObjects().With("", "pods", $$$"""
-            {"metadata":{"name":"p","namespace":"default"},"spec":{"containers":[{"name":"a","ports":[{"containerPort":{{{_backend.Address.Port}}}}]}]},"status":{"podIP":"127.0.0.1"}}
+            {"metadata":{"name":"p","namespace":"default"},"spec":{"containers":[{"name":"a","ports":[{"containerPort":{{{_backend.Address.Port}}}}]}]},"status":{"phase":"{{{phase}}}","podIP":"127.0.0.1"}}
             """);
         return await LoopbackServer.StartAsync(async http =>
         {

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
@@ -21,6 +22,8 @@ public sealed class PodProxyHandler : BackendProxyHandler
         Pod pod = found.As<Pod>();
         if (string.IsNullOrEmpty(pod.Status?.PodIP))
             throw ApiErrors.ServiceUnavailable($"error trying to reach service: pod {target.Name} has no address yet");
+        // Its address may belong to another pod by now.
+        if (pod.IsTerminal) throw ApiErrors.ServiceUnavailable($"error trying to reach service: pod {target.Name} has ended");
         ContainerPort[] ports = [.. (pod.Spec?.Containers ?? []).SelectMany(c => c.Ports ?? [])];
         return Url(target.Scheme, pod.Status.PodIP,
             target.Port.Length > 0 ? Number(ports, target.Port) : ports is [var first, ..] ? first.ContainerPortValue : DefaultPort);
