@@ -45,4 +45,15 @@ public sealed class NodeTests(LocalClusterFixture cluster)
             .MustSucceed().MustSay("seen");
         (await cluster.KubectlAsync("delete -f -", Manifests)).MustSucceed();
     }
+
+    /// <summary>Root in a container can mount its cgroups in a user namespace, and then kill every process in them.</summary>
+    [Fact]
+    public async Task A_container_has_its_own_cgroup_of_version_2()
+    {
+        await cluster.EnsureHealthyAsync();
+        var id = (await cluster.KubectlAsync(
+            "get pods -n kube-system -l k8s-app=kube-dns -o jsonpath='{.items[0].status.containerStatuses[0].containerID}'"))
+            .MustSucceed().Output.Split('/')[^1];
+        (await cluster.ShellAsync($"grep -hs '^0::.*/{id}$' /proc/[0-9]*/cgroup")).MustSay(id);
+    }
 }

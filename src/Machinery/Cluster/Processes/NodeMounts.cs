@@ -10,14 +10,16 @@ public static class NodeMounts
 
     /// <summary>
     /// A namespace is kept by mounting it on a file in a private mount. Linux 6.18 refuses this if its ID is lower than that of the current
-    /// one, and each CPU has a range of IDs, so they are tried in turn. crun refuses to run if it sees controllers in both versions of
-    /// cgroups. Disks that are mounted in the state folder later reach the nodes only if its mount is shared.
+    /// one, and each CPU has a range of IDs, so they are tried in turn. Disks that are mounted in the state folder later reach the nodes
+    /// only if its mount is shared.
+    /// <para>crun refuses to run if it sees controllers in both versions of cgroups, so the list of version 2 is hidden. The tree must stay:
+    /// without it, all containers would share a cgroup with the cluster's processes, and could mount it and kill them.</para>
     /// </summary>
     private const string Create = """
         folder=$1 state=$2; shift 2
         mkdir -p "$folder" && { mountpoint -q "$folder" || mount --bind --make-private "$folder" "$folder"; } &&
           mount --make-shared "$(findmnt --first-only --noheadings --output TARGET --target "$state")" || exit
-        prepare='! mountpoint -q /sys/fs/cgroup/unified || umount --lazy /sys/fs/cgroup/unified; mount --make-rshared /'
+        prepare='list=/sys/fs/cgroup/unified/cgroup.controllers; [ ! -e $list ] || mount --bind /dev/null $list && mount --make-rshared /'
         for name; do
           mountpoint -q "$folder/$name" && continue
           touch "$folder/$name"

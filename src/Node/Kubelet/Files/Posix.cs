@@ -58,6 +58,9 @@ internal static partial class Posix
     /// <summary>Takes the mount off the tree at once, even when something still uses it. Absent mounts are no error.</summary>
     public static void Unmount(string path) => _ = Umount2(CheckPath(path), DetachLazily | DoNotFollow);
 
+    /// <summary>Sends SIGKILL. A process that has ended is no error.</summary>
+    public static void Kill(int pid) => _ = KillCall(pid, 9);
+
     public static bool IsMountPoint(string path) =>
         File.ReadLines("/proc/self/mountinfo").Any(line => line.Split(' ') is { Length: > 4 } fields && Unescape(fields[4]) == path);
 
@@ -77,6 +80,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int LChown(string path, uint owner, uint group);
+
+    [LibraryImport("libc", EntryPoint = "kill")]
+    private static partial int KillCall(int pid, int signal);
 
     [LibraryImport("libc", EntryPoint = "statfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int StatFs(string path, ref byte answer);

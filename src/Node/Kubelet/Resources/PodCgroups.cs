@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Node.Kubelet.Files;
 
 namespace MiniKube.Node.Kubelet.Resources;
 
@@ -31,7 +32,7 @@ public interface IPodCgroups
     /// <summary>Creates the cgroup in every hierarchy and writes the limits. Idempotent.</summary>
     void Ensure(string path, CgroupLimits limits);
 
-    /// <summary>Removes the cgroup and what is left below it; false when processes still live in it.</summary>
+    /// <summary>Removes the cgroup and what is left below it, and kills their processes; false until these have ended.</summary>
     bool Remove(string path);
 
     /// <summary>The uids of the pods that have a cgroup below the given node root, with its path.</summary>
@@ -131,8 +132,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         if (Unified) return [mountPoint];
         return Directory.Exists(mountPoint)
             ? Directory.EnumerateDirectories(mountPoint)
-                .Where(d => new DirectoryInfo(d).LinkTarget is null && Path.GetFileName(d) != "unified"
-                    && File.Exists(Path.Combine(d, "cgroup.procs")))
+                .Where(d => new DirectoryInfo(d).LinkTarget is null && File.Exists(Path.Combine(d, "cgroup.procs")))
             : [];
     }
 
@@ -189,6 +189,8 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         try
         {
             foreach (var child in Directory.GetDirectories(directory)) RemoveTree(child);
+            // The runtime leaves a process behind if the start of a container hangs. Those of other PID namespaces are listed as 0.
+            foreach (var pid in Lines(Path.Combine(directory, "cgroup.procs")).Select(Number).Where(p => p > 0)) Posix.Kill((int)pid);
             Directory.Delete(directory, recursive: false);
             return true;
         }

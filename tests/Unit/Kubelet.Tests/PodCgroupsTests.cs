@@ -1,0 +1,47 @@
+using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Server;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class PodCgroupsTests : IDisposable
+{
+    private readonly string _cgroups = Directory.CreateTempSubdirectory().FullName;
+
+    public void Dispose() => Directory.Delete(_cgroups, recursive: true);
+
+    [Theory]
+    [InlineData("cpu,cpuacct/node/cpuacct.usage=1500000000", "memory/node/memory.usage_in_bytes=300")]
+    [InlineData("cgroup.controllers=", "node/cpu.stat=usage_usec 1500000\nuser_usec 7", "node/memory.current=300")]
+    public void A_node_that_shares_its_machine_reports_only_its_cgroup(params string[] files)
+    {
+        foreach (var file in files.Select(f => f.Split('=')))
+        {
+            var path = Path.Combine(_cgroups, file[0]);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, file[1]);
+        }
+
+        Assert.Equal(new NodeUsage(1.5, 300, 700), NodeUsage.Read(new PodCgroups(_cgroups), "/node", capacity: 1000));
+    }
+
+    [Fact]
+    public void The_cgroup_of_a_pod_is_also_removed_from_the_tree_of_version_2_beside_those_of_version_1()
+    {
+        var pod = Directory.CreateDirectory(Path.Combine(_cgroups, "unified/pod"));
+        File.WriteAllText(Path.Combine(_cgroups, "unified/cgroup.procs"), "");
+        Assert.True(new PodCgroups(_cgroups).Remove("/pod"));
+        Assert.False(Directory.Exists(pod.FullName));
+    }
+
+    [Fact]
+    public async Task A_process_that_is_left_in_the_cgroup_of_a_pod_is_killed()
+    {
+        using var left = System.Diagnostics.Process.Start("sleep", "60");
+        var container = Directory.CreateDirectory(Path.Combine(_cgroups, "pod/container"));
+        await File.WriteAllTextAsync(Path.Combine(_cgroups, "cgroup.controllers"), "");
+        await File.WriteAllTextAsync(Path.Combine(container.FullName, "cgroup.procs"), $"0\n{left.Id}\n");
+        new PodCgroups(_cgroups).Remove("/pod");
+        await left.WaitForExitAsync();
+        Assert.Equal(128 + 9, left.ExitCode);
+    }
+}
