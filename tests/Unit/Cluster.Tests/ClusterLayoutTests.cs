@@ -89,6 +89,13 @@ public sealed class ClusterLayoutTests
         Assert.Contains("[plugins.\"io.containerd.nri.v1.nri\"]\n  disable = true\n", ContainerdProcess.Config(1, Paths),
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("io.containerd.internal.v1.restart")]
+    [InlineData("io.containerd.monitor.container.v1.restart")]
+    public void Runtimes_have_no_restart_monitor_that_labels_of_images_could_control(string plugin) =>
+        Assert.Contains($"\"{plugin}\"", ContainerdProcess.Config(1, Paths).Split("disabled_plugins = [")[1].Split(']')[0],
+            StringComparison.Ordinal);
+
     [Fact]
     public void Load_balancer_keeps_API_servers_whose_store_has_no_quorum()
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -27,6 +28,7 @@ public static class ProcessCommands
                 ? Task.FromResult("is not paused")
                 : Sent(process, process.Resume(), "resumed"));
         yield return Ended(time);
+        yield return MountDevLast();
     }
 
     private static Command Kill(TimeProvider time)
@@ -66,6 +68,17 @@ public static class ProcessCommands
             await new CrashRestart(process, time).RunAsync(result.GetValue(pid), result.GetValue(code), cancellationToken);
             return 0;
         });
+        return command;
+    }
+
+    /// <summary>Called by <see cref="GuardedCrun"/>, not by users.</summary>
+    private static Command MountDevLast()
+    {
+        var file = new Argument<string>("FILE");
+        var command = new Command(GuardedCrun.Command, "Reorder the mounts in the OCI configuration of a container") { file };
+        command.Hidden = true;
+        command.SetAction(result =>
+            File.WriteAllText(result.GetValue(file)!, GuardedCrun.MountDevLast(File.ReadAllText(result.GetValue(file)!))));
         return command;
     }
 

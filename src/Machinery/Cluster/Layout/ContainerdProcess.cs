@@ -26,9 +26,11 @@ public static class ContainerdProcess
     public static string ConfigFile(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "containerd.toml");
 
     /// <summary>All paths are in the folder of the node, because every containerd of a machine has the same defaults.</summary>
-    /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. crun takes half the CPU time.</param>
-    public static string Config(int n, ClusterPaths paths, string runtime = "crun")
+    /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. Null for crun, which takes half
+    /// the CPU time.</param>
+    public static string Config(int n, ClusterPaths paths, string? runtime = null)
     {
+        runtime ??= GuardedCrun.FileOf(n, paths);
         var node = paths.Node(n);
         var handlers = new[] { runtime, "runc" }.DistinctBy(Path.GetFileName).Select(program => Handler(node, program));
         return $"""
@@ -36,7 +38,12 @@ public static class ContainerdProcess
             root = "{node}/containerd"
             state = "{node}/containerd-state"
             oom_score = 0
-            disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs", "io.containerd.snapshotter.v1.devmapper", "io.containerd.internal.v1.opt"]
+            disabled_plugins = [
+              "io.containerd.snapshotter.v1.aufs", "io.containerd.snapshotter.v1.btrfs", "io.containerd.snapshotter.v1.zfs",
+              "io.containerd.snapshotter.v1.devmapper", "io.containerd.internal.v1.opt",
+              # The restart monitor, by its names in 1.x and 2.x. It runs any program of the node that a label of an image names.
+              "io.containerd.internal.v1.restart", "io.containerd.monitor.container.v1.restart",
+            ]
 
             [grpc]
               address = "{paths.ContainerdSocket(n)}"
