@@ -35,7 +35,8 @@ public sealed class GuardedCrunTests : IDisposable
             """);
         var result = await Tool.RunAsync("sh", ["-c", $"""
             cd {_paths.Root}; chmod +x crun; mkdir rootfs; {setUp}; touch calls log
-            PATH=$PWD:$PATH {GuardedCrun.FileOf(1, _paths)} --root state --log log create --bundle . --pid-file pid {options} id >output 2>&1
+            PATH=$PWD:$PATH
+            {GuardedCrun.FileOf(1, _paths)} --root state --log log create --bundle . --pid-file pid {options} id >output 2>&1
             code=$?
             [ ! -e pid ] || kill $(cat pid)
             echo $(cat calls) $code $(cut -d'"' -f8 log)

@@ -20,20 +20,22 @@ public static class GuardedCrun
     /// </summary>
     private static string Script(ClusterPaths paths) => $$"""
         #!/bin/sh
+        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
+        lock() { exec 9>>crun.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"; }
         option= bundle= terminal=
         for last; do
           case $option in
             --root) root=$last ;; --log) log=$last ;; --bundle) bundle=$last ;; --pid-file) file=$last ;; --console-socket) terminal=1 ;;
-            --process) exec 9>>crun.lock && flock --shared 9 || exit ;;
+            --process) lock --shared ;;
           esac
           option=$last
         done
         [ -n "$bundle" ] || exec crun "$@"
-        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
         [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
         [ -z "$terminal" ] || "{{paths.Binary("mk")}}" {{Command}} "$bundle/config.json" ||
           refuse "a container with a terminal must not have nested mounts in /dev"
-        exec 9>>crun.lock && flock 9 && crun "$@" && flock --unlock 9 || exit
+        lock --exclusive
+        crun "$@" && flock --unlock 9 || exit
         read -r pid <"$file"
         [ -c "/proc/$pid/fd/1" ] || [ "/proc/$pid/fd/1" -ef /proc/$$/fd/1 ] && exit
         crun --root "$root" delete --force "$last"

@@ -12,8 +12,8 @@ public static class NodeMounts
     /// A namespace is kept by mounting it on a file in a private mount. Linux 6.18 refuses this if its ID is lower than that of the current
     /// one, and each CPU has a range of IDs, so they are tried in turn. Disks that are mounted in the state folder later reach the nodes
     /// only if its mount is shared.
-    /// <para>crun refuses to run if it sees controllers in both versions of cgroups, so the list of version 2 is hidden. The tree must stay:
-    /// without it, all containers would share a cgroup with the cluster's processes, and could mount it and kill them.</para>
+    /// <para>crun refuses to run if it sees controllers in both versions of cgroups, so the list of version 2 is hidden. The tree must
+    /// stay: without it, all containers would share a cgroup with the cluster's processes, and could mount it and kill them.</para>
     /// </summary>
     private const string Create = """
         folder=$1 state=$2; shift 2

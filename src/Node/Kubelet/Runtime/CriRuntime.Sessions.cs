@@ -47,7 +47,8 @@ public sealed partial class CriRuntime
         var request = new Cri.ListContainerStatsRequest { Filter = new Cri.ContainerStatsFilter { PodSandboxId = sandboxId } };
         try
         {
-            return (await Call(_runtime.ListContainerStatsAsync(request, Options(cancellationToken, StatsTimeout)), cancellationToken)).Stats;
+            var options = Options(cancellationToken, StatsTimeout);
+            return (await Call(_runtime.ListContainerStatsAsync(request, options), cancellationToken)).Stats;
         }
         catch (RuntimeException e) when (e.Code == "DeadlineExceeded")
         {
