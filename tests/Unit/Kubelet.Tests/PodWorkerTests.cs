@@ -53,6 +53,16 @@ public sealed class PodWorkerTests : IAsyncDisposable
         Assert.Single(_world.Runtime.Calls, c => c.StartsWith("resize", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public async Task A_memory_limit_is_not_lowered_while_the_usage_is_unknown()
+    {
+        _world.Start(Pod(Sized("100m", "50Mi") with { ResizePolicy = null }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+        _world.Worker.Update(new PodTarget(Pod(Sized("100m", "40Mi") with { ResizePolicy = null })));
+        await _world.SeeAsync(s => s.Conditions!.Any(c => c.Message?.Contains("missing memory usage", StringComparison.Ordinal) == true));
+        Assert.DoesNotContain(_world.Runtime.Calls, c => c.StartsWith("resize", StringComparison.Ordinal));
+    }
+
     private static Container Sized(string cpu, string memory) => Container("main") with
     {
         Resources = new ResourceRequirements

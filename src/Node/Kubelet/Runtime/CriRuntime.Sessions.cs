@@ -37,7 +37,10 @@ public sealed partial class CriRuntime
     {
         if (await StatsAsync("", cancellationToken) is { } all) return all;
         var sandboxes = await ListPodSandboxesAsync(null, cancellationToken);
-        return [.. (await Task.WhenAll(sandboxes.Select(s => StatsAsync(s.Id, cancellationToken)))).SelectMany(stats => stats ?? [])];
+        var ofPods = await Task.WhenAll(sandboxes.Select(s => StatsAsync(s.Id, cancellationToken)));
+        return ofPods.Any(stats => stats is not null)
+            ? [.. ofPods.SelectMany(stats => stats ?? [])]
+            : throw new RuntimeException("DeadlineExceeded", "the runtime did not return the statistics of any pod in time");
     }
 
     /// <param name="sandboxId">Empty for all.</param>
