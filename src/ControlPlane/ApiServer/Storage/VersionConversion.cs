@@ -15,10 +15,14 @@ public static class VersionConversion
     private const int MostGrowthFactor = 2;
     private const int MostAddedBytes = 4 * 1024;
     private const int BatchBytes = 1024 * 1024;
+    private const int SmallBytes = 32 * 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> Turns = new();
+
+    /// <summary>Small objects that are read on their own do not wait for each other, until they are as large as a batch together.</summary>
+    private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> SmallTurns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
@@ -95,7 +99,10 @@ public static class VersionConversion
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
-        using IDisposable turn = await EnterAsync(resource, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
+        KeyedLocks turns = objects is [{ Json.Length: <= SmallBytes }]
+            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedLocks(BatchBytes / SmallBytes))
+            : Turns.GetOrAdd(resource, static _ => new KeyedLocks());
+        using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
         for (int at = batch.Count - 1; at >= 0; at--)
             if (await TakeConvertedAsync(objects, batch[at]))
                 batch.RemoveAt(at);
@@ -112,13 +119,14 @@ public static class VersionConversion
     }
 
     /// <exception cref="StatusException">504: the conversions of other requests take too long.</exception>
-    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, string ns, CancellationToken cancellationToken)
+    private static async Task<IDisposable> EnterAsync(ResourceDescriptor resource, KeyedLocks turns, string ns,
+        CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         stop.CancelAfter(Patience);
         try
         {
-            return await Turns.GetOrAdd(resource, static _ => new KeyedLocks()).EnterAsync(ns, stop.Token);
+            return await turns.EnterAsync(ns, stop.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

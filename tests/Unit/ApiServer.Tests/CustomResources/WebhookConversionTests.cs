@@ -90,11 +90,22 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Single_reads_wait_for_the_other_conversions_of_their_namespace()
+    public async Task The_read_of_a_large_object_waits_for_the_other_conversions_of_its_namespace()
     {
-        var (a, b) = (Stored("a", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("b", "example.com/v1", "\"hostPort\":\"y:2\""));
+        string spec = $"\"hostPort\":\"{new string('x', 40_000)}:1\"";
+        var (a, b) = (Stored("a", "example.com/v1", spec), Stored("b", "example.com/v1", spec));
         await Task.WhenAll(_v2.ToServedAsync([a, b], default).AsTask(), _v2.ToServedAsync(b, default).AsTask());
         Assert.Single(_hook.Requests);
+    }
+
+    [Fact]
+    public async Task Reads_of_small_objects_do_not_wait_for_each_other()
+    {
+        using var both = new Barrier(2);
+        _convert = (obj, version) => both.SignalAndWait(TimeSpan.FromMinutes(1)) ? Convert(obj, version) : obj;
+        var (a, b) = (Stored("a", "example.com/v1", "\"hostPort\":\"x:1\""), Stored("b", "example.com/v1", "\"hostPort\":\"y:2\""));
+        await Task.WhenAll(_v2.ToServedAsync(a, default).AsTask(), _v2.ToServedAsync(b, default).AsTask());
+        Assert.Equal(1, both.CurrentPhaseNumber);
     }
 
     [Theory]
