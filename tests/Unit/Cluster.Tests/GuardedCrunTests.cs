@@ -22,7 +22,7 @@ public sealed class GuardedCrunTests : IDisposable
     [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image")]
     [InlineData("mkdir rootfs/dev", ">file-of-the-node", "create delete 1 /dev/null and /dev/pts must not be replaced by a volume")]
     [InlineData("ln -s /bin/true mk", "", "create 0", "--console-socket s")]
-    [InlineData("ln -s /bin/false mk", "", "1 a container with a terminal must not have nested mounts in /dev", "--console-socket s")]
+    [InlineData("ln -s /bin/false mk", "", "1 could not arrange the mounts in /dev; with a terminal, they must not be nested", "--console-socket s")]
     public async Task A_container_with_links_in_dev_is_refused(string setUp, string redirection, string expected, string options = "")
     {
         GuardedCrun.Write(1, _paths with { Binaries = _paths.Root });

@@ -23,7 +23,7 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
         proxyRequest.Headers.Host = null;
         proxyRequest.Headers.Remove(Auditor.IdHeader);
         proxyRequest.Headers.TryAddWithoutValidation(Auditor.IdHeader, httpContext.Response.Headers[Auditor.IdHeader].ToString());
-        // After the addresses that the client claims, so that the server's audit log has the true one.
+        // As in the audit log, the address of the connection follows those that the client claims. It may be a load balancer's.
         if (httpContext.Connection.RemoteIpAddress is { } client)
             proxyRequest.Headers.TryAddWithoutValidation("X-Forwarded-For", client.ToString());
         FrontProxyIdentity.Set(proxyRequest.Headers, user);

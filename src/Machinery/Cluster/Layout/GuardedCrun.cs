@@ -33,7 +33,7 @@ public static class GuardedCrun
         [ -n "$bundle" ] || exec crun "$@"
         [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
         [ -z "$terminal" ] || "{{paths.Binary("mk")}}" {{Command}} "$bundle/config.json" ||
-          refuse "a container with a terminal must not have nested mounts in /dev"
+          refuse "could not arrange the mounts in /dev; with a terminal, they must not be nested"
         lock --exclusive
         crun "$@" && flock --unlock 9 || exit
         read -r pid <"$file"

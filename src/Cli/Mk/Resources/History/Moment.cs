@@ -9,7 +9,7 @@ using MiniKube.Machinery.Api.Types.Coordination;
 namespace MiniKube.Cli.Mk.Resources.History;
 
 /// <summary>A revision of the store, at which objects can be listed. The store records no times, so a time is found with the Leases in
-/// kube-system: leaders renew them every two seconds.</summary>
+/// kube-system: leaders renew them every few seconds.</summary>
 /// <param name="Time">The last renewal up to this revision; null if it is not known.</param>
 public sealed record Moment(long Revision, DateTimeOffset? Time = null)
 {

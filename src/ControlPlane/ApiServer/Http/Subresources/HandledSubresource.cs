@@ -36,6 +36,7 @@ public sealed class HandledSubresource(IAdmissionGate admission)
     {
         ApiObject body = ObjectBody.Read(request, schema, query.Validation);
         // Policies and webhooks decide by the body, but the handler acts on the object in the path.
+        // Kubernetes words a wrong name differently here than for updates.
         ObjectBody.CheckIdentity(request, body, named: false);
         if (body.Metadata.Name.Length > 0 && body.Metadata.Name != request.Context.Name)
             throw ApiErrors.BadRequest($"name in URL does not match name in {body.Kind} object");

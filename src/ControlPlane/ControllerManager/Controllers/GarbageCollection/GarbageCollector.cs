@@ -24,8 +24,8 @@ public sealed class GarbageCollector : KeyedController
     private readonly Gauge _objects;
     private readonly TimeProvider _time;
 
-    /// <summary>Objects that need many requests have a separate queue with one worker for each namespace, so that they do not delay
-    /// all others: users can refer to any number of owners that do not exist.</summary>
+    /// <summary>Objects that need many requests have a separate queue with four workers, at most one per namespace, so that they do
+    /// not delay all others: users can refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
     private readonly GroupWorkers _groups;
 
