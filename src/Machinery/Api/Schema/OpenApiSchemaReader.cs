@@ -25,7 +25,7 @@ public sealed class OpenApiSchemaReader
 
     private SchemaNode ReadRoot(JsonElement document, ApiKindAttribute kind, string apiName) =>
         new(SchemaType.Object, $"{kind.Version}.{kind.Kind}",
-            () => [.. OfEveryObject, .. FieldsOf(document).Where(f => !IsOfEveryObject(f))], null)
+            () => [.. OfEveryObject, .. FieldsOf(document, name => !IsOfEveryObject(name))], null)
         {
             ApiName = apiName,
             Kind = kind,
@@ -33,7 +33,8 @@ public sealed class OpenApiSchemaReader
             Doc = Text(document, "description"),
             IsStructural = true,
             PreservesUnknown = Flag(document, "x-kubernetes-preserve-unknown-fields"),
-            Rules = WithMetadata(RulesOf(document), document),
+            Rules = RulesOf(document),
+            Restrictions = RestrictionsOf(document, IsOfEveryObject),
         };
 
     /// <summary>The schema of a list of such a kind.</summary>
@@ -64,29 +65,32 @@ public sealed class OpenApiSchemaReader
         new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = "Standard object's metadata." },
     ];
 
-    /// <summary>Metadata is a record; what the schema demands of names in it comes on top.</summary>
-    private ValueRules? WithMetadata(ValueRules? rules, JsonElement document)
-    {
-        if (Member(document, "properties") is not { } properties || Member(properties, "metadata") is not { } metadata
-            || Member(metadata, "properties") is null)
-            return rules;
-        var demanded = Read(JsonElement.Parse("{\"properties\":{\"metadata\":" + metadata.GetRawText() + "}}"));
-        rules ??= ValueRules.None;
-        return rules with { AllOf = [.. rules.AllOf, demanded] };
-    }
+    /// <summary>Maps have no fields, and apiVersion, kind and metadata are records. What the schema demands of them comes on top.</summary>
+    private SchemaNode RestrictionsOf(JsonElement schema, Func<string, bool> includes) =>
+        new(SchemaType.Any, "object", () => FieldsOf(schema, includes), null) { IsStructural = true };
 
     private SchemaNode Read(JsonElement schema)
     {
         var type = TypeOf(schema);
-        return new SchemaNode(type, NameOf(type), () => type == SchemaType.Map ? [] : FieldsOf(schema), ElementsOf(schema, type))
+        var isEmbedded = Flag(schema, "x-kubernetes-embedded-resource");
+        IReadOnlyList<SchemaField> Fields() => type == SchemaType.Map ? []
+            : isEmbedded ? [.. OfEveryEmbedded, .. FieldsOf(schema, name => !IsOfEveryObject(name))]
+            : FieldsOf(schema, _ => true);
+        return new SchemaNode(type, NameOf(type), Fields, ElementsOf(schema, type))
         {
             Document = schema,
             Doc = Text(schema, "description"),
             Format = Text(schema, "format"),
             IsStructural = true,
             IsNullable = Flag(schema, "nullable"),
-            PreservesUnknown = Flag(schema, "x-kubernetes-preserve-unknown-fields"),
+            PreservesUnknown = Flag(schema, "x-kubernetes-preserve-unknown-fields")
+                || (type == SchemaType.Object && Flag(schema, "additionalProperties")),
             Rules = RulesOf(schema),
+            Restrictions = isEmbedded ? RestrictionsOf(schema, IsOfEveryObject)
+                : type == SchemaType.Map && Member(schema, "required") is not null ? RestrictionsOf(schema, _ => true)
+                : type == SchemaType.Any && Member(schema, "additionalProperties") is { ValueKind: JsonValueKind.Object } values
+                    ? new SchemaNode(SchemaType.Map, "object", null, () => Read(values))
+                : null,
             MapType = Text(schema, "x-kubernetes-map-type") switch { null => null, "atomic" => MapType.Atomic, _ => MapType.Granular },
             ListType = Text(schema, "x-kubernetes-list-type") switch
             {
@@ -114,6 +118,7 @@ public sealed class OpenApiSchemaReader
         return Text(schema, "type") switch
         {
             "object" => Member(schema, "additionalProperties") is { ValueKind: JsonValueKind.Object or JsonValueKind.True }
+                && Member(schema, "properties") is null
                 ? SchemaType.Map
                 : SchemaType.Object,
             "array" => SchemaType.List,
@@ -133,17 +138,16 @@ public sealed class OpenApiSchemaReader
         _ => type.ToString().ToLowerInvariant(),
     };
 
-    private IReadOnlyList<SchemaField> FieldsOf(JsonElement schema)
+    private List<SchemaField> FieldsOf(JsonElement schema, Func<string, bool> includes)
     {
-        var required = Strings(schema, "required").ToHashSet(StringComparer.Ordinal);
+        var required = Strings(schema, "required").Where(includes).ToHashSet(StringComparer.Ordinal);
         var fields = new List<SchemaField>();
-        if (Flag(schema, "x-kubernetes-embedded-resource")) fields.AddRange(OfEveryEmbedded);
-        var names = fields.Select(f => f.Name).ToHashSet(StringComparer.Ordinal);
+        var names = new HashSet<string>(StringComparer.Ordinal);
         if (Member(schema, "properties") is { ValueKind: JsonValueKind.Object } properties)
         {
             foreach (var property in properties.EnumerateObject())
             {
-                if (!names.Add(property.Name)) continue;
+                if (!includes(property.Name) || !names.Add(property.Name)) continue;
                 fields.Add(new SchemaField
                 {
                     Name = property.Name,
@@ -163,7 +167,7 @@ public sealed class OpenApiSchemaReader
         return fields;
     }
 
-    private static bool IsOfEveryObject(SchemaField field) => field.Name is "apiVersion" or "kind" or "metadata";
+    private static bool IsOfEveryObject(string name) => name is "apiVersion" or "kind" or "metadata";
 
     private ValueRules? RulesOf(JsonElement schema)
     {

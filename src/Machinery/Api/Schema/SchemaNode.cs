@@ -75,6 +75,10 @@ public sealed class SchemaNode
     /// <summary>What values must fulfil beyond their type; null where any value of the type may stand.</summary>
     public ValueRules? Rules { get; internal set; }
 
+    /// <summary>What a structural schema demands of members that are not among <see cref="Fields"/>, or that are records there. It is used
+    /// only for validation.</summary>
+    public SchemaNode? Restrictions { get; internal init; }
+
     /// <summary>The type without what the place that uses it says about its values.</summary>
     public SchemaNode Definition => _definition ?? this;
 

@@ -18,6 +18,7 @@ public static class SchemaValidator
         }
 
         if (schema.Rules is { } rules) ValueChecks.Check(document, rules, FieldPath.Root, errors);
+        if (schema.Restrictions is { } more) CheckValue(document, more, FieldPath.Root, errors);
         return errors.Found;
     }
 
@@ -68,6 +69,7 @@ public static class SchemaValidator
         if (value is null) return;
 
         if (schema.Rules is { } rules) ValueChecks.Check(value, rules, path, errors);
+        if (schema.Restrictions is { } more && value is JsonObject) CheckValue(value, more, path, errors);
         switch (value)
         {
             case JsonObject obj when schema.Fields.Count > 0:

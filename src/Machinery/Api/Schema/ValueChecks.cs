@@ -49,9 +49,18 @@ internal static class ValueChecks
         for (var i = 0; i < list.Count && errors.Spend(StepsToWrite + schema.ListKeys.Count); i++)
         {
             var identity = schema.ListType == ListType.Set ? list[i] : list[i] is JsonObject element ? KeysOf(element, schema) : null;
-            if (!seen.Add(identity?.ToJsonString() ?? $"{i}")) errors.Add(FieldError.Duplicate(path.Index(i), identity));
+            if (!seen.Add(identity is null ? $"null {i}" : TextOf(identity))) errors.Add(FieldError.Duplicate(path.Index(i), identity));
         }
     }
+
+    /// <summary>The same for equal values, in whatever order their members are.</summary>
+    private static string TextOf(JsonNode? value) => value switch
+    {
+        JsonObject obj =>
+            $"{{{string.Join(',', obj.Select(m => $"{m.Key.Length}:{m.Key}{TextOf(m.Value)}").Order(StringComparer.Ordinal))}}}",
+        JsonArray list => $"[{string.Join(',', list.Select(TextOf))}]",
+        _ => value?.ToJsonString() ?? "null",
+    };
 
     private static JsonObject KeysOf(JsonObject element, SchemaNode schema) =>
         new(schema.ListKeys.Select(key => KeyValuePair.Create(key, element[key]?.DeepClone())));

@@ -27,7 +27,7 @@ internal static class ValueFormats
         "duration" => Duration.IsMatch(text),
         "byte" => Base64.IsValid(text),
         "ipv4" => IPAddress.TryParse(text, out var v4) && v4.ToString() == text && !text.Contains(':', StringComparison.Ordinal),
-        "ipv6" => text.Contains(':', StringComparison.Ordinal) && IPAddress.TryParse(text, out _),
+        "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),
         "cidr" => IsNetwork(text),
         "uuid" or "uuid3" or "uuid4" or "uuid5" => Guid.TryParseExact(text, "D", out _) && (format.Length == 4 || text[14] == format[4]),
         "mac" => Mac.IsMatch(text),
@@ -41,8 +41,8 @@ internal static class ValueFormats
     private static bool IsNetwork(string text)
     {
         var slash = text.IndexOf('/', StringComparison.Ordinal);
-        return slash > 0 && IPAddress.TryParse(text.AsSpan(0, slash), out var address)
+        return slash > 0 && (Fits(text[..slash], "ipv4") || Fits(text[..slash], "ipv6"))
             && int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
-            && length <= address.GetAddressBytes().Length * 8;
+            && length <= (text.Contains(':', StringComparison.Ordinal) ? 128 : 32);
     }
 }

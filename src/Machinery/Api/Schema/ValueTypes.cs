@@ -42,7 +42,7 @@ internal static class ValueTypes
         decimal.TryParse(value.ToJsonString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static bool IsInteger(JsonNode value, JsonValueKind kind) =>
-        kind == JsonValueKind.Number && Number(value) is { } number && decimal.IsInteger(number);
+        kind == JsonValueKind.Number && Number(value) is >= long.MinValue and <= long.MaxValue and var number && number % 1 == 0;
 
     private static string NameOf(JsonNode value, JsonValueKind kind) => kind switch
     {

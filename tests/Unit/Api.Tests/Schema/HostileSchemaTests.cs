@@ -41,6 +41,24 @@ public sealed class HostileSchemaTests
     public void The_formats_of_alternatives_are_checked(string text, int errors) => Assert.Equal(errors, SchemaValidator.Validate(
         ListOf(1, $"\"{text}\""), SchemaOf("""{"type":"string","anyOf":[{"format":"ipv4"},{"format":"ipv6"}]}""")).Count);
 
+    [Theory]
+    [InlineData("""{"type":"object","additionalProperties":{"type":"integer"},"required":["a"]}""", """{"a":1}""", """{"b":1}""")]
+    [InlineData("""{"type":"object","additionalProperties":true,"properties":{"a":{"enum":[1]}}}""", """{"b":2}""", """{"a":2}""")]
+    [InlineData("""{"x-kubernetes-preserve-unknown-fields":true,"additionalProperties":{"enum":[1]}}""", "[2]", """{"a":2}""")]
+    [InlineData("""{"type":"object","x-kubernetes-embedded-resource":true,"properties":{"kind":{"enum":["A"]}}}""",
+        """{"apiVersion":"v1","kind":"A"}""", """{"apiVersion":"v1","kind":"B"}""")]
+    [InlineData("""{"type":"object","x-kubernetes-embedded-resource":true,"properties":{"metadata":{"required":["name"]}}}""",
+        """{"apiVersion":"v1","kind":"A"}""", """{"apiVersion":"v1","kind":"A","metadata":{}}""")]
+    [InlineData("""{"type":"array","x-kubernetes-list-type":"set"}""", """[{"a":1},{"b":1}]""", """[{"a":1,"b":2},{"b":2,"a":1}]""")]
+    [InlineData("""{"type":"string","format":"ipv6"}""", "\"::1\"", "\"::1%any text\"")]
+    [InlineData("""{"type":"string","format":"cidr"}""", "\"::/64\"", "\"1/8\"")]
+    [InlineData("""{"type":"integer"}""", "9223372036854775807", "1e25")]
+    public void No_restriction_is_ignored(string schema, string good, string bad)
+    {
+        Assert.Empty(SchemaValidator.Validate(ListOf(1, good), SchemaOf(schema)));
+        Assert.Single(SchemaValidator.Validate(ListOf(1, bad), SchemaOf(schema)));
+    }
+
     [Fact]
     public void A_pattern_is_prepared_once_for_all_places()
     {

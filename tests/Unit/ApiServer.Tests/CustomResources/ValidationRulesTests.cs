@@ -61,6 +61,16 @@ public sealed class ValidationRulesTests
             JsonNode.Parse("""{"spec":{"min":5,"replicas":1}}""")!.AsObject()));
 
     [Fact]
+    public void A_rule_can_stand_at_the_name()
+    {
+        RuleTree tree = Build("""
+            {"type":"object","properties":{"metadata":{"type":"object","properties":{
+              "name":{"type":"string","x-kubernetes-validations":[{"rule":"self == 'default'"}]}}}}}
+            """);
+        Assert.Single(RuleEvaluation.Check(tree, JsonNode.Parse("""{"metadata":{"name":"other"}}""")!.AsObject(), null));
+    }
+
+    [Fact]
     public void Rules_end_when_more_have_failed_than_are_reported() =>
         Assert.Equal(ApiLimits.FieldErrors + 1, CheckList("false", rules: 10, elements: 100).Count);
 

@@ -146,13 +146,10 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
             errors.Forbidden(properties.Key("metadata"),
                 "must not specify anything other than name and generateName, but metadata is implicitly specified");
         }
+        if (place != Place.Root) // elsewhere, metadata is checked like any other property
+            return;
         foreach (var (name, property) in metadata.Properties ?? new Dictionary<string, JSONSchemaProps>())
-        {
-            FieldPath at = properties.Key("metadata").Child("properties").Key(name);
-            _keywords.Check(property, at);
-            if (place == Place.Root) // elsewhere, metadata is checked like any other property
-                _nested.CheckAll(property, property, at, at);
-        }
+            Check(property, properties.Key("metadata").Child("properties").Key(name), Place.Field);
     }
 
     private static bool RestrictsOnlyNames(JSONSchemaProps metadata) =>

@@ -40,7 +40,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
         PatternSet patterns, List<FieldError> errors)
     {
         var fields = new Dictionary<string, RuleTree>(StringComparer.Ordinal);
-        foreach (SchemaField field in schema.Fields.Where(f => f.Node.Document is not null))
+        foreach (SchemaField field in schema.Fields.Concat(schema.Restrictions?.Fields ?? []).Where(f => f.Node.Document is not null))
         {
             FieldPath at = path.Child("properties").Key(field.Name);
             if (Build(field.Node, $"{name}.{field.Name}", at, cardinality, hasOld, ref total, patterns, errors) is { } below)
