@@ -65,6 +65,40 @@ public sealed class HostileExpressionTests
     }
 
     [Fact]
+    public void The_keys_of_maps_that_are_compared_are_counted()
+    {
+        var map = CelDocument.Of(new JsonObject { [new string('k', 4000)] = 1 });
+        Assert.InRange(Compile("self == self").Evaluate([map]).Spent, 50, 100);
+    }
+
+    [Fact]
+    public void The_cost_of_a_list_is_known_without_reading_its_texts()
+    {
+        long CostOf(string text) => Compile("[string(self)].isSorted()").Evaluate([text]).Cost;
+        Assert.Equal(CostOf(new string('x', 200)), CostOf(string.Concat(Enumerable.Repeat("\U0001F600", 100))));
+    }
+
+    [Fact]
+    public void A_text_of_a_stored_object_is_decoded_once()
+    {
+        var text = JsonNode.Parse($"\"{new string('x', 100)}\"");
+        Assert.Same(CelDocument.Of(text).AsString, CelDocument.Of(text).AsString);
+    }
+
+    [Fact]
+    public void Long_field_names_are_escaped_without_garbage()
+    {
+        var name = new string('k', 10_000);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(name, FieldNames.Unescape(FieldNames.Escape(name)!));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+    }
+
+    [Fact]
+    public void An_alternative_that_is_not_needed_cannot_fail() =>
+        Assert.True(Compile("optional.of(true).or(self.missing).orValue(self.missing)").Evaluate([1L]).Value.IsTrue);
+
+    [Fact]
     public void Deeply_nested_optionals_have_a_size_and_a_short_text()
     {
         CelValue value = "abc";

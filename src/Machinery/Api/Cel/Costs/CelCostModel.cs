@@ -33,7 +33,9 @@ public readonly ref struct CelSizes
         for (var i = 0; i < list.Count; i++)
         {
             var element = list[i];
-            if (element.Kind is CelKind.String or CelKind.Bytes) largest = Math.Max(largest, ValueSize.Of(element));
+            // Code points are not counted: nothing has been paid yet, and a list can repeat a long text a million times.
+            if (element.Kind == CelKind.String) largest = Math.Max(largest, element.AsString.Length);
+            else if (element.Kind == CelKind.Bytes) largest = Math.Max(largest, element.AsBytes.Length);
         }
 
         return CelRange.Exactly(largest);

@@ -10,12 +10,12 @@ namespace MiniKube.Machinery.Api.Cel.Documents;
 /// <summary>Objects of the API as values. They are read where an expression looks at them, and never copied.</summary>
 public static class CelDocument
 {
-    private const int LongText = 1024;
+    private const int LongText = 64;
 
     /// <summary>More than any usual time or duration.</summary>
     private const int LongFormattedText = 40;
 
-    /// <summary>A parsed document would decode a text whenever it is read.</summary>
+    /// <summary>A parsed document would decode a text whenever it is read, and each list made of such texts would have copies.</summary>
     private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
 
     /// <summary>A duration can have any number of parts, but reading it costs 1.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 
 namespace MiniKube.Machinery.Api.Cel.Documents;
@@ -8,6 +9,9 @@ public static class FieldNames
 {
     private static readonly (string Name, string Escaped)[] Escapes =
         [("__", "__underscores__"), (".", "__dot__"), ("-", "__dash__"), ("/", "__slash__")];
+
+    private static readonly SearchValues<char> Allowed =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-/");
 
     private static readonly HashSet<string> Reserved =
     [
@@ -20,16 +24,9 @@ public static class FieldNames
     {
         if (name.Length == 0 || char.IsAsciiDigit(name[0])) return null;
         if (Reserved.Contains(name)) return $"__{name}__";
-        var result = new StringBuilder(name.Length);
-        for (var at = 0; at < name.Length;)
-        {
-            var (found, escaped) = Array.Find(Escapes, e => name.AsSpan(at).StartsWith(e.Name));
-            if (found is null && !char.IsAsciiLetterOrDigit(name[at]) && name[at] != '_') return null;
-            result.Append(escaped ?? name[at].ToString());
-            at += found?.Length ?? 1;
-        }
-
-        return result.ToString();
+        if (name.AsSpan().ContainsAnyExcept(Allowed)) return null;
+        foreach (var (original, escaped) in Escapes) name = name.Replace(original, escaped, StringComparison.Ordinal);
+        return name;
     }
 
     /// <summary>The name in JSON.</summary>
@@ -41,11 +38,23 @@ public static class FieldNames
         var result = new StringBuilder(name.Length);
         for (var at = 0; at < name.Length;)
         {
-            var (original, escaped) = Array.Find(Escapes, e => name.AsSpan(at).StartsWith(e.Escaped));
-            result.Append(original ?? name[at].ToString());
+            var (original, escaped) = EscapeAt(name.AsSpan(at));
+            if (original is null) result.Append(name[at]);
+            else result.Append(original);
             at += escaped?.Length ?? 1;
         }
 
         return result.ToString();
+    }
+
+    private static (string? Name, string? Escaped) EscapeAt(ReadOnlySpan<char> text)
+    {
+        if (text is not ['_', '_', not '_', ..]) return default;
+        foreach (var escape in Escapes)
+        {
+            if (text.StartsWith(escape.Escaped)) return escape;
+        }
+
+        return default;
     }
 }

@@ -109,6 +109,18 @@ internal sealed class ConditionalNode(Node condition, Node then, Node otherwise)
     }
 }
 
+/// <summary><c>a.or(b)</c> and <c>a.orValue(b)</c>. The alternative is evaluated only if it is needed.</summary>
+internal sealed class AlternativeNode(Node first, Node alternative, bool unwraps) : Node
+{
+    public override CelValue Evaluate(Frame frame)
+    {
+        var value = first.Evaluate(frame);
+        if (!value.Is<CelOptional>(out var optional)) return NotBool(value);
+        frame.Budget.Charge(1);
+        return !optional.HasValue ? alternative.Evaluate(frame) : unwraps ? optional.Value : value;
+    }
+}
+
 internal sealed class ListNode((Node Value, bool IsOptional)[] elements) : Node
 {
     public override CelValue Evaluate(Frame frame)

@@ -37,6 +37,7 @@ internal static class Planner
             "_&&_" => new LogicNode(arguments, decisive: false),
             "_||_" => new LogicNode(arguments, decisive: true),
             "_?_:_" => new ConditionalNode(arguments[0], arguments[1], arguments[2]),
+            "or" or "orValue" => new AlternativeNode(arguments[0], arguments[1], unwraps: call.Function == "orValue"),
             _ => new CallNode(call.Function, [.. call.Overloads], arguments),
         };
     }

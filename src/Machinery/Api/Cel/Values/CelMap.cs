@@ -20,6 +20,7 @@ public abstract class CelMap
         if (Count != other.Count) return false;
         foreach (var key in Keys)
         {
+            budget?.Read(key);
             if (!TryGet(key, out var mine) || !other.TryGet(key, out var theirs) || !Equality.AreEqual(mine, theirs, budget)) return false;
         }
 
