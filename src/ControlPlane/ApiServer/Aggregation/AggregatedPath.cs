@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.AspNetCore.WebUtilities;
@@ -6,14 +7,16 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
 /// <summary>The path and query for an aggregated API server.</summary>
-internal static class AggregatedPath
+internal static partial class AggregatedPath
 {
+    private const int MostParameters = 1000;
+
     /// <summary>The parameters that a request is authorized by. This server ignores their case, but others do not.</summary>
     private static readonly string[] Authorized = ["watch", "fieldSelector", "labelSelector"];
 
     /// <summary>The target as the client sent it, without empty segments. Another server must not find another resource in it than the one
     /// that was authorized here.</summary>
-    /// <exception cref="StatusException">400: a segment contains a slash, or is one or two dots; or a parameter is misspelled.
+    /// <exception cref="StatusException">400: a segment contains a slash, or is one or two dots; or the query is ambiguous.
     /// </exception>
     public static string Of(HttpContext http)
     {
@@ -23,6 +26,9 @@ internal static class AggregatedPath
         string[] segments = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
         if (!path.StartsWith('/') || segments.Select(Uri.UnescapeDataString).Any(s => s is "." or ".." || s.Contains('/')))
             throw ApiErrors.BadRequest("the path of a request to an aggregated API must not contain \".\", \"..\" or \"%2F\" in a segment");
+        // Servers drop parameters that they cannot parse or that are too many, and some separate them with semicolons.
+        if (target.AsSpan(path.Length).Count('&') >= MostParameters || Unescaped().IsMatch(target, path.Length))
+            throw ApiErrors.BadRequest($"the query must escape \";\" and \"%\", and have at most {MostParameters} parameters");
         foreach (QueryStringEnumerable.EncodedNameValuePair pair in new QueryStringEnumerable(target[path.Length..]))
         {
             string name = pair.DecodeName().ToString();
@@ -31,4 +37,7 @@ internal static class AggregatedPath
         }
         return $"/{string.Join('/', segments)}{target[path.Length..]}";
     }
+
+    [GeneratedRegex(";|%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex Unescaped();
 }
