@@ -12,6 +12,8 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 /// <summary>The columns of a definition: the name, and a value from each path.</summary>
 public sealed class CustomResourceTable : TablePrinter
 {
+    private const int LongestRow = 16 * 1024;
+
     private static readonly CustomResourceColumnDefinition[] AgeOnly =
     [
         new() { Name = "Age", Type = "date", JsonPath = ".metadata.creationTimestamp", Description = "Time since the object was created." },
@@ -33,8 +35,13 @@ public sealed class CustomResourceTable : TablePrinter
     {
         JsonNode obj = ObjectCodec.Parse(json);
         cells.Add((string?)obj["metadata"]?["name"]);
+        long left = LongestRow + json.Length; // otherwise each column could repeat the whole object
         foreach (var (type, path) in _cells)
-            cells.Add(path.Select(obj, obj).FirstOrDefault() is { } value ? Cell(value, type, cells.Now) : null);
+        {
+            JsonNode? cell = left >= 0 && path.Select(obj, obj).FirstOrDefault() is { } value ? Cell(value, type, cells.Now) : null;
+            left -= cell?.GetValueKind() == JsonValueKind.String ? ((string)cell!).Length : 0;
+            cells.Add(cell);
+        }
     }
 
     private static TableColumn Describe(CustomResourceColumnDefinition column) => new(

@@ -24,7 +24,7 @@ public sealed class RequestContext
             from.Name);
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
-        (Services, Cancellation, Audit) = (from.Services, from.Cancellation, from.Audit);
+        (Services, Cancellation, Audit, Hold) = (from.Services, from.Cancellation, from.Audit, from.Hold);
         _warnings = from._warnings ??= [];
     }
 
@@ -69,6 +69,10 @@ public sealed class RequestContext
 
     /// <summary>Null unless the request is audited.</summary>
     public AuditedRequest? Audit { get; init; }
+
+    /// <summary>Counts an object of this many bytes like a body of the user, or throws 429. To be called before a write waits for a
+    /// webhook, because another one may have made a small object large. Null if there is no limit.</summary>
+    public Action<long>? Hold { get; set; }
 
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }

@@ -209,6 +209,16 @@ public sealed class WebhookTests : IAsyncLifetime
         Assert.Contains(Change, annotations["patch.webhook.admission.k8s.io/round_0_index_0"], StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task An_object_that_waits_for_a_webhook_counts_like_a_body()
+    {
+        Register("validating", "a");
+        var (write, shares) = (Write(), new RequestShares());
+        shares.Open(write.User).Hold(Machinery.Api.ApiLimits.UserBodyBytes - 10);
+        write.Context.Hold = shares.Open(write.User).Hold;
+        Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(write))).Code);
+    }
+
     private static JsonObject Patch(string patch) => new()
     {
         ["allowed"] = true,

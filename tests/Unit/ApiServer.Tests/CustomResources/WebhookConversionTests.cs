@@ -106,6 +106,12 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     public void Only_components_wait_for_the_webhook_without_seats(string user, string verb, bool expected) =>
         Assert.Equal(expected, ResourceRequests.MayWaitWithoutSeats(Context(_v2, user, verb)));
 
+    [Theory]
+    [InlineData("create", "in default")]
+    [InlineData("watch", "custom")]
+    public void The_writes_of_the_controller_manager_have_a_share_for_each_namespace(string verb, string expected) =>
+        Assert.Equal(expected, ResourceRequests.ShareOf(Context(_v2, "system:kube-controller-manager", verb)));
+
     [Fact]
     public async Task Fields_are_selected_after_the_conversion()
     {

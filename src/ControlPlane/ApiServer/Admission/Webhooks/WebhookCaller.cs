@@ -17,12 +17,14 @@ internal sealed class WebhookCaller(ILogger log)
     private const int LoggedLength = 1000;
 
     /// <summary>Prepares the call, which then does not touch the request, so that several can run at once.</summary>
-    /// <exception cref="StatusException">400: the webhook does not support dry runs.</exception>
+    /// <exception cref="StatusException">400: the webhook does not support dry runs; 429: the user has too many large objects waiting.
+    /// </exception>
     public static Func<CancellationToken, Task<AdmissionResponse>> Prepare(WebhookCall call, bool mutates)
     {
         var webhook = call.Webhook;
         if (call.Request.DryRun && webhook.HasSideEffects)
             throw ApiErrors.BadRequest($"admission webhook \"{webhook.Name}\" does not support dry run");
+        call.Request.Context.Hold?.Invoke(Math.Max(call.Request.Object?.Json.Length ?? 0, call.Request.OldObject?.Json.Length ?? 0));
         var uid = Guid.NewGuid().ToString("D");
         var version = webhook.ReviewVersion ?? AdmissionReviews.Versions[0];
         var review = AdmissionReviews.Write(call.Request, call.Resource, version, uid);

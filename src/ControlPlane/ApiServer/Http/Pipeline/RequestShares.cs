@@ -29,8 +29,8 @@ public sealed class RequestShares
     }
 
     /// <summary>Starts counting a request for its user. Dispose the result when the request is complete.</summary>
-    /// <param name="extension">Set for aggregated APIs and for custom resources. Components have a separate share for each of the two: they
-    /// watch all resources, and must still be able to watch the built-in ones however many others there are.</param>
+    /// <param name="extension">Components have a separate share for each value: they watch all resources and write in all namespaces, and
+    /// must still be able to work when aggregated APIs, custom resources or the webhook of one namespace use up theirs.</param>
     /// <exception cref="StatusException">429.</exception>
     public Share Open(UserInfo user, string? extension = null)
     {
@@ -113,6 +113,10 @@ public sealed class RequestShares
                 _bodyBytes += bytes;
             }
         }
+
+        /// <summary>Counts at least this many bytes, including the body.</summary>
+        /// <exception cref="StatusException">429.</exception>
+        public void Hold(long bytes) => Receive(Math.Max(bytes - _bodyBytes, 0));
 
         /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
         /// same time; the others wait.</summary>

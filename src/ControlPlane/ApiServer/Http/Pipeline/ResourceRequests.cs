@@ -18,6 +18,8 @@ public sealed class ResourceRequests(
     ServedResources resources, AggregatedRequests aggregated, IAuthorizer authorizer, ResourceDispatcher dispatcher, RequestShares shares,
     FlowGate flows, RequestCosts costs, ServerReach reach)
 {
+    private const string ControllerManager = "system:kube-controller-manager";
+
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
     {
@@ -39,7 +41,8 @@ public sealed class ResourceRequests(
         RequestContext context = Context(http, info, user, verb, resource, query);
         if (resource.Warning is { } warning)
             context.AddWarning(warning);
-        using RequestShares.Share share = shares.Open(user, resource.Strategy is CustomResourceStrategy ? "custom" : null);
+        using RequestShares.Share share = shares.Open(user, ShareOf(context));
+        context.Hold = write ? share.Hold : null;
         byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
@@ -50,10 +53,14 @@ public sealed class ResourceRequests(
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
 
+    internal static string? ShareOf(RequestContext c) =>
+        RequestVerbs.IsWrite(c.Verb) && c.User.Name == ControllerManager ? $"in {c.Namespace}"
+        : c.Resource.Strategy is CustomResourceStrategy ? "custom" : null;
+
     /// <summary>A webhook that hangs would occupy all seats of a component that reads all resources, and of the controller manager, which
     /// creates hundreds of pods at a time. Conversions for readers, and bodies, have memory limits of their own.</summary>
     internal static bool MayWaitWithoutSeats(RequestContext c) => RequestVerbs.IsWrite(c.Verb)
-        ? c is { Verb: "create", User.Name: "system:kube-controller-manager" }
+        ? c is { Verb: "create", User.Name: ControllerManager }
         : c.Resource.StoredAs?.Converter is not null && RequestShares.IsComponent(c.User);
 
     /// <exception cref="StatusException">400: there is no such projection, or the request is not a list or watch.</exception>

@@ -160,5 +160,6 @@ public sealed partial class ObjectRegistry
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
         if (obj.Changes != changes)
             DocumentRules.Default(c.Resource, obj);
+        HoldForConversion(c, obj);
     }
 }

@@ -1,0 +1,29 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.Printing;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
+
+namespace MiniKube.ApiServer.Tests.CustomResources;
+
+public sealed class CustomResourceTableTests
+{
+    [Fact]
+    public void A_row_is_not_much_larger_than_its_object() =>
+        Assert.Equal(3, Row($$"""{"a":"{{new string('x', 100_000)}}"}""", [.. Enumerable.Repeat(".a", 10)]).Count(c => c is not null));
+
+    private static JsonArray Row(string json, params string[] paths)
+    {
+        using var row = new MemoryStream();
+        using (var writer = new Utf8JsonWriter(row))
+        {
+            writer.WriteStartArray();
+            new CustomResourceTable([.. paths.Select(p => new CustomResourceColumnDefinition { Name = p, Type = "string", JsonPath = p })])
+                .Print(Encoding.UTF8.GetBytes(json), new TableCells(writer, default));
+            writer.WriteEndArray();
+        }
+
+        return JsonNode.Parse(row.ToArray())!.AsArray();
+    }
+}
