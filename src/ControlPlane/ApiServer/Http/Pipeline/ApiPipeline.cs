@@ -51,6 +51,7 @@ public sealed class ApiPipeline
         StatusException? error = null;
         try
         {
+            Observer.CountCertificate(http);
             await RouteAsync(http, trace);
         }
         catch (Exception e) when (e is not StatusException

@@ -63,14 +63,20 @@ public sealed class RequestObserver(MetricRegistry metrics, TimeProvider time, I
 
     public RequestTrace Begin() => new(time.GetTimestamp(), _longRunning);
 
+    /// <summary>Throws if the client has broken the connection. In <see cref="End"/>, that would keep a request from being audited.
+    /// </summary>
+    public void CountCertificate(HttpContext http)
+    {
+        if (http.Connection.ClientCertificate is { } certificate)
+            _certificates.Observe((certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime).TotalSeconds);
+    }
+
     public void End(HttpContext http, RequestTrace trace)
     {
         TimeSpan took = time.GetElapsedTime(trace.Start);
         trace.End();
         if (trace.Verb.Length > 0)
             Count(http, trace, trace.IsStream ? null : took);
-        if (http.Connection.ClientCertificate is { } certificate)
-            _certificates.Observe((certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime).TotalSeconds);
         if (log.IsEnabled(LogLevel.Debug))
             ApiLog.Request(log, http.Request.Method, http.Request.Path + http.Request.QueryString, http.Response.StatusCode,
                 took.TotalMilliseconds, trace.User, http.Request.Headers.UserAgent.ToString());
