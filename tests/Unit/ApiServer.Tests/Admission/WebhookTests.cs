@@ -214,9 +214,20 @@ public sealed class WebhookTests : IAsyncLifetime
     {
         Register("validating", "a");
         var (write, shares) = (Write(), new RequestShares());
-        shares.Open(write.User).Hold(Machinery.Api.ApiLimits.UserBodyBytes - 10);
+        shares.Open(write.User).Receive(Machinery.Api.ApiLimits.UserBodyBytes - 10);
         write.Context.Hold = shares.Open(write.User).Hold;
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(write))).Code);
+    }
+
+    [Fact]
+    public async Task A_patch_that_may_make_an_object_large_is_counted_before_it_is_applied()
+    {
+        _answer = (_, _) => Patch("""[{"op":"copy","from":"/data/k","path":"/data/x"}]""");
+        Register("mutating", "a");
+        var (write, shares) = (Write(), new RequestShares());
+        shares.Open(write.User).Receive(Machinery.Api.ApiLimits.UserBodyBytes - 10_000);
+        write.Context.Hold = shares.Open(write.User).Hold;
+        Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(write, default).AsTask())).Code);
     }
 
     private static JsonObject Patch(string patch) => new()

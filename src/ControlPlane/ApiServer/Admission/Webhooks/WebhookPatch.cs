@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
@@ -11,6 +12,12 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 /// <summary>Applies the patch of a webhook.</summary>
 internal static class WebhookPatch
 {
+    /// <summary>How large the patch can make the object. Escaped letters can hide the operation <c>copy</c>.</summary>
+    public static long MostBytes(ApiObject? obj, ReadOnlySpan<byte> patch) =>
+        patch.IndexOf("\"copy\""u8) >= 0 || patch.IndexOf(@"\u006"u8) >= 0 || patch.IndexOf(@"\u007"u8) >= 0
+            ? ApiLimits.ObjectBytes
+            : (obj?.Json.Length ?? 0) + patch.Length;
+
     /// <returns>Whether the object has changed.</returns>
     /// <exception cref="StatusException">400, 413 or 422: the patch is not valid; 500: there is nothing that it may change.</exception>
     public static async ValueTask<bool> ApplyAsync(WebhookCall call, byte[] patch, AdmissionAttributes a,

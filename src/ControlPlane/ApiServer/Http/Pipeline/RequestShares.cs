@@ -114,9 +114,9 @@ public sealed class RequestShares
             }
         }
 
-        /// <summary>Counts at least this many bytes, including the body.</summary>
+        /// <summary>Counts an object that goes to a webhook, in place of the body. It is copied about four times on the way.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void Hold(long bytes) => Receive(Math.Max(bytes - _bodyBytes, 0));
+        public void Hold(long bytes) => Receive(Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3) - _bodyBytes, 0));
 
         /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
         /// same time; the others wait.</summary>
