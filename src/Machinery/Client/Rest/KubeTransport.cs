@@ -44,7 +44,7 @@ internal sealed class KubeTransport : IDisposable
         {
             TimeSpan delay;
             string reason;
-            if (!request.PathAndQuery.Contains("?watch=true", StringComparison.Ordinal)) await _rate.WaitAsync(cancellationToken);
+            if (!request.PathAndQuery.Contains("watch=true", StringComparison.Ordinal)) await _rate.WaitAsync(cancellationToken);
             right?.Demand();
             try
             {

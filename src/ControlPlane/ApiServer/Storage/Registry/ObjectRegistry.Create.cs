@@ -66,6 +66,9 @@ public sealed partial class ObjectRegistry
         c.Name = metadata.Name;
     }
 
+    private static StatusException NameIsTaken(RequestContext c, string name) =>
+        ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), name);
+
     private async Task WriteNewAsync(RequestContext c, ApiObject obj, bool generated, CancellationToken cancellationToken)
     {
         ObjectMetadata metadata = obj.Metadata;
@@ -81,7 +84,7 @@ public sealed partial class ObjectRegistry
                 return;
             }
             if (!generated)
-                throw ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), metadata.Name);
+                throw NameIsTaken(c, metadata.Name);
             if (attempt == GenerateAttempts)
                 throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);

@@ -83,8 +83,7 @@ public sealed partial class ObjectRegistry
             return Attempt<UpdateResult>.Written(
                 new UpdateResult(await CreateAsync(c, obj, admission, cancellationToken, request.ManagesFields), true));
         }
-        catch (StatusException e) when (e.Message == ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), request.Name).Message
-            && metadata.GenerateName.Length == 0)
+        catch (StatusException e) when (e.Message == NameIsTaken(c, request.Name).Message && metadata.GenerateName.Length == 0)
         {
             // The reason is not enough: a webhook can refuse with any, and would be asked again for ever.
             return Attempt<UpdateResult>.Overtaken;
