@@ -65,7 +65,7 @@ public sealed class OpenApiSchemaReader
         new() { Name = "metadata", Node = SchemaRegistry.For<ObjectMeta>(), Doc = "Standard object's metadata." },
     ];
 
-    /// <summary>Maps have no fields, and apiVersion, kind and metadata are records. What the schema demands of them comes on top.</summary>
+    /// <summary>The additional constraints that a schema puts on the keys of a map, or on apiVersion, kind and metadata.</summary>
     private SchemaNode RestrictionsOf(JsonElement schema, Func<string, bool> includes) =>
         new(SchemaType.Any, "object", () => FieldsOf(schema, includes), null) { IsStructural = true };
 

@@ -31,7 +31,7 @@ internal static class ValueTypes
         return ValueFormats.Fits(text, format) ? null : (format, text);
     }
 
-    /// <summary>What <see cref="Mismatch"/> takes to check the format of a text.</summary>
+    /// <summary>The number of steps that <see cref="Mismatch"/> needs to check the format of a string.</summary>
     public static int StepsOfFormat(JsonNode? value, SchemaNode schema) =>
         schema is { IsStructural: true, Format: not null } && value?.GetValueKind() == JsonValueKind.String
             ? value.GetValue<string>().Length / 8

@@ -42,6 +42,6 @@ public sealed record KubeClientOptions
     /// <summary>If set, requests use this handler instead of the client's own connections. The caller keeps ownership.</summary>
     public HttpMessageHandler? Handler { get; init; }
 
-    /// <summary>For a client that must notice within seconds that its server hangs, because a person is watching.</summary>
+    /// <summary>For interactive clients, which must detect an unresponsive server within seconds.</summary>
     public KubeClientOptions WithQuickPings() => this with { PingInterval = TimeSpan.FromSeconds(4) };
 }

@@ -17,7 +17,7 @@ internal sealed class KeysInTurns<TKey>
         keys.Enqueue(key);
     }
 
-    /// <summary>Takes the next key of a group that is accepted. Other groups lose their turn.</summary>
+    /// <summary>Returns the next key of the first accepted group, or null. Skipped groups move to the end of the queue.</summary>
     public (TKey Key, string Group)? Dequeue(Func<string, bool> accepts)
     {
         for (var left = _turns.Count; left > 0; left--)

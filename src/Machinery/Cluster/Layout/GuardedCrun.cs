@@ -46,7 +46,7 @@ public static class GuardedCrun
     /// <summary>Its name is that of the runtime handler.</summary>
     public static string FileOf(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "bin", "crun");
 
-    /// <summary>Replaces the file at once, because a running node may be using it.</summary>
+    /// <summary>Replaces the file atomically, because a running node may be using it.</summary>
     public static void Write(int n, ClusterPaths paths)
     {
         var file = FileOf(n, paths);

@@ -54,7 +54,7 @@ public interface IContainerRuntime
 
     Task ReopenContainerLogAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>Without the containers of pods for which the runtime does not answer in time.</summary>
+    /// <summary>Omits the containers of a pod if the runtime does not return their statistics in time.</summary>
     Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken);
 
     Task<IReadOnlyList<Cri.FilesystemUsage>> ImageFileSystemsAsync(CancellationToken cancellationToken);

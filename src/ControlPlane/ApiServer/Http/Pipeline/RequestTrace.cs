@@ -63,8 +63,8 @@ public sealed class RequestObserver(MetricRegistry metrics, TimeProvider time, I
 
     public RequestTrace Begin() => new(time.GetTimestamp(), _longRunning);
 
-    /// <summary>Throws if the client has broken the connection. In <see cref="End"/>, that would keep a request from being audited.
-    /// </summary>
+    /// <summary>Records when the client's certificate expires. This throws on a broken connection, so it must not be part of
+    /// <see cref="End"/>, where it would prevent the request from being audited.</summary>
     public void CountCertificate(HttpContext http)
     {
         if (http.Connection.ClientCertificate is { } certificate)

@@ -46,7 +46,7 @@ public sealed class BodySender(TimeProvider time)
             await sender.WaitAsync(http, flush.AsTask());
     }
 
-    /// <summary>Never ends before the flush, which an abort cancels. Kestrel would close the TLS stream during the write.</summary>
+    /// <summary>Waits for the flush even after an abort. Otherwise Kestrel would close the TLS stream during the write.</summary>
     private async Task WaitAsync(HttpContext http, Task flush)
     {
         try

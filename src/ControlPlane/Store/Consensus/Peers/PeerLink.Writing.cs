@@ -2,7 +2,7 @@ using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;
 
-/// <summary>How queued messages get into the open connection.</summary>
+/// <summary>Writes queued messages to the open connection.</summary>
 internal sealed partial class PeerLink
 {
     /// <summary>Sends messages until the connection breaks, and then fails with the reason.</summary>

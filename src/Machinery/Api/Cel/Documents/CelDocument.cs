@@ -12,7 +12,7 @@ public static class CelDocument
 {
     private const int LongText = 64;
 
-    /// <summary>More than any usual time or duration.</summary>
+    /// <summary>Typical timestamps and durations have fewer characters than this.</summary>
     private const int LongFormattedText = 40;
 
     /// <summary>A parsed document would decode a text whenever it is read, and each list made of such texts would have copies.</summary>
