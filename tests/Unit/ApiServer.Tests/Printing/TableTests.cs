@@ -16,7 +16,7 @@ public sealed class TableTests
 
     public static TheoryData<string> Scenarios => [.. Scenario.Read(File).Select(s => s.Title)];
 
-    public static TheoryData<string> Resources => [.. ResourceTable.All.Select(r => r.QualifiedResource)];
+    public static TheoryData<string> Resources => [.. ResourceTable.All.Select(Strategies.NameOf)];
 
     [Theory]
     [MemberData(nameof(Scenarios))]
@@ -33,7 +33,7 @@ public sealed class TableTests
     [MemberData(nameof(Resources))]
     public void An_object_with_nothing_but_a_name_has_a_cell_in_every_column(string resource)
     {
-        ResourceDescriptor descriptor = ResourceTable.All.First(r => r.QualifiedResource == resource);
+        ResourceDescriptor descriptor = Strategies.Named(resource);
 
         string[] row = Row(descriptor, new JsonObject { ["metadata"] = new JsonObject { ["name"] = "x" } });
 

@@ -9,7 +9,7 @@ namespace MiniKube.ApiServer.Tests.Resources;
 
 public sealed class ResourceTableTests
 {
-    public static TheoryData<string> Stored => [.. ResourceTable.All.Where(r => r.Virtual is null).Select(r => r.QualifiedResource)];
+    public static TheoryData<string> Stored => [.. ResourceTable.All.Where(r => r.Virtual is null).Select(Strategies.NameOf)];
 
     [Fact]
     public void No_two_resources_share_a_name_or_a_place_in_the_store()
@@ -41,7 +41,7 @@ public sealed class ResourceTableTests
     [MemberData(nameof(Stored))]
     public async Task Every_kind_answers_an_empty_object_with_errors_or_stores_it(string resource)
     {
-        ResourceDescriptor descriptor = ResourceTable.All.First(r => r.QualifiedResource == resource);
+        ResourceDescriptor descriptor = Strategies.Named(resource);
         RequestContext context = Strategies.Context(descriptor);
         var empty = new JsonObject { ["metadata"] = new JsonObject { ["name"] = "x" } };
 

@@ -12,18 +12,18 @@ namespace MiniKube.ApiServer.Tests.Resources;
 public sealed class StatusWritesTests
 {
     public static TheoryData<string> Kinds =>
-        [.. ResourceTable.All.Where(r => r.Subresource("status") is not null).Select(r => r.QualifiedResource)];
+        [.. ResourceTable.All.Where(r => r.Subresource("status") is not null).Select(Strategies.NameOf)];
 
     [Theory]
     [MemberData(nameof(Kinds))]
     public void The_spec_stays(string kind) => Assert.Equal(1, (int)Written(kind)["spec"]!["a"]!);
 
     [Theory]
-    [InlineData("volumeattachments.storage.k8s.io", "", "")]
-    [InlineData("servicecidrs.networking.k8s.io", "", "")]
-    [InlineData("deployments.apps", "", "x")]
-    [InlineData("replicasets.apps", "x", "x")]
-    [InlineData("nodes", "x", "x")]
+    [InlineData("storage.k8s.io/v1/volumeattachments", "", "")]
+    [InlineData("networking.k8s.io/v1/servicecidrs", "", "")]
+    [InlineData("apps/v1/deployments", "", "x")]
+    [InlineData("apps/v1/replicasets", "x", "x")]
+    [InlineData("v1/nodes", "x", "x")]
     public void Metadata_stays_but_for_the_older_kinds(string kind, string label, string annotation)
     {
         JsonNode metadata = Written(kind)["metadata"]!;
@@ -33,7 +33,7 @@ public sealed class StatusWritesTests
 
     private static JsonObject Written(string kind)
     {
-        ResourceDescriptor resource = ResourceTable.All.First(r => r.QualifiedResource == kind);
+        ResourceDescriptor resource = Strategies.Named(kind);
         var old = new ApiObject(Requests.Json("""{"metadata":{"name":"x"},"spec":{"a":1}}"""));
         var obj = new ApiObject(Requests.Json("""{"metadata":{"name":"x","labels":{"k":"x"},"annotations":{"k":"x"}},"spec":{"a":2}}"""));
         resource.Strategy.PrepareForSubresourceUpdate(Strategies.Context(resource, "status"), "status", obj, old);

@@ -12,6 +12,11 @@ internal static class Strategies
 {
     public const string Uid = "11111111-2222-3333-4444-555555555555";
 
+    /// <summary>Names a resource for a theory. With the version, because xUnit runs only one of two cases that have the same name.</summary>
+    public static string NameOf(ResourceDescriptor resource) => $"{resource.GroupVersion}/{resource.Resource}";
+
+    public static ResourceDescriptor Named(string name) => ResourceTable.All.Single(r => NameOf(r) == name);
+
     public static RequestContext Context(ResourceDescriptor resource, string subresource = "", InMemoryObjects? objects = null) =>
         Requests.Context(objects ?? new InMemoryObjects(), resource.Group, resource.Resource, ns: resource.Namespaced ? "default" : "",
             subresource: subresource);
