@@ -6,6 +6,9 @@ namespace MiniKube.Integration.Tests.Parts;
 /// <summary>A process that is killed at the end of the test.</summary>
 public sealed class ChildProcess : IAsyncDisposable
 {
+    /// <summary>The longest pause between two checks. On a busy machine, frequent checks would delay what they wait for.</summary>
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+
     private readonly Process _process;
     private readonly StringBuilder _output = new();
 
@@ -41,12 +44,12 @@ public sealed class ChildProcess : IAsyncDisposable
     public async Task WaitUntilAsync(Func<Task<bool>> isReady)
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(10));
-        while (!await isReady())
+        for (var pause = TimeSpan.FromMilliseconds(100); !await isReady(); pause = pause * 1.3 < LongestPause ? pause * 1.3 : LongestPause)
         {
             if (HasEnded) throw new InvalidOperationException($"{_process.StartInfo.FileName} ended: {Output}");
             if (patience.IsCancellationRequested)
                 throw new TimeoutException($"{_process.StartInfo.FileName} did not become ready: {Output}");
-            await Task.Delay(50);
+            await Task.Delay(pause);
         }
     }
 

@@ -53,9 +53,8 @@ public sealed class IntegrityTests : IAsyncLifetime
         await _members[2].Maintenance.DefragmentAsync(new DefragmentRequest());
         await _members[2].KillAsync();
         await ForgeAsync(_folder["c"]);
-        var refusal = await UntilSaidAsync("found data inconsistency with peers: at revision", "--feature-gates=InitialCorruptCheck=true",
-            2);
-        Assert.Contains("this member's keys differ from those of a, b", refusal, StringComparison.Ordinal);
+        var refusal = await UntilSaidAsync("this member's keys differ from those of a, b", "--feature-gates=InitialCorruptCheck=true", 2);
+        Assert.Contains("found data inconsistency with peers: at revision", refusal, StringComparison.Ordinal);
         await _members[2].StartAsync(Flags(2));
         Assert.Equal(Forged, (await _members[2].GetAsync("k3")).Kvs[0].Value.ToStringUtf8());
         var id = (await _members[2].Maintenance.StatusAsync(new StatusRequest())).Header.MemberId;
@@ -76,7 +75,7 @@ public sealed class IntegrityTests : IAsyncLifetime
     }
 
     /// <summary>
-    /// Starts a member repeatedly until it logs a text. It skips the comparison if it cannot reach the others in time.
+    /// Starts a member repeatedly until it logs a text. It does not compare itself with members that it cannot reach in time.
     /// </summary>
     private async Task<string> UntilSaidAsync(string words, string flag, int member)
     {

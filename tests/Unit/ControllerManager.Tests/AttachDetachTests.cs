@@ -22,16 +22,17 @@ public sealed class AttachDetachTests
     {
         await using var world = new ControllerWorld();
         await AddVolumeAsync(world);
-        foreach (var node in (string[])["node-1", "node-2"])
-            await world.CreateAsync(new Node { Metadata = new ObjectMeta { Name = node } });
+
+        // The first node uses the volume from the start, so that no version in the controller's cache says otherwise.
+        var inUse = VolumeAttachments.UniqueNameOf("disk-1", Driver);
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Status = new() { VolumesInUse = [inUse] } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
         await world.CreateAsync(User("first", "node-1"));
         var first = VolumeAttachments.NameOf("disk-1", Driver, "node-1");
         await world.Api.UntilAsync(() => Attachments(world).SequenceEqual([first]), "an attachment to the first node");
 
-        // The driver attaches it, and the kubelet mounts it.
-        var inUse = VolumeAttachments.UniqueNameOf("disk-1", Driver);
+        // The driver attaches it.
         await PatchStatusAsync<VolumeAttachment>(world, first, """{"status":{"attached":true}}""");
-        await PatchStatusAsync<Node>(world, "node-1", $$$"""{"status":{"volumesInUse":["{{{inUse}}}"]}}""");
         await EventAsync(world, "SuccessfulAttachVolume");
         await world.Api.UntilAsync(
             () => (string?)(world.Api.All("nodes")[0]["status"]?["volumesAttached"] as JsonArray)?.FirstOrDefault()?["name"] == inUse,
