@@ -11,8 +11,8 @@ using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 
-/// <summary>What is recorded about one request, collected while it is handled. Only requests that the policy selects have one. Not
-/// thread-safe.</summary>
+/// <summary>What is recorded about one request, collected while it is handled. Only requests that the policy selects have one. Only
+/// <see cref="Annotate"/> is thread-safe: the objects of a collection are deleted in parallel.</summary>
 /// <param name="attributes">With the user who has authenticated; with one without a name if that has failed.</param>
 public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDecision decision)
 {
@@ -24,6 +24,7 @@ public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDeci
     private const int MaxAnnotationText = 256 * 1024;
 
     private readonly SortedDictionary<string, string> _annotations = new(StringComparer.Ordinal);
+    private readonly Lock _gate = new();
     private int _annotationText;
 
     public AuthorizationAttributes Attributes => attributes;
@@ -54,11 +55,19 @@ public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDeci
 
     public static AuditedRequest? Of(HttpContext http) => http.Features.Get<AuditedRequest>();
 
-    /// <summary>The first value of a key stays, so that a webhook cannot replace what the server has recorded.</summary>
+    /// <summary>The first value of a key stays, so that a webhook cannot replace what the server has recorded. A value is cut to half of
+    /// the remaining space, because users could otherwise hide it, or the next ones, by making it long.</summary>
     public void Annotate(string key, string value)
     {
-        if (_annotationText + key.Length + value.Length > MaxAnnotationText) _annotations[Truncated] = "true";
-        else if (_annotations.TryAdd(key, value)) _annotationText += key.Length + value.Length;
+        lock (_gate)
+        {
+            if (_annotations.ContainsKey(key)) return;
+            int most = (MaxAnnotationText - _annotationText - key.Length) >> 1;
+            if (value.Length > most) _annotations[Truncated] = "true";
+            if (most < 0) return;
+            string kept = _annotations[key] = value[..Math.Min(value.Length, most)];
+            _annotationText += key.Length + kept.Length;
+        }
     }
 
     public void Authorized(AuthorizationDecision result)

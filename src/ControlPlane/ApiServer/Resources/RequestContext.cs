@@ -8,14 +8,12 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
 /// <summary>The context of a resource request: the user, the target, and the services of the server.
-/// Lives as long as the request; not thread-safe.</summary>
+/// Lives as long as the request. Not thread-safe, but the contexts that <see cref="For"/> returns can be used in parallel.</summary>
 public sealed class RequestContext
 {
-    private List<string>? _warnings;
+    private readonly List<string> _warnings;
 
-    public RequestContext()
-    {
-    }
+    public RequestContext() => _warnings = [];
 
     [SetsRequiredMembers]
     private RequestContext(RequestContext from)
@@ -25,7 +23,7 @@ public sealed class RequestContext
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
         (Services, Cancellation, Audit, Hold) = (from.Services, from.Cancellation, from.Audit, from.Hold);
-        _warnings = from._warnings ??= [];
+        _warnings = from._warnings;
     }
 
     public required UserInfo User { get; init; }
@@ -88,7 +86,7 @@ public sealed class RequestContext
     /// The texts of the <c>Warning: 299</c> headers of the response, in order and without duplicates. Texts beyond
     /// <see cref="ApiLimits.WarningText"/> are dropped.
     /// </summary>
-    public IReadOnlyList<string> Warnings => _warnings ?? (IReadOnlyList<string>)[];
+    public IReadOnlyList<string> Warnings => _warnings;
 
     public void BeginWrite() => Locks = [];
 
@@ -102,8 +100,10 @@ public sealed class RequestContext
 
     public void AddWarning(string text)
     {
-        _warnings ??= [];
-        if (!_warnings.Contains(text, StringComparer.Ordinal) && _warnings.Sum(w => w.Length) + text.Length <= ApiLimits.WarningText)
-            _warnings.Add(text);
+        lock (_warnings)
+        {
+            if (!_warnings.Contains(text, StringComparer.Ordinal) && _warnings.Sum(w => w.Length) + text.Length <= ApiLimits.WarningText)
+                _warnings.Add(text);
+        }
     }
 }

@@ -67,7 +67,7 @@ public sealed class AuditTests : IDisposable
         request.SetResponse("""{"items":[{"metadata":{"managedFields":[]}}]}"""u8.ToArray());
         request.Annotate("a/b", "first");
         request.Annotate("a/b", "second");
-        request.Annotate("a/c", new string('x', 1 << 20));
+        request.Annotate(new string('x', 1 << 20), "");
         request.HasPanicked = true;
 
         await auditor.EndAsync(http, trace, ApiErrors.InternalError("failed"));
@@ -77,6 +77,38 @@ public sealed class AuditTests : IDisposable
             ["\"Panic\"", """["10.0.0.2","10.0.0.1"]""", """{"a":"\n"}""", """{"items":[{"metadata":{}}]}""",
                 """{"a/b":"first","audit.k8s.io/truncated":"true"}"""],
             new[] { "stage", "sourceIPs", "requestObject", "responseObject", "annotations" }.Select(m => line[m]!.ToJsonString()));
+    }
+
+    [Fact]
+    public void A_long_annotation_hides_neither_itself_nor_the_next_one()
+    {
+        AuditedRequest request = Requests.Context(new InMemoryObjects(), "", "pods").Audit!;
+        request.Annotate("a/a", new string('x', 1 << 20));
+        request.Annotate("a/b", new string('x', (256 * 1024) - 3));
+        request.Annotate("a/c", "seen");
+
+        Assert.Equal(["a/a", "a/b", "a/c", AuditedRequest.Truncated], request.Annotations.Keys);
+        Assert.Equal("seen", request.Annotations["a/c"]);
+        Assert.InRange(request.Annotations.Sum(a => a.Value.Length), 1, 256 * 1024);
+    }
+
+    [Fact]
+    public async Task The_objects_of_a_collection_add_annotations_and_warnings_in_parallel()
+    {
+        var context = Requests.Context(new InMemoryObjects(), "", "pods", "deletecollection");
+        using var start = new Barrier(4);
+        await Task.WhenAll(Enumerable.Range(0, 4).Select(worker => Task.Factory.StartNew(() =>
+        {
+            start.SignalAndWait();
+            for (int i = 0; i < 5000; i++)
+            {
+                var one = context.For("delete", "default", "");
+                one.Audit!.Annotate($"{i}/{worker}", "");
+                one.AddWarning($"{i % 200}/{worker}");
+            }
+        }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default)));
+
+        Assert.Equal((20_000, 800), (context.Audit!.Annotations.Count, context.Warnings.Count));
     }
 
     [Fact]
