@@ -9,7 +9,9 @@ internal sealed record RequestNamespace(ApiObject? Object, IReadOnlyDictionary<s
     /// something in one.</returns>
     public static async ValueTask<RequestNamespace> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (a.Resource is { Group: "", Resource: "namespaces" }) return new(null, (a.Object ?? a.OldObject)?.Metadata.Labels);
+        // As in Kubernetes, a write to status or finalize cannot escape a selector by changing the labels.
+        if (a.Resource is { Group: "", Resource: "namespaces" })
+            return new(null, (a.Subresource.Length == 0 ? a.Object ?? a.OldObject : a.OldObject)?.Metadata.Labels);
         if (a.Namespace.Length == 0) return new(null, null);
         var objects = a.Context.Objects;
         var namespaces = objects.Resource("", "namespaces");

@@ -67,6 +67,17 @@ public sealed class MutatingPolicyTests
         Assert.EndsWith("the object that the expression creates is too large", error.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task The_size_of_the_object_counts_for_each_mutation()
+    {
+        var nothing = Patch("[JSONPatch{op: 'test', path: '/spec/replicas', value: 9}]");
+        Policy(string.Join(',', Enumerable.Repeat(nothing, 20)));
+        await AdmitAsync(new string('x', 900_000));
+        Policy(string.Join(',', Enumerable.Repeat(nothing, 30)));
+        var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync(new string('x', 900_000)));
+        Assert.Contains("cost", error.Message, StringComparison.Ordinal);
+    }
+
     private static string Apply(string expression) =>
         $$$"""{"patchType":"ApplyConfiguration","applyConfiguration":{"expression":"{{{expression}}}"}}""";
 
@@ -88,13 +99,13 @@ public sealed class MutatingPolicyTests
         _objects.With(Group, "mutatingadmissionpolicybindings", """{"metadata":{"name":"b"},"spec":{"policyName":"p"}}""");
     }
 
-    private async Task<JsonObject> AdmitAsync()
+    private async Task<JsonObject> AdmitAsync(string image = "b")
     {
         var write = Requests.Write(_objects, "deployments", """
             {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web","namespace":"default","labels":{"app":"web"}},
              "spec":{"replicas":3,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},
-             "spec":{"containers":[{"name":"a","image":"b"}]}}}}
-            """, "apps");
+             "spec":{"containers":[{"name":"a","image":"IMAGE"}]}}}}
+            """.Replace("IMAGE", image, StringComparison.Ordinal), "apps");
         await new MutatingPolicies(_objects, new Nobody(), () => Served).AdmitAsync(write, default);
         return write.Object!.Document;
     }

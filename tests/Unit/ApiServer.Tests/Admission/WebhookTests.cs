@@ -54,9 +54,10 @@ public sealed class WebhookTests : IAsyncLifetime
         await _hook.DisposeAsync();
         _hook = await FakeWebhook.StartAsync(_objects, (http, review) => http.Response.WriteAsync($$"""
             {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview",
-             "response":{"uid":"{{review["request"]!["uid"]}}","status":{"message":"no","unknown":"\ud800"} } }
+             "response":{"uid":"{{review["request"]!["uid"]}}","status":{"message":"no","unknown":"\ud800"},
+              "warnings":["\ud800"],"auditAnnotations":{"\ud800":"\ud800"} } }
             """));
-        Register("validating", "a");
+        Register("validating", "a", ""","failurePolicy":"Ignore" """);
         var refusal = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(Write()));
         Assert.Equal($"admission webhook \"{Name}\" denied the request without explanation", refusal.Message);
     }
@@ -97,6 +98,19 @@ public sealed class WebhookTests : IAsyncLifetime
         Register("validating", "a", more);
         await ValidateAsync(Write());
         Assert.Equal(isCalled, _hook.Requests.Count == 1);
+    }
+
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("status", 1)]
+    [InlineData("finalize", 1)]
+    public async Task The_subresources_of_a_namespace_are_selected_by_its_stored_labels(string subresource, int calls)
+    {
+        Register("validating", "a", ""","namespaceSelector":{"matchLabels":{"team":"a"}}""",
+            rule: """{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*/*"]}""");
+        await ValidateAsync(Requests.Write(_objects, "namespaces", """{"metadata":{"name":"n"}}""", ns: "", name: "n",
+            old: """{"metadata":{"name":"n","labels":{"team":"a"}}}""", operation: AdmissionOperation.Update, subresource: subresource));
+        Assert.Equal(calls, _hook.Requests.Count);
     }
 
     [Fact]

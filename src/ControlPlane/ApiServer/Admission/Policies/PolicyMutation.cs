@@ -23,6 +23,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
     public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
     {
+        if (_budget.Left <= 0 && errors.Count > 0) return null;
         if (await policy.ConvertAsync(a, cancellationToken) is not { } seen) return null;
         var (matches, error) = await PolicyEvaluation.MatchAsync(policy.Compiled, Scope());
         if (error is not null) errors.Add(error);
@@ -50,15 +51,17 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     private bool Apply(AdmissionAttributes seen, in CelValue value)
     {
         if (value.IsError) throw new FormatException(value.Error);
+        // The whole object is copied and decoded for each mutation and parameter, and users may be able to create any number of parameters.
+        _budget.Left -= seen.Object!.Json.Length / 2;
         JsonObject? changed;
         if (value.Kind == CelKind.List)
         {
-            changed = Patch(seen.Object!.Document, value);
+            changed = Patch(seen.Object.Document, value);
         }
         else
         {
             var fields = DocumentWriter.Write(value) as JsonObject ?? throw new FormatException($"{value} is not an object");
-            changed = FieldOverlay.Apply(seen.Object!.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
+            changed = FieldOverlay.Apply(seen.Object.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
         }
 
         return changed is not null && ObjectChange.Set(

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
@@ -109,6 +110,28 @@ internal sealed record AdmissionResponse(
     string? Uid = null, bool Allowed = false, JsonElement? Status = null, byte[]? Patch = null, string? PatchType = null,
     IReadOnlyList<string?>? Warnings = null, IReadOnlyDictionary<string, string?>? AuditAnnotations = null);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+/// <summary>Reads a string that is not valid Unicode as it is written. A webhook may cut a user's text in the middle of a character, and
+/// that must not turn its refusal into a failure that is ignored.</summary>
+internal sealed class LenientStrings : JsonConverter<string>
+{
+    public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.String ? ReadAsPropertyName(ref reader, typeToConvert, options) : reader.GetString();
+
+    public override string ReadAsPropertyName(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    {
+        try
+        {
+            return reader.GetString()!;
+        }
+        catch (InvalidOperationException)
+        {
+            return Encoding.UTF8.GetString(reader.ValueSpan);
+        }
+    }
+
+    public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(LenientStrings)])]
 [JsonSerializable(typeof(AdmissionReview))]
 internal sealed partial class AdmissionReviewJson : JsonSerializerContext;
