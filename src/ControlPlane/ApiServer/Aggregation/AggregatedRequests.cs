@@ -32,7 +32,7 @@ public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwa
             body.MaxRequestBodySize = ApiLimits.BodyBytes;
         using var patience = new CancellationTokenSource(isStream ? Timeout.InfiniteTimeSpan : Patience, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, lifetime.Draining, http.RequestAborted);
-        var transformer = new AggregatedTransformer(AggregatedPath.Of(http), user);
+        var transformer = new AggregatedTransformer(AggregatedPath.Of(http), user, isStream);
         try
         {
             await ReverseProxy.SendAsync(forwarder, http, api.Server.Url, api.Server.Invoker, transformer, stop.Token);

@@ -1,14 +1,15 @@
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.Machinery.Api.Errors;
-using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
 /// <summary>Adds the identity of the user to the request. A response must not redirect clients, who would send their credentials there, or
 /// set anything for this server's own name.</summary>
-internal sealed class AggregatedTransformer(string target, UserInfo user) : HttpTransformer
+/// <param name="isStream">The headers of the response are sent at once, because the first event of a watch may take minutes.</param>
+internal sealed class AggregatedTransformer(string target, UserInfo user, bool isStream) : BackendTransformer
 {
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
@@ -29,17 +30,20 @@ internal sealed class AggregatedTransformer(string target, UserInfo user) : Http
         FrontProxyIdentity.Set(proxyRequest.Headers, user);
     }
 
-    public override ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
+    public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken)
     {
         if (proxyResponse is null)
-            return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+            return await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         // Clients follow some locations that .NET cannot parse.
         if ((int)proxyResponse.StatusCode is >= 300 and < 400 && proxyResponse.Headers.NonValidated.Contains("Location"))
             throw ApiErrors.BadGateway("the backend attempted to redirect this request, which is not permitted");
         foreach (string name in proxyResponse.Headers.Select(h => h.Key).Where(IsOwn).ToList())
             proxyResponse.Headers.Remove(name);
-        return base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        if (isStream && httpContext.Response.StatusCode == StatusCodes.Status200OK)
+            await httpContext.Response.Body.FlushAsync(cancellationToken);
+        return copies;
     }
 
     private static bool IsOwn(string header) => OwnHeaders.Contains(header, StringComparer.OrdinalIgnoreCase)

@@ -19,19 +19,21 @@ internal static class FrontProxyIdentity
     {
         foreach (string name in headers.Select(h => h.Key).Where(k => k.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase)).ToList())
             headers.Remove(name);
-        Add(headers, "User", user.Name);
+        Add(headers, "User", Checked(user.Name));
         if (user.Uid.Length > 0)
-            Add(headers, "Uid", user.Uid);
+            Add(headers, "Uid", Checked(user.Uid));
         if (user.Groups.Count > 0)
-            Add(headers, "Group", string.Join(GroupLines.Separator, user.Groups.Select(Checked)));
-        foreach ((string key, IReadOnlyList<string> values) in user.Extra)
-            foreach (string value in values)
-                Add(headers, $"Extra-{Uri.EscapeDataString(key)}", value);
+            Add(headers, "Group", string.Join(IdentityLines.GroupSeparator, user.Groups.Select(Checked)));
+        foreach ((string key, IReadOnlyList<string> values) in user.Extra.Where(e => e.Value.Count > 0))
+        {
+            string name = Uri.EscapeDataString(key);
+            Add(headers, $"Extra-{name}", string.Join(IdentityLines.ExtraSeparator(name), values.Select(Checked)));
+        }
     }
 
     private static void Add(HttpRequestHeaders headers, string name, string value)
     {
-        if (!headers.TryAddWithoutValidation(Prefix + name, Checked(value)))
+        if (!headers.TryAddWithoutValidation(Prefix + name, value))
             throw Refusal();
     }
 

@@ -35,7 +35,7 @@ public sealed class ServerConnection
             PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
             ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
-            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new GroupLines(context.PlaintextStream)),
+            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
             SslOptions = Tls(spec, identity),
         }.WithLimitedHandshakes());
     }

@@ -24,6 +24,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     private const string Root = "/apis/example.com/v1";
 
     private readonly CertificateAuthority _authority = CertificateAuthority.Create("test-ca");
+    private readonly TaskCompletionSource _headersArrived = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private static readonly string[] ManyGroups = [.. Enumerable.Range(0, 60).Select(i => $"{i}-{new string('x', 150)}")];
 
@@ -31,7 +32,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     {
         Name = "alice",
         Groups = ["dev", "ops", .. ManyGroups],
-        Extra = new Dictionary<string, IReadOnlyList<string>> { ["example.com/team"] = ["blue"] },
+        Extra = new Dictionary<string, IReadOnlyList<string>> { ["example.com/team"] = ["blue", "red"] },
     };
 
     public void Dispose() => _authority.Dispose();
@@ -43,7 +44,8 @@ public sealed class AggregatedRequestsTests : IDisposable
             .Where(h => h.Key.StartsWith("X-Remote", StringComparison.OrdinalIgnoreCase))
             .Select(h => $"{h.Key}={string.Join('|', h.Value.AsEnumerable())}"))),
             headers: [("X-Remote-User", "admin"), ("X-Remote-Group", "system:masters"), ("Connection", "X-Remote-User, X-Remote-Group")]);
-        Assert.Equal($"X-Remote-User=alice\nX-Remote-Group=dev|ops|{string.Join('|', ManyGroups)}\nX-Remote-Extra-example.com%2Fteam=blue",
+        Assert.Equal(
+            $"X-Remote-User=alice\nX-Remote-Group=dev|ops|{string.Join('|', ManyGroups)}\nX-Remote-Extra-example.com%2Fteam=blue|red",
             answer.Body);
     }
 
@@ -104,6 +106,29 @@ public sealed class AggregatedRequestsTests : IDisposable
     }
 
     [Fact]
+    public async Task The_headers_of_a_watch_do_not_wait_for_its_first_event()
+    {
+        var answer = await AskAsync(async http =>
+        {
+            await http.Response.Body.FlushAsync();
+            await _headersArrived.Task.WaitAsync(TimeSpan.FromMinutes(1));
+            await http.Response.WriteAsync("event");
+        }, Root + "/things?watch=1");
+        Assert.Equal((200, "event"), (answer.Code, answer.Body));
+    }
+
+    [Theory]
+    [InlineData(HttpStatusCode.NoContent)]
+    [InlineData(HttpStatusCode.ResetContent)]
+    public async Task A_body_that_the_status_does_not_allow_is_dropped(HttpStatusCode status)
+    {
+        var http = new DefaultHttpContext();
+        using var response = new HttpResponseMessage(status) { Content = new StringContent("{}") { Headers = { ContentLength = 2 } } };
+        Assert.False(await new AggregatedTransformer("", Alice, isStream: false).TransformResponseAsync(http, response, default));
+        Assert.Null(http.Response.ContentLength);
+    }
+
+    [Fact]
     public async Task The_server_must_have_a_certificate_for_its_Service()
     {
         var answer = await AskAsync(http => http.Response.WriteAsync("ok"), host: "other.default.svc");
@@ -151,11 +176,12 @@ public sealed class AggregatedRequestsTests : IDisposable
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)).AddHttpForwarder().BuildServiceProvider();
         var requests = new AggregatedRequests(new AggregatedApis(), services.GetRequiredService<IHttpForwarder>(), lifetime, _ => false,
             TimeProvider.System);
-        return await ThroughProxyAsync(http => requests.HandleAsync(http, api, Alice, isStream: false), target, headers);
+        bool isStream = target.Contains("watch=", StringComparison.Ordinal);
+        return await ThroughProxyAsync(http => requests.HandleAsync(http, api, Alice, isStream), target, headers);
     }
 
     /// <summary>The proxy is a server too, so that requests and responses are as on the wire.</summary>
-    private static async Task<(int Code, string Body, IHeaderDictionary Headers)> ThroughProxyAsync(RequestDelegate handle, string target,
+    private async Task<(int Code, string Body, IHeaderDictionary Headers)> ThroughProxyAsync(RequestDelegate handle, string target,
         (string Name, string Value)[] headers)
     {
         await using LoopbackServer proxy = await LoopbackServer.StartAsync(async http =>
@@ -176,6 +202,7 @@ public sealed class AggregatedRequestsTests : IDisposable
                 new UriCreationOptions { DangerousDisablePathAndQueryCanonicalization = true }));
         foreach ((string name, string value) in headers) request.Headers.TryAddWithoutValidation(name, value);
         using HttpResponseMessage response = await client.SendAsync(request, default);
+        _headersArrived.TrySetResult();
         var answered = new HeaderDictionary();
         foreach (var (name, values) in response.Headers) answered[name] = values.ToArray();
         return ((int)response.StatusCode, await response.Content.ReadAsStringAsync(), answered);

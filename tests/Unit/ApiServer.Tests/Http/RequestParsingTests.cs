@@ -37,6 +37,13 @@ public sealed class RequestParsingTests
     public void OtherPathsDoNot(string path) => Assert.False(RequestInfo.TryParse(path, out _));
 
     [Theory]
+    [InlineData("GET", "watch")]
+    [InlineData("POST", null)]
+    [InlineData("DELETE", null)]
+    public void OnlyWatchesHaveTheWatchPrefix(string method, string? verb) => Assert.Equal(verb,
+        RequestVerbs.Find(new DefaultHttpContext { Request = { Method = method } }.Request, new() { WatchPrefix = true }));
+
+    [Theory]
     [InlineData(null, ObjectForm.Full)]
     [InlineData("*/*", ObjectForm.Full)]
     [InlineData("application/vnd.kubernetes.protobuf,application/json", ObjectForm.Full)]

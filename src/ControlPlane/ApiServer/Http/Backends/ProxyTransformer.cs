@@ -1,5 +1,4 @@
 using Microsoft.AspNetCore.Http;
-using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
@@ -7,7 +6,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// Adapts the headers of proxied requests and responses. The caller's credentials were removed when the request was authenticated.
 /// </summary>
 /// <param name="host">The Host header for the backend; null for its address.</param>
-internal sealed class ProxyTransformer(ProxyPath path, string? host) : HttpTransformer
+internal sealed class ProxyTransformer(ProxyPath path, string? host) : BackendTransformer
 {
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
@@ -33,7 +32,7 @@ internal sealed class ProxyTransformer(ProxyPath path, string? host) : HttpTrans
             return copies;
         if (proxyResponse.Headers.Location is { } location)
             headers.Location = ThroughProxy(location, backend);
-        if (proxyResponse.Content.Headers.ContentType?.MediaType != "text/html" || proxyResponse.Content.Headers.ContentEncoding.Count > 0)
+        if (!copies || proxyResponse.Content.Headers is not { ContentType.MediaType: "text/html", ContentEncoding.Count: 0 })
             return copies;
         headers.ContentLength = null;
         var links = new HtmlLinks(

@@ -17,6 +17,7 @@ public static class RequestVerbs
         return request.Method switch
         {
             "GET" or "HEAD" => watches ? "watch" : named ? "get" : "list",
+            _ when info.WatchPrefix => null, // an aggregated API server would start a watch, whatever the method is
             "OPTIONS" when info.Subresource == "proxy" => "get",
             "POST" => "create",
             "PUT" when named => "update",

@@ -3,17 +3,18 @@ using System.Text;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
-/// <summary>Sends each group of a user in a header line of its own. <see cref="HttpClient"/> would send one line, <c>a, b</c>, which
-/// servers written in Go take for one group. Therefore groups are separated by a secret text, which is replaced here by the beginning of
-/// the next line. Both have the same length: even if someone knew the secret, no request could be made longer by it.</summary>
-internal sealed class GroupLines(Stream inner) : Stream
+/// <summary>Sends each group and each extra value of a user in a header line of its own. <see cref="HttpClient"/> would send one line,
+/// <c>a, b</c>, which servers written in Go take for one value. Therefore values are separated by a secret text, which is replaced here by
+/// the beginning of the next line. Both have the same length: even if someone knew the secret, no request could be made longer by it.
+/// </summary>
+internal sealed class IdentityLines(Stream inner) : Stream
 {
     private const string Letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
 
-    private static readonly byte[] NextLine = "\r\nX-Remote-Group: "u8.ToArray();
-    private static readonly byte[] Secret = Encoding.ASCII.GetBytes(RandomNumberGenerator.GetString(Letters, NextLine.Length));
+    private static readonly (byte[] Secret, byte[] Line) Group = Hide("\r\nX-Remote-Group: ");
+    private static readonly (byte[] Secret, byte[] Line) Extra = Hide("\r\nX-Remote-Extra-");
 
-    public static string Separator { get; } = Encoding.ASCII.GetString(Secret);
+    public static string GroupSeparator { get; } = Encoding.ASCII.GetString(Group.Secret);
 
     public override bool CanRead => true;
 
@@ -24,6 +25,9 @@ internal sealed class GroupLines(Stream inner) : Stream
     public override long Length => throw new NotSupportedException();
 
     public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    /// <param name="key">Escaped.</param>
+    public static string ExtraSeparator(string key) => $"{Encoding.ASCII.GetString(Extra.Secret)}{key}: ";
 
     public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
         inner.WriteAsync(Separate(buffer), cancellationToken);
@@ -58,17 +62,23 @@ internal sealed class GroupLines(Stream inner) : Stream
         base.Dispose(disposing);
     }
 
+    private static (byte[] Secret, byte[] Line) Hide(string line) =>
+        (Encoding.ASCII.GetBytes(RandomNumberGenerator.GetString(Letters, line.Length)), Encoding.ASCII.GetBytes(line));
+
     /// <summary>The headers of a request are written at once.</summary>
-    private static ReadOnlyMemory<byte> Separate(ReadOnlyMemory<byte> written)
+    private static ReadOnlyMemory<byte> Separate(ReadOnlyMemory<byte> written) =>
+        Replace(Replace(written, Group.Secret, Group.Line), Extra.Secret, Extra.Line);
+
+    private static ReadOnlyMemory<byte> Replace(ReadOnlyMemory<byte> written, byte[] secret, byte[] line)
     {
-        if (written.Span.IndexOf(Secret) < 0)
+        if (written.Span.IndexOf(secret) < 0)
             return written;
         byte[] lines = written.ToArray();
         Span<byte> rest = lines;
-        for (int at = rest.IndexOf(Secret); at >= 0; at = rest.IndexOf(Secret))
+        for (int at = rest.IndexOf(secret); at >= 0; at = rest.IndexOf(secret))
         {
-            NextLine.CopyTo(rest[at..]);
-            rest = rest[(at + NextLine.Length)..];
+            line.CopyTo(rest[at..]);
+            rest = rest[(at + line.Length)..];
         }
         return lines;
     }

@@ -1,0 +1,20 @@
+using System.Net;
+using Microsoft.AspNetCore.Http;
+using Yarp.ReverseProxy.Forwarder;
+
+namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
+
+/// <summary>Drops the body of a response whose status allows none. Kestrel would fail the request and log an error.</summary>
+internal abstract class BackendTransformer : HttpTransformer
+{
+    /// <returns>Whether the body is to be copied.</returns>
+    public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
+        CancellationToken cancellationToken)
+    {
+        bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
+        if (proxyResponse?.StatusCode is not (HttpStatusCode.NoContent or HttpStatusCode.ResetContent))
+            return copies;
+        httpContext.Response.ContentLength = null;
+        return false;
+    }
+}
