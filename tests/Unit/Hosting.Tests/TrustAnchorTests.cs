@@ -1,4 +1,3 @@
-using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Hosting.Tls;
@@ -8,6 +7,8 @@ namespace MiniKube.Hosting.Tests;
 /// <summary>Authorities that are not self-signed, such as Pepr's: neither it nor the certificate of its server has a subject.</summary>
 public sealed class TrustAnchorTests
 {
+    private const string Host = "hook.default.svc";
+
     private static readonly X509Extension IsAuthority = X509BasicConstraintsExtension.CreateForCertificateAuthority();
     private static readonly X509Extension ClientsOnly = new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.2")], false);
     private static readonly X509Extension Unknown = new("1.2.3.4", [5, 0], critical: true);
@@ -43,7 +44,7 @@ public sealed class TrustAnchorTests
         Assert.False(Accepts(authority, Issue("", "", [], fromDay: 1)));
         Assert.False(Accepts(authority, Issue("", "", [ClientsOnly])));
         Assert.False(Accepts(authority, Issue("", "", [Unknown])));
-        Assert.False(Accepts(authority, Issue("", "", []), SslPolicyErrors.RemoteCertificateNameMismatch));
+        Assert.False(Accepts(authority, Issue("", "", []), "other.default.svc"));
     }
 
     [Fact]
@@ -57,20 +58,52 @@ public sealed class TrustAnchorTests
         Assert.False(Accepts(Issue("", "CN=root", [IsAuthority], fromDay: -3), server));
     }
 
-    private static bool Accepts(X509Certificate2 authority, X509Certificate2 server, SslPolicyErrors errors = SslPolicyErrors.None) =>
-        ClientTls.Options(() => [authority], certificate: null).RemoteCertificateValidationCallback!(
-            new object(), server, null, errors | SslPolicyErrors.RemoteCertificateChainErrors);
+    [Fact]
+    public void The_common_name_is_not_a_host_name() =>
+        Assert.False(Accepts(Issue("CN=root", "CN=root", [IsAuthority]), Issue($"CN={Host}", "CN=root", [], hasName: false)));
+
+    [Fact]
+    public void Signatures_that_can_be_forged_are_refused()
+    {
+        using var small = RSA.Create(512);
+        var weak = X509SignatureGenerator.CreateForRSA(small, RSASignaturePadding.Pkcs1);
+        var root = Issue("CN=a", "CN=a", [IsAuthority]);
+        Assert.True(Accepts(root, Issue("CN=server", "CN=a", [])));
+        Assert.False(Accepts(root, Issue("CN=server", "CN=a", [], new Sha1Signer())));
+        Assert.False(Accepts(Issue("CN=a", "CN=a", [IsAuthority], weak), Issue("CN=server", "CN=a", [], weak)));
+    }
+
+    [Fact]
+    public void A_key_usage_does_not_make_an_authority() => Assert.False(Accepts(
+        Issue("CN=root", "CN=root", [new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, true)]), Issue("CN=s", "CN=root", [])));
+
+    private static bool Accepts(X509Certificate2 authority, X509Certificate2 server, string host = Host) =>
+        ClientTls.IsTrusted(host, server, null, [authority]);
 
     /// <summary>Valid for two days. An authority gets the key of its signer, and a server a new one.</summary>
     private static X509Certificate2 Issue(string subject, string issuer, X509Extension[] extensions, X509SignatureGenerator? signer = null,
-        int fromDay = -1)
+        int fromDay = -1, bool hasName = true)
     {
         signer ??= Signer;
         using var own = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var key = issuer == "CN=root" || extensions.Contains(IsAuthority) ? signer.PublicKey : new PublicKey(own);
         var request = new CertificateRequest(new X500DistinguishedName(subject), key, HashAlgorithmName.SHA256);
         foreach (var extension in extensions) request.CertificateExtensions.Add(extension);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName(Host);
+        if (hasName) request.CertificateExtensions.Add(names.Build());
         var from = DateTimeOffset.UtcNow.AddDays(fromDay);
         return request.Create(new X500DistinguishedName(issuer), signer, from, from.AddDays(2), [1]);
+    }
+
+    private sealed class Sha1Signer : X509SignatureGenerator
+    {
+        public override byte[] GetSignatureAlgorithmIdentifier(HashAlgorithmName hashAlgorithm) =>
+            Convert.FromHexString("300906072A8648CE3D0401");
+
+        public override byte[] SignData(byte[] data, HashAlgorithmName hashAlgorithm) =>
+            Key.SignData(data, HashAlgorithmName.SHA1, DSASignatureFormat.Rfc3279DerSequence);
+
+        protected override PublicKey BuildPublicKey() => Signer.PublicKey;
     }
 }

@@ -1,6 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
 namespace MiniKube.Machinery.Hosting.Tls;
@@ -11,7 +12,8 @@ public static class ClientTls
     /// <param name="trust">The server's authorities, instead of those of the machine. Null trusts those of the machine.</param>
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
     public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
-        Create(trust is null ? null : (_, peer, chain, errors) => IsTrusted(peer, chain, errors, trust()), certificate);
+        Create(trust is null ? null
+            : (tls, peer, chain, _) => IsTrusted(((SslStream)tls).TargetHostName, peer, chain, trust()), certificate);
 
     /// <summary>Accepts any server.</summary>
     public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>
@@ -63,11 +65,25 @@ public static class ClientTls
             CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
         };
 
-    private static bool IsTrusted(X509Certificate? peer, X509Chain? chain, SslPolicyErrors errors, X509Certificate2Collection trust)
+    internal static bool IsTrusted(string host, X509Certificate? peer, X509Chain? chain, X509Certificate2Collection trust)
     {
-        if (peer is not X509Certificate2 certificate || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return false;
+        if (peer is not X509Certificate2 certificate || !HasName(certificate, host)) return false;
         var sent = chain is null ? null : new X509Certificate2Collection(chain.ChainElements.Select(e => e.Certificate).ToArray());
         return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent)
             || TrustAnchors.HaveSigned(trust, certificate, TimeProvider.System.GetUtcNow());
+    }
+
+    /// <summary>The platform's own check also accepts the common name, which authorities and name constraints often do not restrict.
+    /// </summary>
+    private static bool HasName(X509Certificate2 certificate, string host)
+    {
+        try
+        {
+            return certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
+        }
+        catch (Exception e) when (e is ArgumentException or CryptographicException)
+        {
+            return false;
+        }
     }
 }

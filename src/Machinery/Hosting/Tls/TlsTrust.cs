@@ -9,6 +9,13 @@ public static class TlsTrust
     internal static readonly Oid ServerPurpose = new("1.3.6.1.5.5.7.3.1");
     internal static readonly Oid ClientPurpose = new("1.3.6.1.5.5.7.3.2");
 
+    /// <summary>RSA and ECDSA with SHA-256, SHA-384 or SHA-512; RSA-PSS; Ed25519.</summary>
+    private static readonly string[] Signatures =
+    [
+        "1.2.840.113549.1.1.11", "1.2.840.113549.1.1.12", "1.2.840.113549.1.1.13",
+        "1.2.840.10045.4.3.2", "1.2.840.10045.4.3.3", "1.2.840.10045.4.3.4", "1.2.840.113549.1.1.10", "1.3.101.112",
+    ];
+
     /// <param name="sent">Further certificates the peer sent, as links between it and an authority.</param>
     /// <param name="now">The time at which it must be valid; null is the machine's clock.</param>
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
@@ -23,6 +30,16 @@ public static class TlsTrust
         if (now is { } moment) chain.ChainPolicy.VerificationTime = moment.UtcDateTime;
         if (usage.HasFlag(CertificateUsage.Server)) chain.ChainPolicy.ApplicationPolicy.Add(ServerPurpose);
         if (usage.HasFlag(CertificateUsage.Client)) chain.ChainPolicy.ApplicationPolicy.Add(ClientPurpose);
-        return chain.Build(certificate);
+        return chain.Build(certificate)
+            && chain.ChainElements.Zip(chain.ChainElements.Skip(1)).All(link => IsSound(link.First.Certificate, link.Second.Certificate));
+    }
+
+    /// <summary>Refuses what Go refuses and OpenSSL accepts: MD5 and SHA-1, RSA keys that can be factored, and an issuer that does not say
+    /// that it is an authority.</summary>
+    internal static bool IsSound(X509Certificate2 certificate, X509Certificate2 issuer)
+    {
+        using var rsa = issuer.GetRSAPublicKey();
+        return Signatures.Contains(certificate.SignatureAlgorithm.Value) && rsa is null or { KeySize: >= 1024 }
+            && (issuer.Version < 3 || issuer.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority));
     }
 }

@@ -25,7 +25,8 @@ internal static class TrustAnchors
     {
         try
         {
-            return MaySign(anchor) && IsValidForServers(anchor, now) && IsValidForServers(server, now) && HasSignatureOf(server, anchor);
+            return MaySign(anchor) && IsValidForServers(anchor, now) && IsValidForServers(server, now)
+                && TlsTrust.IsSound(server, anchor) && HasSignatureOf(server, anchor);
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
