@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Values;
@@ -30,6 +31,9 @@ public sealed record CelOverload(string Function, bool IsMethod, CelType Result,
 
     public static CelOverload Global(string name, IEnumerable<CelType> parameters, CelType result, CelBody body) =>
         new(name, false, result, [.. parameters], body);
+
+    /// <summary>The body of a function that does not evaluate all its arguments. <see cref="Planner"/> has a node for it.</summary>
+    internal static CelValue ShortCircuits(CelCall _) => throw new UnreachableException();
 
     /// <summary>Whether the function can be called with these values. What is inside of lists and maps is not looked at.</summary>
     internal bool Accepts(ReadOnlySpan<CelValue> arguments)

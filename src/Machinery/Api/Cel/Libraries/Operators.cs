@@ -22,7 +22,7 @@ internal static class Operators
         .. Comparison("_>_", order => order > 0),
         .. Comparison("_>=_", order => order >= 0),
         Global("!_", [CelType.Bool], CelType.Bool, c => !c[0].AsBool),
-        Global("_?_:_", [CelType.Bool, T, T], T, c => c[c[0].AsBool ? 1 : 2]),
+        Global("_?_:_", [CelType.Bool, T, T], T, ShortCircuits),
         Global("@in", [T, CelType.List(T)], CelType.Bool, IsInList) with { Cost = CelCosts.Search },
         Global("@in", [K, CelType.Map(K, T)], CelType.Bool, c => c[1].AsMap.TryGet(c[0], out _)),
         Global("_[_]", [CelType.List(T), CelType.Int], T, c => At(c[0].AsList, c[1])) with { Decisive = 1 },

@@ -18,8 +18,8 @@ internal static class OptionalLibrary
         Method("unwrapOpt", CelType.List(Optional), [], CelType.List(T), Unwrap),
         Method("hasValue", Optional, [], CelType.Bool, c => Of(c[0]).HasValue),
         Method("value", Optional, [], T, c => Of(c[0]).Value),
-        Method("or", Optional, [Optional], Optional, c => Of(c[0]).HasValue ? c[0] : c[1]),
-        Method("orValue", Optional, [T], T, c => Of(c[0]).HasValue ? Of(c[0]).Value : c[1]),
+        Method("or", Optional, [Optional], Optional, ShortCircuits),
+        Method("orValue", Optional, [T], T, ShortCircuits),
         Method("first", CelType.List(T), [], Optional, c => At(c[0].AsList, 0)),
         Method("last", CelType.List(T), [], Optional, c => At(c[0].AsList, c[0].AsList.Count - 1)),
     ];

@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Net;
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
@@ -48,7 +50,7 @@ internal static class UrlLibrary
 
 /// <summary>A URL as Go takes it apart. Other than <see cref="Uri"/>, it changes nothing.</summary>
 /// <param name="Host">With the port.</param>
-internal sealed record UrlParts(string Scheme, string Host, string Path, string Query)
+internal sealed partial record UrlParts(string Scheme, string Host, string Path, string Query)
 {
     /// <summary>Without brackets around an IPv6 address.</summary>
     public string HostName => (PortStart is >= 0 and var colon ? Host[..colon] : Host).Trim('[', ']');
@@ -73,11 +75,14 @@ internal sealed record UrlParts(string Scheme, string Host, string Path, string 
         if (fragment >= 0) rest = rest[..fragment];
         var query = rest.IndexOf('?', StringComparison.Ordinal);
         if (query >= 0) (url, rest) = (url with { Query = rest[(query + 1)..] }, rest[..query]);
-        if (url.Scheme.Length > 0 && rest.StartsWith("//", StringComparison.Ordinal))
+        if (rest.StartsWith("//", StringComparison.Ordinal) && (url.Scheme.Length > 0 || rest is not [_, _, '/', ..]))
         {
             var end = rest.IndexOf('/', 2);
             var authority = end < 0 ? rest[2..] : rest[2..end];
-            url = url with { Host = authority[(authority.LastIndexOf('@') + 1)..] };
+            var host = authority.LastIndexOf('@') + 1;
+            // Browsers read https://a\@b as a path on a.
+            if (InvalidInUser().IsMatch(authority.AsSpan(0, host))) return "net/url: invalid userinfo";
+            url = url with { Host = authority[host..] };
             rest = end < 0 ? "" : rest[end..];
             if (HostError(url) is { } error) return error;
         }
@@ -101,8 +106,21 @@ internal sealed record UrlParts(string Scheme, string Host, string Path, string 
         if (url.Port.AsSpan().ContainsAnyExceptInRange('0', '9'))
             return string.Create(CultureInfo.InvariantCulture, $"invalid port \":{url.Port}\" after host");
         if (url.Host.StartsWith('[') != url.Host.Contains(']', StringComparison.Ordinal)) return "missing ']' in host";
+        if (url.Host.AsSpan().ContainsAny('[', ']') && !IsIPv6(url.PortStart < 0 ? url.Host : url.Host[..url.PortStart]))
+            return "invalid IP-literal";
+        if (InvalidEscapeInHost().IsMatch(url.Host)) return "invalid URL escape";
         return url.Host.AsSpan().ContainsAny(" <>\"\\^`{|}") ? "invalid character in host name" : null;
     }
+
+    private static bool IsIPv6(string host) => host is ['[', .. var inner, ']'] && !inner.AsSpan().ContainsAny('[', ']')
+        && IPAddress.TryParse(inner.Split('%', 2)[0], out var address) && address.GetAddressBytes().Length == 16;
+
+    [GeneratedRegex("[^-A-Za-z0-9._:~!$&'()*+,;=%@]|%(?![0-9A-Fa-f]{2})")]
+    private static partial Regex InvalidInUser();
+
+    /// <summary>Only the percent sign and bytes that are not ASCII may be escaped.</summary>
+    [GeneratedRegex("%(?!25|[89A-Fa-f][0-9A-Fa-f])")]
+    private static partial Regex InvalidEscapeInHost();
 
     /// <summary>-1 where there is no scheme.</summary>
     private static int SchemeLength(string text)
