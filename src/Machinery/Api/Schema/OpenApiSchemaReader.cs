@@ -82,6 +82,7 @@ public sealed class OpenApiSchemaReader
             Doc = Text(schema, "description"),
             Format = Text(schema, "format"),
             IsStructural = true,
+            IsEmbeddedResource = isEmbedded,
             IsNullable = Flag(schema, "nullable"),
             PreservesUnknown = Flag(schema, "x-kubernetes-preserve-unknown-fields")
                 || (type == SchemaType.Object && Flag(schema, "additionalProperties")),

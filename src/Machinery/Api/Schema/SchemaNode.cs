@@ -86,6 +86,9 @@ public sealed class SchemaNode
     /// may not be there, are found by validation. Records accept only what can be read into them.</summary>
     public bool IsStructural { get; internal init; }
 
+    /// <summary>The object is a resource inside another one (<c>x-kubernetes-embedded-resource</c>).</summary>
+    public bool IsEmbeddedResource { get; internal init; }
+
     /// <summary>Null is a value.</summary>
     public bool IsNullable { get; internal init; }
 

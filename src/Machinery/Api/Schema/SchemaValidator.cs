@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -70,6 +71,11 @@ public static class SchemaValidator
 
         if (schema.Rules is { } rules) ValueChecks.Check(value, rules, path, errors);
         if (schema.Restrictions is { } more && value is JsonObject) CheckValue(value, more, path, errors);
+        if (schema.IsEmbeddedResource && value is JsonObject embedded)
+        {
+            foreach (var error in ObjectMetaValidator.ValidateEmbedded(embedded, path).TakeWhile(_ => errors.Spend(1))) errors.Add(error);
+        }
+
         switch (value)
         {
             case JsonObject obj when schema.Fields.Count > 0:

@@ -59,6 +59,21 @@ public sealed class HostileSchemaTests
         Assert.Single(SchemaValidator.Validate(ListOf(1, bad), SchemaOf(schema)));
     }
 
+    [Theory]
+    [InlineData("v1", "Pod", """{"name":"A b:c","generateName":".","finalizers":["ab"]}""", "")]
+    [InlineData("a/b/c", "Pod", "{}", "l[0].apiVersion")]
+    [InlineData("v1", "a b", "{}", "l[0].kind")]
+    [InlineData("v1", "Pod", """{"name":"../x"}""", "l[0].metadata.name")]
+    [InlineData("v1", "Pod", """{"generateName":"a/"}""", "l[0].metadata.generateName")]
+    [InlineData("v1", "Pod", """{"namespace":"A"}""", "l[0].metadata.namespace")]
+    [InlineData("v1", "Pod", """{"labels":{"a b":"c"}}""", "l[0].metadata.labels")]
+    public void The_type_and_metadata_of_an_embedded_object_are_validated(string version, string kind, string metadata, string path)
+    {
+        var errors = SchemaValidator.Validate(ListOf(1, $$"""{"apiVersion":"{{version}}","kind":"{{kind}}","metadata":{{metadata}} }"""),
+            SchemaOf("""{"type":"object","x-kubernetes-embedded-resource":true,"x-kubernetes-preserve-unknown-fields":true}"""));
+        Assert.Equal(path, string.Join(' ', errors.Select(e => e.Path)));
+    }
+
     [Fact]
     public void A_pattern_is_prepared_once_for_all_places()
     {

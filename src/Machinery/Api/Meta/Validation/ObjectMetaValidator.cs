@@ -28,7 +28,28 @@ public static class ObjectMetaValidator
             yield break;
         }
 
-        foreach (var e in Names(meta, namespaced, nameRule, path)) yield return e;
+        foreach (var e in Names(meta, namespaced, nameRule, path).Concat(AllButNames(meta, path, anyFinalizer))) yield return e;
+    }
+
+    /// <summary>Checks the type and the metadata of an object inside a custom resource. It needs no name.</summary>
+    public static IEnumerable<FieldError> ValidateEmbedded(JsonObject obj, FieldPath path)
+    {
+        if (Text(obj, "apiVersion") is var version && version.AsSpan().Count('/') > 1)
+            yield return FieldError.Invalid(path.Child("apiVersion"), version, $"unexpected GroupVersion string: {version}");
+        if (Text(obj, "kind") is { Length: > 0 } kind && NameRules.Dns1035Label(kind.ToLowerInvariant()) is { } badKind)
+            yield return FieldError.Invalid(path.Child("kind"), kind, $"may have mixed case, but should otherwise match: {badKind}");
+        if (obj["metadata"] is not JsonObject meta) yield break;
+        path = path.Child("metadata");
+        var (name, prefix, ns) = (Text(meta, "name"), Text(meta, "generateName"), Text(meta, "namespace"));
+        if (NameRules.PathSegment(prefix + "x") is { } badPrefix)
+            yield return FieldError.Invalid(path.Child("generateName"), prefix, badPrefix);
+        if (NameRules.PathSegment(name) is { } badName) yield return FieldError.Invalid(path.Child("name"), name, badName);
+        if (ns.Length > 0 && NameRules.Dns1123Label(ns) is { } badNs) yield return FieldError.Invalid(path.Child("namespace"), ns, badNs);
+        foreach (var e in AllButNames(meta, path, anyFinalizer: true)) yield return e;
+    }
+
+    private static IEnumerable<FieldError> AllButNames(JsonObject meta, FieldPath path, bool anyFinalizer)
+    {
         foreach (var e in Labels(meta["labels"] as JsonObject, path.Child("labels"))) yield return e;
         foreach (var e in Annotations(meta["annotations"] as JsonObject, path.Child("annotations"))) yield return e;
         foreach (var e in Owners(meta["ownerReferences"] as JsonArray, path.Child("ownerReferences"))) yield return e;
