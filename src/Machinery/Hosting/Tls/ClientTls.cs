@@ -13,7 +13,8 @@ public static class ClientTls
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
     public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
         Create(trust is null ? null
-            : (tls, peer, chain, _) => IsTrusted(((SslStream)tls).TargetHostName, peer, chain, trust()), certificate);
+            : (tls, peer, chain, errors) => !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+                && IsTrusted(((SslStream)tls).TargetHostName, peer, chain, trust()), certificate);
 
     /// <summary>Accepts any server.</summary>
     public static SslClientAuthenticationOptions Unverified(Func<X509Certificate2>? certificate = null) =>
