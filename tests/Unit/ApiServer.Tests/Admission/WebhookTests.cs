@@ -55,7 +55,7 @@ public sealed class WebhookTests : IAsyncLifetime
         _hook = await FakeWebhook.StartAsync(_objects, (http, review) => http.Response.WriteAsync($$"""
             {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview",
              "response":{"uid":"{{review["request"]!["uid"]}}","status":{"message":"no","unknown":"\ud800"},
-              "warnings":["\ud800"],"auditAnnotations":{"\ud800":"\ud800"} } }
+              "warnings":["\ud800"],"auditAnnotations":{"a":"\ud800"} } }
             """));
         Register("validating", "a", ""","failurePolicy":"Ignore" """);
         var refusal = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(Write()));

@@ -40,8 +40,11 @@ public sealed class RequestParsingTests
     [InlineData("GET", "watch")]
     [InlineData("POST", null)]
     [InlineData("DELETE", null)]
-    public void OnlyWatchesHaveTheWatchPrefix(string method, string? verb) => Assert.Equal(verb,
-        RequestVerbs.Find(new DefaultHttpContext { Request = { Method = method } }.Request, new() { WatchPrefix = true }));
+    public void OnlyWatchesHaveTheWatchPrefix(string method, string? verb)
+    {
+        Assert.True(RequestInfo.TryParse("/apis/example.com/v1/watch/things", out RequestInfo info));
+        Assert.Equal(verb, RequestVerbs.Find(new DefaultHttpContext { Request = { Method = method } }.Request, info));
+    }
 
     [Theory]
     [InlineData(null, ObjectForm.Full)]

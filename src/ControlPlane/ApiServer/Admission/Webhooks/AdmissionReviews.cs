@@ -110,7 +110,7 @@ internal sealed record AdmissionResponse(
     string? Uid = null, bool Allowed = false, JsonElement? Status = null, byte[]? Patch = null, string? PatchType = null,
     IReadOnlyList<string?>? Warnings = null, IReadOnlyDictionary<string, string?>? AuditAnnotations = null);
 
-/// <summary>Reads a string that is not valid Unicode as it is written. A webhook may cut a user's text in the middle of a character, and
+/// <summary>Reads a value that is not valid Unicode as it is written. A webhook may cut a user's text in the middle of a character, and
 /// that must not turn its refusal into a failure that is ignored.</summary>
 internal sealed class LenientStrings : JsonConverter<string>
 {
