@@ -155,6 +155,23 @@ public sealed class TransportTests : IDisposable
     }
 
     [Fact]
+    public async Task The_common_name_is_not_a_name_of_the_server()
+    {
+        using var certificate = Signed("localhost", "1.3.6.1.5.5.7.3.1", hasDnsName: false);
+        await using var api = await FakeApi.StartAsync(listen => listen.UseHttps(certificate));
+        await using var client = KubeClient.FromConfig(Config(api, _authority) with { TlsServerName = "localhost" });
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.Resource<Node>().GetAsync(null, "a", default));
+    }
+
+    [Fact]
+    public async Task Without_an_authority_only_those_of_the_machine_are_trusted()
+    {
+        await using var api = await SecureAsync();
+        await using var client = KubeClient.FromConfig(Config(api, _authority) with { CertificateAuthority = null });
+        await Assert.ThrowsAsync<HttpRequestException>(() => client.Resource<Node>().GetAsync(null, "a", default));
+    }
+
+    [Fact]
     public async Task Streaming_subresources_are_websockets_with_the_same_identity()
     {
         await using var api = await SecureAsync();
@@ -236,13 +253,13 @@ public sealed class TransportTests : IDisposable
         return request.CreateSelfSigned(DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddDays(1));
     }
 
-    private X509Certificate2 Signed(string name, string purpose)
+    private X509Certificate2 Signed(string name, string purpose, bool hasDnsName = true)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(purpose)], false));
         var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("kubernetes");
+        if (hasDnsName) names.AddDnsName("kubernetes");
         names.AddIpAddress(IPAddress.Loopback);
         request.CertificateExtensions.Add(names.Build());
         using var signed = request.Create(_authority, DateTimeOffset.UtcNow.AddHours(-1), DateTimeOffset.UtcNow.AddHours(1),

@@ -22,35 +22,40 @@ internal sealed class TransportSecurity
         var options = new SslClientAuthenticationOptions
         {
             AllowTlsResume = false,
+            RemoteCertificateValidationCallback = config.InsecureSkipTlsVerify ? (_, _, _, _) => true : Verification(config),
             // The platform would otherwise request any URL that the server's certificate names as its issuer.
             CertificateChainPolicy = new() { DisableCertificateDownloads = true, RevocationMode = X509RevocationMode.NoCheck },
         };
-        if (config.InsecureSkipTlsVerify) options.RemoteCertificateValidationCallback = (_, _, _, _) => true;
-        else if (config.CertificateAuthority is { } authority)
-            options.RemoteCertificateValidationCallback = Pinned(authority, config.TlsServerName);
         if (config.ClientCertificate is null) return options;
         _ = security.Certificate();
         options.LocalCertificateSelectionCallback = (_, _, _, _, _) => security.Certificate();
         return options;
     }
 
-    private static RemoteCertificateValidationCallback Pinned(PemSource source, string? serverName)
+    /// <summary>As in Go, the name must be among the certificate's alternative names: the common name does not count.</summary>
+    private static RemoteCertificateValidationCallback Verification(ClientConfig config)
+    {
+        var name = string.IsNullOrEmpty(config.TlsServerName) ? config.Server.IdnHost : config.TlsServerName;
+        var authorities = config.CertificateAuthority is { } source ? Authorities(source) : null;
+        return (_, peer, chain, errors) => peer is X509Certificate2 certificate
+            && Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name, allowCommonName: false)
+            && (authorities is null
+                ? !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+                : IsIssuedBy(certificate, authorities, chain));
+    }
+
+    private static X509Certificate2Collection Authorities(PemSource source)
     {
         var authorities = new X509Certificate2Collection();
         try
         {
             authorities.ImportFromPem(source.Read());
+            return authorities;
         }
         catch (CryptographicException e)
         {
             throw new KubeConfigException($"unable to load root certificates: {e.Message}", e);
         }
-
-        return (_, peer, chain, errors) => peer is X509Certificate2 certificate
-            && (serverName is null
-                ? !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
-                : certificate.MatchesHostname(serverName))
-            && IsIssuedBy(certificate, authorities, chain);
     }
 
     private static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, X509Chain? sent)
