@@ -35,17 +35,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             if (since > 0 && query.SendInitialEvents != true)
                 await caches.BackfillAsync(cache, since.Value, stop.Token);
-            using CacheWatcher watcher = Start(cache, filter, query, since, out IEnumerable<WatchItem> first, out long listed);
-            if (request.Resource.StoredAs?.Converter is not null)
-            {
-                first = [.. first];
-                await request.Resource.ToServedAsync([.. first.Select(i => i.Object!)], stop.Token); // together, not one by one
-            }
-            foreach (WatchItem item in first)
-                await output.WriteAsync(item);
-            if (query is { SendInitialEvents: true, AllowWatchBookmarks: true })
-                output.WriteBookmark(listed, initialEventsEnd: true);
-            await output.FlushAsync();
+            using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
             await PumpAsync(watcher, output, query, cache, stop.Token);
         }
@@ -66,6 +56,34 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             await caches.ReachAsync(cache, revision, request.Aborted);
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } warning && query.SendInitialEvents == true)
             BodyWriter.Warn(request.Http, warning);
+    }
+
+    /// <summary>Starts a watch and sends its first events. They refer to all objects of that moment, so they must not be a variable of
+    /// the method that runs for as long as the watch.</summary>
+    private async Task<CacheWatcher> BeginAsync(ApiRequest request, ListQuery query, ObjectFilter filter, WatchStream output,
+        CancellationToken stop)
+    {
+        KindCache cache = caches.For(request.Resource);
+        CacheWatcher watcher = Start(cache, filter, query, query.Revision, out IEnumerable<WatchItem> first, out long listed);
+        try
+        {
+            if (request.Resource.StoredAs?.Converter is not null)
+            {
+                first = [.. first];
+                await request.Resource.ToServedAsync([.. first.Select(i => i.Object!)], stop); // together, not one by one
+            }
+            foreach (WatchItem item in first)
+                await output.WriteAsync(item);
+            if (query is { SendInitialEvents: true, AllowWatchBookmarks: true })
+                output.WriteBookmark(listed, initialEventsEnd: true);
+            await output.FlushAsync();
+            return watcher;
+        }
+        catch
+        {
+            watcher.Dispose();
+            throw;
+        }
     }
 
     /// <summary>Starts a watch and returns its first events: the changes since the given revision, or all current objects.</summary>

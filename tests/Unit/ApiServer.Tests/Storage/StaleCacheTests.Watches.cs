@@ -1,0 +1,41 @@
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using Mvccpb;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+public sealed partial class StaleCacheTests
+{
+    [Fact]
+    public async Task A_watch_does_not_keep_the_objects_that_it_began_with()
+    {
+        using var hangUp = new CancellationTokenSource();
+        var sent = new Pipe();
+        var http = new DefaultHttpContext { RequestAborted = hangUp.Token, Response = { Body = sent.Writer.AsStream() } };
+        var request = new ApiRequest(http, default, Requests.Context(new InMemoryObjects(), "", "configmaps", "watch"), []);
+        WeakReference first = Replace(revision: 100);
+
+        Task watching = new WatchVerb(_storage.Caches, TimeProvider.System, new ServerLifetime())
+            .HandleAsync(request, new ListQuery { Watch = true, ResourceVersion = "0", FieldSelector = "metadata.name=cached" });
+        await sent.Reader.ReadAsync();
+        for (int revision = 101; revision < 112; revision++) // more than the cache remembers
+            Replace(revision);
+        GC.Collect();
+
+        Assert.False(first.IsAlive);
+        await hangUp.CancelAsync();
+        await watching;
+    }
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private WeakReference Replace(long revision)
+    {
+        string json = $$"""{"metadata":{"namespace":"default","name":"large"},"data":{"x":"{{new string('x', 1 << 20)}}"} }""";
+        Cache.Receive([Change(Event.Types.EventType.Put, "large", revision, json)]);
+        return new WeakReference(Cache.Snapshot().Find("default", "large"));
+    }
+}
