@@ -20,6 +20,27 @@ public sealed class HtmlLinksTests
         Assert.Equal(expected, Encoding.UTF8.GetString(to.ToArray()));
     }
 
+    [Fact]
+    public async Task Long_replacements_are_written_in_pieces()
+    {
+        using var from = new MemoryStream(Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("<a href=/>", 100))));
+        using var to = new Pieces();
+        await new HtmlLinks(link => new string('p', 30_000) + link).CopyAsync(from, to, CancellationToken.None);
+        Assert.Equal(100 * 30_010, to.Length);
+        Assert.InRange(to.Largest, 1, 64 * 1024);
+    }
+
+    private sealed class Pieces : MemoryStream
+    {
+        public int Largest { get; private set; }
+
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            Largest = Math.Max(Largest, buffer.Length);
+            return base.WriteAsync(buffer, cancellationToken);
+        }
+    }
+
     private sealed class OneByteAtATime(byte[] content) : MemoryStream(content)
     {
         public override ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default) =>

@@ -93,6 +93,28 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task No_connection_is_kept_for_a_later_request()
+    {
+        using var backends = new BackendClient(_ => true);
+        Assert.NotEqual(await ConnectionAsync(), await ConnectionAsync());
+
+        async Task<string> ConnectionAsync()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(_backend.Address, "/connection"));
+            using HttpResponseMessage answer = await backends.Invoker.SendAsync(request, default);
+            return await answer.Content.ReadAsStringAsync();
+        }
+    }
+
+    [Fact]
+    public async Task A_page_that_is_not_modified_has_no_body()
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true);
+        using HttpResponseMessage answer = await _client.GetAsync(new Uri(front.Address, Prefix + "/unchanged"));
+        Assert.Equal((HttpStatusCode.NotModified, 5), (answer.StatusCode, answer.Content.Headers.ContentLength));
+    }
+
+    [Fact]
     public async Task This_servers_own_loopback_is_out_of_reach()
     {
         await using LoopbackServer front = await FrontAsync(ProxyableAddress.Allows);
@@ -130,6 +152,16 @@ public sealed class PodProxyTests : IAsyncLifetime
 
     private static async Task AnswerAsync(HttpContext http)
     {
+        if (http.Request.Path == "/connection")
+        {
+            await http.Response.WriteAsync(http.Connection.Id);
+            return;
+        }
+        if (http.Request.Path == "/unchanged")
+        {
+            (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (304, "text/html", 5);
+            return;
+        }
         if (http.Request.Path == "/redirect")
         {
             http.Response.Redirect(http.Request.QueryString.Value!["?to=".Length..]);

@@ -7,17 +7,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// <param name="allows">The addresses that connections are allowed to.</param>
 public sealed class BackendClient(Func<IPAddress, bool> allows) : IDisposable
 {
-    public HttpMessageInvoker Invoker { get; } = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        UseProxy = false,
-        UseCookies = false,
-        ActivityHeadersPropagator = null,
-        ConnectTimeout = TimeSpan.FromSeconds(10),
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
-        ConnectCallback = ProxyableAddress.Connector(allows),
-        SslOptions = ClientTls.Unverified(),
-    }.WithLimitedHandshakes());
+    public HttpMessageInvoker Invoker { get; } = new(new UnsharedConnections(allows, ClientTls.Unverified(), TimeSpan.FromSeconds(10)));
 
     public void Dispose() => Invoker.Dispose();
 }

@@ -14,6 +14,8 @@ public sealed class HtmlLinks(Func<string, string> rewrite)
     /// <summary>Longer links are not rewritten.</summary>
     private const int MaxValue = 8192;
 
+    private const int PieceBytes = 16 * 1024;
+
     private static readonly FrozenSet<string> Links = FrozenSet.ToFrozenSet(
     [
         "a href", "applet codebase", "area href", "audio src", "base href", "blockquote cite", "body background", "button formaction",
@@ -50,22 +52,29 @@ public sealed class HtmlLinks(Func<string, string> rewrite)
 
     public async Task CopyAsync(Stream from, Stream to, CancellationToken cancellationToken)
     {
-        var buffer = new byte[16 * 1024];
+        var buffer = new byte[PieceBytes];
         using var output = new MemoryStream();
         for (int read; (read = await from.ReadAsync(buffer, cancellationToken)) > 0;)
         {
-            output.SetLength(0);
-            Process(buffer.AsSpan(0, read), output);
-            await to.WriteAsync(output.GetBuffer().AsMemory(0, (int)output.Length), cancellationToken);
-            await to.FlushAsync(cancellationToken);
+            for (int done = 0; done < read;)
+            {
+                output.SetLength(0);
+                done += Process(buffer.AsSpan(done..read), output);
+                await to.WriteAsync(output.GetBuffer().AsMemory(0, (int)output.Length), cancellationToken);
+                await to.FlushAsync(cancellationToken);
+            }
         }
         await to.WriteAsync(Encoding.Latin1.GetBytes(_value.ToString()), cancellationToken);
     }
 
-    private void Process(ReadOnlySpan<byte> page, MemoryStream output)
+    /// <summary>Stops when the output has a piece, because a rewritten link can be thousands of times as long.</summary>
+    /// <returns>The number of bytes that were processed.</returns>
+    private int Process(ReadOnlySpan<byte> page, MemoryStream output)
     {
-        foreach (byte b in page)
+        int done = 0;
+        while (done < page.Length && output.Length < PieceBytes)
         {
+            byte b = page[done++];
             State next = Next(b);
             if (_state == State.Link && next != State.Link)
                 EndLink(output);
@@ -74,6 +83,7 @@ public sealed class HtmlLinks(Func<string, string> rewrite)
                 output.WriteByte(b);
             _state = next;
         }
+        return done;
     }
 
     private State Next(byte b) => _state switch

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Http;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -33,15 +34,27 @@ internal sealed class ProxyTransformer(ProxyPath path, string? host) : HttpTrans
             return copies;
         if (proxyResponse.Headers.Location is { } location)
             headers.Location = ThroughProxy(location, backend);
-        if (proxyResponse.Content.Headers.ContentType?.MediaType != "text/html" || proxyResponse.Content.Headers.ContentEncoding.Count > 0)
+        if (!HasPage(proxyResponse))
             return copies;
         headers.ContentLength = null;
         var links = new HtmlLinks(
             link => Uri.TryCreate(link, UriKind.RelativeOrAbsolute, out Uri? uri) ? ThroughProxy(uri, backend) : link);
         await using Stream page = await proxyResponse.Content.ReadAsStreamAsync(cancellationToken);
-        await links.CopyAsync(page, httpContext.Response.Body, cancellationToken);
+        try
+        {
+            await links.CopyAsync(page, httpContext.Response.Body, cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException)
+        {
+            httpContext.Abort(); // the client must not take a part of the page for all of it
+        }
         return false;
     }
+
+    private static bool HasPage(HttpResponseMessage response) =>
+        response.Content.Headers is { ContentType.MediaType: "text/html", ContentEncoding.Count: 0 }
+        && response.StatusCode is >= HttpStatusCode.OK
+            and not (HttpStatusCode.NoContent or HttpStatusCode.ResetContent or HttpStatusCode.NotModified);
 
     /// <summary>
     /// Rewrites a link to another path of the backend, so that it leads through this proxy and not to a path of this server.

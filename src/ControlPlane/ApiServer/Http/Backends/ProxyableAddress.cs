@@ -18,12 +18,6 @@ public static class ProxyableAddress
         return address.GetAddressBytes() is not ([0 or 127, ..] or [169, 254, ..] or [>= 224, ..]);
     }
 
-    /// <summary>For <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
-    /// <param name="allows">The addresses that connections are allowed to.</param>
-    /// <exception cref="StatusException">400: the host has an address that is not allowed.</exception>
-    public static Func<SocketsHttpConnectionContext, CancellationToken, ValueTask<Stream>> Connector(Func<IPAddress, bool> allows) =>
-        (context, cancellation) => ConnectAsync(context.DnsEndPoint, allows, cancellation);
-
     /// <exception cref="StatusException">400: the host has an address that is not allowed.</exception>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,

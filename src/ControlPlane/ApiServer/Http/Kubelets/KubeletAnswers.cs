@@ -11,10 +11,7 @@ internal static class KubeletAnswers
     /// <summary>The error of the kubelet, with its own message.</summary>
     public static async Task<StatusException> ErrorAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
-        await using Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken);
-        var bytes = new byte[MaxErrorText];
-        int length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
-        string text = System.Text.Encoding.UTF8.GetString(bytes, 0, length).Trim();
+        string text = await TextAsync(answer, cancellationToken);
         var code = (int)answer.StatusCode;
         if (text.StartsWith("{\"", StringComparison.Ordinal) && text.Contains("\"Status\"", StringComparison.Ordinal))
             return ApiErrors.FromResponse(code, System.Text.Encoding.UTF8.GetBytes(text));
@@ -24,6 +21,7 @@ internal static class KubeletAnswers
             StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden =>
                 ApiErrors.InternalError($"the kubelet rejected the API server's credentials: {text}"),
             StatusCodes.Status404NotFound => ApiErrors.FromResponse(code, System.Text.Encoding.UTF8.GetBytes(text)),
+            StatusCodes.Status429TooManyRequests => new StatusException(ApiErrors.FromResponse(code, []).Status with { Message = text }),
             _ => ApiErrors.InternalError(text),
         };
     }
@@ -48,6 +46,21 @@ internal static class KubeletAnswers
         catch (Exception e) when (e is IOException or HttpRequestException or OperationCanceledException)
         {
             // One side has disconnected.
+        }
+    }
+
+    private static async Task<string> TextAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken);
+            var bytes = new byte[MaxErrorText];
+            int length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken);
+            return System.Text.Encoding.UTF8.GetString(bytes, 0, length).Trim();
+        }
+        catch (Exception e) when (e is IOException or HttpRequestException)
+        {
+            return $"the response of the kubelet cannot be read: {e.Message}";
         }
     }
 }

@@ -12,33 +12,20 @@ using MiniKube.Machinery.Hosting.Tls;
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
 /// <summary>Connects to kubelets over HTTPS with this server's client certificate, at the address that each node reports. Since a node may
-/// report any address, the server there must have a certificate for the node's name. Connections are shared; the duration of streams is not
-/// limited.</summary>
+/// report any address, the server there must have a certificate for the node's name. The duration of streams is not limited.</summary>
 public sealed class KubeletClient : IDisposable
 {
     private const int DefaultPort = 10250;
 
     /// <param name="allows">The addresses that connections are allowed to.</param>
-    public KubeletClient(ApiServerOptions options, TimeProvider time, Func<IPAddress, bool> allows)
-    {
-        Invoker = new HttpMessageInvoker(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            ActivityHeadersPropagator = null,
-            ConnectTimeout = TimeSpan.FromSeconds(5),
-            PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
-            ConnectCallback = ProxyableAddress.Connector(allows),
-            SslOptions = Tls(options, time),
-        }.WithLimitedHandshakes());
-    }
+    public KubeletClient(ApiServerOptions options, TimeProvider time, Func<IPAddress, bool> allows) =>
+        Invoker = new HttpMessageInvoker(new UnsharedConnections(allows, Tls(options, time), TimeSpan.FromSeconds(5)));
 
     /// <summary>Requests must name the node in their Host header, against which the certificate is verified.</summary>
     public HttpMessageInvoker Invoker { get; }
 
     /// <summary><c>https://IP:PORT</c> of a node's kubelet.</summary>
-    /// <exception cref="StatusException">404: there is no such node; 500: the node has no address.</exception>
+    /// <exception cref="StatusException">404: there is no such node; 500: the node has no valid address.</exception>
     public static async ValueTask<string> AddressAsync(RequestContext context, string node, CancellationToken cancellationToken)
     {
         StoredObject found = await context.Objects.FindAsync(context.Objects.Resource("", "nodes"), "", node, cancellationToken)
@@ -48,6 +35,8 @@ public sealed class KubeletClient : IDisposable
         if (ip is null)
             throw ApiErrors.InternalError($"no preferred addresses found; known addresses: []");
         int port = status?.DaemonEndpoints?.KubeletEndpoint?.Port is > 0 and var p ? p : DefaultPort;
+        if (Uri.CheckHostName(ip) == UriHostNameType.Unknown || port > ushort.MaxValue)
+            throw ApiErrors.InternalError($"node \"{node}\" reports an invalid address or port");
         string host = ip.Contains(':', StringComparison.Ordinal) ? $"[{ip}]" : ip;
         return string.Create(CultureInfo.InvariantCulture, $"https://{host}:{port}");
     }

@@ -25,7 +25,7 @@ public sealed class PodLogHandler : ISubresourceHandler
             http.Response.ContentType = "text/plain";
         if (string.IsNullOrEmpty(pod.Spec?.NodeName) && !upgrade)
             return SubresourceResult.Responded; // nothing runs yet: an empty log
-        PodTarget target = await PodTarget.FindAsync(request.Context, cancellationToken);
+        PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
         using var call = new HttpRequestMessage(HttpMethod.Get, target.Url("containerLogs", container, Query(http.Request.Query)));
         ServerLifetime lifetime = request.Context.Services.GetRequiredService<ServerLifetime>();
         using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.Draining);

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
@@ -19,14 +20,23 @@ public sealed class PodSessionHandler(string endpoint) : ISubresourceHandler
 
     public async ValueTask<SubresourceResult> HandleAsync(SubresourceRequest request, CancellationToken cancellationToken)
     {
-        PodTarget target = await PodTarget.FindAsync(request.Context, cancellationToken);
         IQueryCollection query = request.Http.Request.Query;
-        string container = PodTarget.Container(target.Pod, ListQuery.Text(query, "container"));
-        if (target.Pod.IsTerminal)
-            throw ApiErrors.BadRequest($"cannot exec into a container in a completed pod; current phase is {target.Pod.Phase}");
+        var (target, container) = await FindAsync(request.Context, ListQuery.Text(query, "container"), cancellationToken);
         await UpgradeProxy.RunAsync(request.Context, request.Http, target, target.Url(endpoint, container, Query(query)),
             cancellationToken);
         return SubresourceResult.Responded;
+    }
+
+    /// <summary>A method of its own, so that the session does not keep the pod.</summary>
+    private static async ValueTask<(PodTarget Target, string Container)> FindAsync(RequestContext context, string wanted,
+        CancellationToken cancellationToken)
+    {
+        Pod pod = await PodTarget.PodAsync(context, cancellationToken);
+        PodTarget target = await PodTarget.FindAsync(context, pod, cancellationToken);
+        string container = PodTarget.Container(pod, wanted);
+        return pod.IsTerminal
+            ? throw ApiErrors.BadRequest($"cannot exec into a container in a completed pod; current phase is {pod.Phase}")
+            : (target, container);
     }
 
     private static string Query(IQueryCollection query)
@@ -49,7 +59,8 @@ public sealed class PodPortForwardHandler : ISubresourceHandler
 {
     public async ValueTask<SubresourceResult> HandleAsync(SubresourceRequest request, CancellationToken cancellationToken)
     {
-        PodTarget target = await PodTarget.FindAsync(request.Context, cancellationToken);
+        Pod pod = await PodTarget.PodAsync(request.Context, cancellationToken);
+        PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
         string ports = string.Join('&', request.Http.Request.Query["ports"].Select(p => $"ports={Uri.EscapeDataString(p ?? "")}"));
         await UpgradeProxy.RunAsync(request.Context, request.Http, target, target.Url("portForward", null, ports), cancellationToken);
         return SubresourceResult.Responded;

@@ -8,16 +8,17 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
-/// <summary>The pod of a request and the address of its kubelet.</summary>
-public sealed record PodTarget(Pod Pod, string Kubelet)
+/// <summary>The pod of a request and the address of its kubelet. It has only names, because a session keeps it for hours, and
+/// each session could keep another version of a large pod.</summary>
+public sealed record PodTarget(string Namespace, string Name, string Node, string Kubelet)
 {
-    /// <exception cref="StatusException">404: there is no such pod or node; 400: the pod has not been scheduled.</exception>
-    public static async ValueTask<PodTarget> FindAsync(RequestContext context, CancellationToken cancellationToken)
+    /// <exception cref="StatusException">404: there is no such node; 400: the pod has not been scheduled.</exception>
+    public static async ValueTask<PodTarget> FindAsync(RequestContext context, Pod pod, CancellationToken cancellationToken)
     {
-        Pod pod = await PodAsync(context, cancellationToken);
         if (string.IsNullOrEmpty(pod.Spec?.NodeName))
             throw ApiErrors.BadRequest($"pod {pod.Name} does not have a host assigned");
-        return new PodTarget(pod, await KubeletClient.AddressAsync(context, pod.Spec.NodeName, cancellationToken));
+        string kubelet = await KubeletClient.AddressAsync(context, pod.Spec.NodeName, cancellationToken);
+        return new PodTarget(pod.Namespace, pod.Name, pod.Spec.NodeName, kubelet);
     }
 
     public static async ValueTask<Pod> PodAsync(RequestContext context, CancellationToken cancellationToken)
@@ -53,7 +54,7 @@ public sealed record PodTarget(Pod Pod, string Kubelet)
     /// <summary>The kubelet's URL for this pod: <c>/exec/NS/POD/CONTAINER</c> and the like.</summary>
     public string Url(string endpoint, string? container, string query)
     {
-        string path = $"{Kubelet}/{endpoint}/{Uri.EscapeDataString(Pod.Namespace)}/{Uri.EscapeDataString(Pod.Name)}";
+        string path = $"{Kubelet}/{endpoint}/{Uri.EscapeDataString(Namespace)}/{Uri.EscapeDataString(Name)}";
         if (container is not null)
             path += "/" + Uri.EscapeDataString(container);
         return query.Length > 0 ? $"{path}?{query}" : path;
@@ -63,5 +64,5 @@ public sealed record PodTarget(Pod Pod, string Kubelet)
     /// Sends a request to the pod's kubelet and returns once the response headers have arrived. The caller disposes the response.
     /// </summary>
     public Task<HttpResponseMessage> SendAsync(RequestContext context, HttpRequestMessage request, CancellationToken cancellationToken) =>
-        context.Services.GetRequiredService<KubeletClient>().SendAsync(Pod.Spec!.NodeName!, request, cancellationToken);
+        context.Services.GetRequiredService<KubeletClient>().SendAsync(Node, request, cancellationToken);
 }

@@ -41,7 +41,7 @@ public static class UpgradeProxy
         if (answer.StatusCode != HttpStatusCode.SwitchingProtocols)
             throw await KubeletAnswers.ErrorAsync(answer, cancellationToken);
         foreach (string name in Answered)
-            if (answer.Headers.TryGetValues(name, out var values))
+            if (answer.Headers.TryGetValues(name, out var values) && values.All(v => !v.AsSpan().ContainsAnyExceptInRange(' ', '~')))
                 http.Response.Headers[name] = values.ToArray();
         await using Stream kubelet = await answer.Content.ReadAsStreamAsync(stop.Token);
         await using Stream client = await upgrade.UpgradeAsync();

@@ -1,0 +1,51 @@
+using System.Net;
+using System.Net.Security;
+using MiniKube.Machinery.Hosting.Tls;
+
+namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
+
+/// <summary>Sends requests to addresses that users and nodes choose. A connection ends with its request, so the limit on the requests of a
+/// user is also one on sockets. Otherwise requests to ever new ports would use up the files of this process.</summary>
+internal sealed class UnsharedConnections : DelegatingHandler
+{
+    private static readonly HttpRequestOptionsKey<CancellationToken> Failed = new(nameof(UnsharedConnections));
+
+    /// <param name="allows">The addresses that connections are allowed to.</param>
+    public UnsharedConnections(Func<IPAddress, bool> allows, SslClientAuthenticationOptions tls, TimeSpan connectTimeout) =>
+        InnerHandler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseProxy = false,
+            UseCookies = false,
+            ActivityHeadersPropagator = null,
+            ConnectTimeout = connectTimeout,
+            PooledConnectionLifetime = TimeSpan.Zero,
+            ConnectCallback = (context, cancellationToken) => ConnectAsync(context, allows, cancellationToken),
+            SslOptions = tls,
+        }.WithLimitedHandshakes();
+
+    protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        using var failed = new CancellationTokenSource();
+        request.Options.Set(Failed, failed.Token);
+        try
+        {
+            return await base.SendAsync(request, cancellationToken);
+        }
+        catch
+        {
+            await failed.CancelAsync(); // .NET would go on connecting for seconds, in case another request needs the connection
+            throw;
+        }
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, Func<IPAddress, bool> allows,
+        CancellationToken cancellationToken)
+    {
+        context.InitialRequestMessage.Options.TryGetValue(Failed, out CancellationToken failed);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, failed);
+        Stream connection = await ProxyableAddress.ConnectAsync(context.DnsEndPoint, allows, stop.Token);
+        failed.Register(connection.Dispose); // ends a TLS handshake
+        return connection;
+    }
+}
