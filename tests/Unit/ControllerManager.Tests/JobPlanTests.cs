@@ -39,6 +39,23 @@ public sealed class JobPlanTests
         Assert.Equal(500, JobPlan.For(job, [], settled: true, Now).Create.Count);
     }
 
+    [Theory]
+    [InlineData(null)]
+    [InlineData(1)]
+    public void APlanDoesNotCopyALargeTemplateForEachIndex(int? limitPerIndex)
+    {
+        var annotations = Enumerable.Range(0, 2000).ToDictionary(i => $"a{i}", _ => "");
+        var template = Template("v1") with { Metadata = new ObjectMeta { Annotations = annotations } };
+        var spec = new JobSpec { CompletionMode = "Indexed", Completions = 500, Parallelism = 500, BackoffLimitPerIndex = limitPerIndex };
+        var job = new Job { Metadata = new ObjectMeta { Name = "job", Uid = "job" }, Spec = spec with { Template = template } };
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        var plan = JobPlan.For(job, [], settled: true, Now);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
+        Assert.Equal(499, JobPods.IndexOf(plan.Create[^1]));
+    }
+
     [Fact]
     public void TwoBillionIndexesNeedNoMemory()
     {

@@ -74,7 +74,8 @@ public sealed class OwnedObjects<TOwner, T>
         var created = 0;
         for (var (next, batch) = (0, 1); next < objects.Count && failure is null; next += batch, batch *= 2)
         {
-            var results = await Task.WhenAll(objects.Skip(next).Take(batch).Select(o => TryCreateAsync(owner, o, cancellationToken)));
+            var indexes = Enumerable.Range(next, Math.Min(batch, objects.Count - next));
+            var results = await Task.WhenAll(indexes.Select(i => TryCreateAsync(owner, objects[i], cancellationToken)));
             created += results.Count(r => r is null);
             failure = results.FirstOrDefault(r => r is not null);
         }

@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Pods;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 
@@ -13,7 +14,8 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
     public static DaemonSetPlan For(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
         DateTimeOffset now)
     {
-        var (create, delete, events) = (new List<Pod>(), new List<Pod>(), new List<(string, string)>());
+        var (create, delete, events) = (new List<Node>(), new List<Pod>(), new List<(string, string)>());
+        var plan = new DaemonSetPlan(new LazyPods<Node>(create, node => DaemonPods.Create(set, node, hash)), delete, events);
         var byNode = pods.ToLookup(p => DaemonPods.NodeOf(p) ?? "", StringComparer.Ordinal);
         var surge = DaemonSurge.Of(set, nodes.Count(n => DaemonPods.Fits(set, n).ShouldRun), hash, now);
         foreach (var node in nodes)
@@ -34,17 +36,16 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
             if (!mayStay) delete.AddRange(running);
             else if (running.Count > 1) delete.AddRange(surge?.Surplus(running) ?? running.Skip(1));
             // A new pod is not created before the old one has ended, because both may need the same host ports.
-            else if (running.Count == 0 && shouldRun && !byNode[node.Name].Any()) create.Add(DaemonPods.Create(set, node, hash));
+            else if (running.Count == 0 && shouldRun && !byNode[node.Name].Any()) create.Add(node);
         }
         var names = nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         delete.AddRange(
             pods.Where(p => !p.IsBeingDeleted && p.Spec?.NodeName is null or "" && DaemonPods.NodeOf(p) is { } node
                 && !names.Contains(node)));
-        if (create.Count > 0 || delete.Count > 0) return new DaemonSetPlan(create, delete, events);
+        if (create.Count > 0 || delete.Count > 0) return plan;
         if (surge is null) delete.AddRange(Outdated(set, nodes, byNode, hash, now));
-        else create.AddRange(surge.Next([.. nodes.Where(n => DaemonPods.Fits(set, n).ShouldRun).Select(n => (n, Running(n)))])
-            .Select(n => DaemonPods.Create(set, n, hash)));
-        return new DaemonSetPlan(create, delete, events);
+        else create.AddRange(surge.Next([.. nodes.Where(n => DaemonPods.Fits(set, n).ShouldRun).Select(n => (n, Running(n)))]));
+        return plan;
 
         IReadOnlyList<Pod> Running(Node node) => [.. byNode[node.Name].Where(p => !p.IsBeingDeleted)];
     }

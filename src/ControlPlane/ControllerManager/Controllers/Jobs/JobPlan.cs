@@ -71,8 +71,8 @@ public sealed record JobPlan
         return plan with
         {
             Create = JobPods.IsIndexed(job)
-            ? [.. FreeIndexes(job, count, active).Take(missing).Select(i => JobPods.Create(job, i))]
-            : [.. Enumerable.Repeat(JobPods.Create(job, null), missing)]
+            ? new LazyPods<int>([.. FreeIndexes(job, count, active).Take(missing)], i => JobPods.Create(job, i))
+            : Enumerable.Repeat(JobPods.Create(job, null), missing).ToList()
         };
     }
 
@@ -80,14 +80,15 @@ public sealed record JobPlan
     private static JobPlan Retry(Job job, JobPlan plan, JobCount count, IndexFailures failures, Pod[] active, int missing,
         DateTimeOffset now)
     {
-        var (create, checkAgainAt) = (new List<Pod>(), plan.CheckAgainAt);
+        var (create, checkAgainAt) = (new List<int>(), plan.CheckAgainAt);
         foreach (var index in FreeIndexes(job, count, active).Where(i => !failures.Failed.Contains(i)))
         {
             if (create.Count == missing) break;
             if (failures.RetryAt(index, (pod, n) => EndOf(pod) + Pause(n)) is { } at && at > now) checkAgainAt = Earlier(checkAgainAt, at);
-            else create.Add(failures.Remember(JobPods.Create(job, index), index));
+            else create.Add(index);
         }
-        return plan with { Create = create, CheckAgainAt = checkAgainAt };
+        var pods = new LazyPods<int>(create, index => failures.Remember(JobPods.Create(job, index), index));
+        return plan with { Create = pods, CheckAgainAt = checkAgainAt };
     }
 
     private static DateTimeOffset Earlier(DateTimeOffset? a, DateTimeOffset b) => a < b ? a.Value : b;
