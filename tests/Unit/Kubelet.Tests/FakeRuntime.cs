@@ -18,6 +18,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     /// <summary>Why images cannot be pulled; null when they can.</summary>
     public string? PullError { get; set; }
 
+    public string SandboxAddress { get; init; } = "10.244.1.5";
+
     public string? ExecError { get; set; }
 
     /// <summary>The answer to every attempt to stop a container, instead of stopping it.</summary>
@@ -95,7 +97,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
                 Metadata = config.Metadata,
                 State = Cri.PodSandboxState.SandboxReady,
                 CreatedAt = Nanoseconds(),
-                Network = new Cri.PodSandboxNetworkStatus { Ip = "10.244.1.5" },
+                Network = new Cri.PodSandboxNetworkStatus { Ip = SandboxAddress },
             };
             status.Labels.Add(config.Labels);
             status.Annotations.Add(config.Annotations);

@@ -13,6 +13,8 @@ public sealed class RequestException(int status, string message) : Exception(mes
 /// <summary>Finds the container that a request's path names.</summary>
 public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
 {
+    private readonly NamespaceShares _forwarded = new(2000, "forwarded connections");
+
     /// <exception cref="RequestException">There is no such pod or container, or it does not run.</exception>
     public async Task<(Pod Pod, Container Spec, ContainerRecord Record, PodRuntimeState State)> FindAsync(HttpContext http, bool previous,
         CancellationToken cancellationToken)
@@ -38,7 +40,7 @@ public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
-    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), state);
+    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), state, _forwarded);
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
     public Pod FindPod(HttpContext http)

@@ -15,6 +15,9 @@ public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
     StatsSummary stats, KubeletSettings settings)
 {
+    private readonly NamespaceShares _logs = new(2000, "log streams");
+    private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions");
+
     public void Map(IEndpointRouteBuilder app)
     {
         app.MapGet("/healthz", HealthAsync);
@@ -25,15 +28,15 @@ public sealed class KubeletEndpoints(
         app.MapGet("/runningpods/",
             http => WriteJsonAsync(http,
                 ApiJson.Serialize(new PodList { ApiVersion = "v1", Kind = "PodList", Metadata = new ListMeta(), Items = pods.List() })));
-        app.MapGet("/containerLogs/{ns}/{pod}/{container}", logs.ServeAsync);
+        app.MapGet("/containerLogs/{ns}/{pod}/{container}", _logs.Limit(logs.ServeAsync));
         foreach (var pattern in new[] { "/{ns}/{pod}/{container}", "/{ns}/{pod}/{uid}/{container}" })
         {
-            app.MapMethods("/exec" + pattern, ["GET", "POST"], http => sessions.ServeAsync(http, SessionKind.Exec));
-            app.MapMethods("/attach" + pattern, ["GET", "POST"], http => sessions.ServeAsync(http, SessionKind.Attach));
+            app.MapMethods("/exec" + pattern, ["GET", "POST"], _sessions.Limit(http => sessions.ServeAsync(http, SessionKind.Exec)));
+            app.MapMethods("/attach" + pattern, ["GET", "POST"], _sessions.Limit(http => sessions.ServeAsync(http, SessionKind.Attach)));
             app.MapPost("/run" + pattern, sessions.RunOnceAsync);
         }
-        app.MapMethods("/portForward/{ns}/{pod}", ["GET", "POST"], forwarding.ServeAsync);
-        app.MapMethods("/portForward/{ns}/{pod}/{uid}", ["GET", "POST"], forwarding.ServeAsync);
+        app.MapMethods("/portForward/{ns}/{pod}", ["GET", "POST"], _sessions.Limit(forwarding.ServeAsync));
+        app.MapMethods("/portForward/{ns}/{pod}/{uid}", ["GET", "POST"], _sessions.Limit(forwarding.ServeAsync));
         app.MapGet("/stats/summary", async http => await WriteJsonAsync(http, await stats.SummaryAsync(http.RequestAborted)));
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));

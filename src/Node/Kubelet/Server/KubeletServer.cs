@@ -18,7 +18,6 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
 {
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(1);
     private const long MaxBody = 1024 * 1024;
-    private const long MaxSessions = 1000;
 
     /// <summary>Pods can connect to this port without a certificate. An API server has a connection for each session and log.</summary>
     private const int MaxConnections = 5000;
@@ -48,7 +47,6 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
     {
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxRequestBodySize = MaxBody;
-        kestrel.Limits.MaxConcurrentUpgradedConnections = MaxSessions;
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Listen(IPAddress.Parse(settings.Address), settings.Port, listen =>

@@ -6,13 +6,16 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Connects to the ports of one pod, from the node's network. The runtime is asked for the address each time: the status of a pod
 /// that has ended still shows its address, which may belong to another pod by then.</summary>
-public sealed class PodDialer(Pod pod, RuntimeStateReader state)
+public sealed class PodDialer(Pod pod, RuntimeStateReader state, NamespaceShares connections)
 {
-    /// <exception cref="RequestException">The pod does not run, or refuses the connection.</exception>
+    // Not the whole pod: each session could keep another version of a large one.
+    private readonly (string Namespace, string Name, string Uid, string? Ip) _pod = (pod.Namespace, pod.Name, pod.Uid, pod.Status?.PodIP);
+
+    /// <exception cref="RequestException">The pod does not run or refuses the connection, or there are too many.</exception>
     public async Task<TcpClient> DialAsync(int port, CancellationToken cancellationToken)
     {
         var address = await AddressAsync(cancellationToken);
-        var client = new TcpClient { NoDelay = true };
+        var client = new CountedClient(connections.Enter(_pod.Namespace)) { NoDelay = true };
         try
         {
             await client.ConnectAsync(address, port, cancellationToken);
@@ -24,6 +27,11 @@ public sealed class PodDialer(Pod pod, RuntimeStateReader state)
             var target = $"{address}:{port}";
             throw new RequestException(502, $"failed to connect to {target} inside the pod: {TcpProber.Explain(e, target)}");
         }
+        catch
+        {
+            client.Dispose();
+            throw;
+        }
     }
 
     /// <exception cref="RequestException">The pod does not run.</exception>
@@ -31,16 +39,25 @@ public sealed class PodDialer(Pod pod, RuntimeStateReader state)
     {
         try
         {
-            return (await state.ReadAsync(pod.Uid, cancellationToken)).Sandbox switch
+            return (await state.ReadAsync(_pod.Uid, cancellationToken)).Sandbox switch
             {
-                { Ready: true, HostNetwork: true } when pod.Status?.PodIP is { Length: > 0 } node => node,
+                { Ready: true, HostNetwork: true } when _pod.Ip is { Length: > 0 } node => node,
                 { Ready: true, Addresses: [var own, ..] } => own,
-                _ => throw new RequestException(400, $"pod \"{pod.Name}\" is not running"),
+                _ => throw new RequestException(400, $"pod \"{_pod.Name}\" is not running"),
             };
         }
         catch (RuntimeException e)
         {
             throw new RequestException(503, e.Message);
+        }
+    }
+
+    private sealed class CountedClient(IDisposable share) : TcpClient
+    {
+        protected override void Dispose(bool disposing)
+        {
+            base.Dispose(disposing);
+            share.Dispose();
         }
     }
 }

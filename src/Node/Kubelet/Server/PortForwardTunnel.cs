@@ -15,6 +15,9 @@ public sealed class PortForwardTunnel(SpdyServer spdy, PodDialer pod) : IDisposa
     /// <summary>Of one client at a time.</summary>
     public const int MaxConnections = 256;
 
+    /// <summary>Clients count their requests. Compression would let them fill megabytes with longer ids.</summary>
+    private const int MaxRequestId = 64;
+
     private const int BufferSize = 32 * 1024;
     private readonly Dictionary<string, uint> _errors = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<uint, PodConnection> _connections = [];
@@ -51,6 +54,7 @@ public sealed class PortForwardTunnel(SpdyServer spdy, PodDialer pod) : IDisposa
         if (_errors.Count + _connections.Count >= MaxConnections)
             throw new InvalidDataException($"more than {MaxConnections} connections at once");
         var request = headers.GetValueOrDefault("requestid", "");
+        if (request.Length > MaxRequestId) throw new InvalidDataException($"a request id of more than {MaxRequestId} characters");
         if (headers.GetValueOrDefault("streamtype") == "error")
         {
             _errors[request] = id;
