@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
 using MiniKube.Machinery.Api.Meta;
@@ -31,6 +32,18 @@ public sealed class HostileTenantTests
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
         Assert.Equal(100, records.Find("_p7._tcp.s.n.svc.cluster.local")!.Count(r => r.Type == RecordType.SRV));
+    }
+
+    [Fact]
+    public void Slices_share_their_ports()
+    {
+        var (first, second, other) = (Kept(80), Kept(80), Kept(81));
+
+        Assert.Same(first, second);
+        Assert.Same(first.Name, other.Name);
+
+        static EndpointPort Kept(int number) =>
+            ClusterWatcher.Kept(new EndpointSlice { Metadata = new(), Ports = [new() { Name = new('p', 63), Port = number }] }).Ports![0];
     }
 
     [Fact]

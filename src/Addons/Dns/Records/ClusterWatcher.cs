@@ -1,8 +1,10 @@
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
+using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
 
@@ -49,14 +51,18 @@ public sealed class ClusterWatcher
         },
     };
 
-    private static EndpointSlice Kept(EndpointSlice slice) => new()
+    internal static EndpointSlice Kept(EndpointSlice slice) => new()
     {
         Metadata = slice.Identity with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
         AddressType = slice.AddressType,
-        Ports = slice.Ports?.Select(p => p with { AppProtocol = null }).ToList(),
+        Ports = slice.Ports?.Select(Kept).ToList(),
         Endpoints = slice.Endpoints?
             .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname, Conditions = e.Conditions }).ToList(),
     };
+
+    /// <summary>A Service can have a slice for each pod, and each slice repeats its ports.</summary>
+    private static EndpointPort Kept(EndpointPort port) =>
+        SharedValues.Of(new EndpointPort { Name = SharedValues.Of(port.Name), Protocol = SharedValues.Of(port.Protocol), Port = port.Port });
 
     private static string? ServiceOf(EndpointSlice slice) =>
         slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;
