@@ -17,6 +17,10 @@ public sealed class LoggingTests
     }
 
     [Fact]
+    public void Text_lines_do_not_command_the_terminal() =>
+        Assert.EndsWith("is \\x1b[2J\n", Render(new KlogFormatter(1234), LogEventLevel.Warning, "\e[2J"), StringComparison.Ordinal);
+
+    [Fact]
     public void Json_lines_carry_the_values()
     {
         Assert.Equal(

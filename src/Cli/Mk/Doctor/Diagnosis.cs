@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Cli.Mk.Printing;
 
 namespace MiniKube.Cli.Mk.Doctor;
 
@@ -17,7 +18,7 @@ public static class Diagnosis
             text.Append($"\n{mark} {finding.Title}\n    {finding.Why}\n    fix: {finding.Fix}\n");
         }
 
-        return text.ToString();
+        return TerminalText.Escape(text.ToString());
     }
 
     /// <summary>The number of findings of each check that was possible, in the text format of Prometheus.</summary>

@@ -4,7 +4,8 @@ using Serilog.Formatting;
 
 namespace MiniKube.Machinery.Hosting.Logging;
 
-/// <summary>Lines as klog writes them. Line breaks inside a message are escaped; an exception follows on lines of its own.</summary>
+/// <summary>Lines as klog writes them. Line breaks inside a message are escaped, and so are control characters, with which a user
+/// could command the terminal of the reader. An exception follows on lines of its own.</summary>
 internal sealed class KlogFormatter(int processId) : ITextFormatter
 {
     public void Format(LogEvent logEvent, TextWriter output)
@@ -17,10 +18,15 @@ internal sealed class KlogFormatter(int processId) : ITextFormatter
         output.Write(' ');
         output.Write(ComponentLogging.Category(logEvent));
         output.Write("] ");
-        output.Write(PlainMessage.Render(logEvent).ReplaceLineEndings("\\n"));
+        output.Write(Escape(PlainMessage.Render(logEvent).ReplaceLineEndings("\\n")));
         output.Write('\n');
-        if (logEvent.Exception is { } exception) output.Write($"    {exception.ToString().ReplaceLineEndings("\n    ")}\n");
+        if (logEvent.Exception is { } exception) output.Write($"    {Escape(exception.ToString().ReplaceLineEndings("\n    "))}\n");
     }
+
+    private static string Escape(string text) =>
+        text.Any(IsUnsafe) ? string.Concat(text.Select(c => IsUnsafe(c) ? $@"\x{(int)c:x2}" : c.ToString())) : text;
+
+    private static bool IsUnsafe(char c) => char.IsControl(c) && c is not ('\n' or '\t');
 
     private static char Letter(LogEventLevel level) => level switch
     {

@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 using MiniKube.Machinery.Cluster.Observation;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cli.Mk.Doctor.Checks;
 
 /// <summary>Whether the cluster can be changed, and whether it still could after the next failure.</summary>
-internal static class ControlPlaneChecks
+internal static partial class ControlPlaneChecks
 {
     public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
         new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails}\n    Still works: {p.Works}",
@@ -52,5 +53,9 @@ internal static class ControlPlaneChecks
             $"echo {g.Key.Unlimited} > {g.Key.File}"));
 
     /// <summary>The command that a text recommends in backticks, or null.</summary>
-    private static string? CommandIn(string text) => text.Split('`') is [_, var command, ..] ? command : null;
+    private static string? CommandIn(string text) => RepairCommand().Match(text) is { Success: true } found ? found.Groups[1].Value : null;
+
+    /// <summary>A reason can quote the response of a node, which must not choose the command that the administrator runs.</summary>
+    [GeneratedRegex("`((?:mk (?:start|resume|heal|logs)|docker compose start)(?: [a-z0-9][a-z0-9-]*)*)`")]
+    private static partial Regex RepairCommand();
 }

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -70,6 +71,7 @@ internal static class WorkloadChecks
     /// <summary>The object with the template of a pod, as kubectl names it; null if it has none that can be changed.</summary>
     private static string? WorkloadOf(Pod pod) => pod.ControllerRef switch
     {
+        { } owner when NameRules.Dns1123Subdomain(owner.Name) is not null => null, // a reference can have any text, also shell commands
         { Kind: "ReplicaSet" } set when pod.Labels.TryGetValue("pod-template-hash", out var hash) =>
             "deployment/" + set.Name.Replace("-" + hash, "", StringComparison.Ordinal),
         { Kind: "ReplicaSet" or "StatefulSet" or "DaemonSet" } owner => $"{owner.Kind.ToLowerInvariant()}/{owner.Name}",

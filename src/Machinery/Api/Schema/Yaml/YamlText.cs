@@ -52,7 +52,9 @@ public static partial class YamlText
 
     private static void WriteString(Emitter emitter, string text)
     {
-        ScalarStyle style = text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
+        // The emitter would copy control characters into a literal block, where they are invalid and command the reader's terminal.
+        ScalarStyle style = text.Any(c => char.IsControl(c) && c is not ('\n' or '\t')) ? ScalarStyle.DoubleQuoted
+            : text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
             : YamlScalars.LooksTyped(text) || !ReadsAsText().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;
         emitter.Emit(new Scalar(null, null, text, style, isPlainImplicit: true, isQuotedImplicit: true));
     }
