@@ -61,8 +61,8 @@ public sealed class ClusterWatcher
     };
 
     /// <summary>A Service can have a slice for each pod, and each slice repeats its ports.</summary>
-    private static EndpointPort Kept(EndpointPort port) =>
-        SharedValues.Of(new EndpointPort { Name = SharedValues.Of(port.Name), Protocol = SharedValues.Of(port.Protocol), Port = port.Port });
+    private static EndpointPort Kept(EndpointPort port) => SharedValues.Of(
+        new EndpointPort { Name = SharedValues.Of(port.Name), Protocol = SharedValues.Of(port.Protocol), Port = port.Port });
 
     private static string? ServiceOf(EndpointSlice slice) =>
         slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;

@@ -14,10 +14,11 @@ public sealed class PodDialer(Pod pod, RuntimeStateReader state, NamespaceShares
     /// <exception cref="RequestException">The pod does not run or refuses the connection, or there are too many.</exception>
     public async Task<TcpClient> DialAsync(int port, CancellationToken cancellationToken)
     {
-        var address = await AddressAsync(cancellationToken);
         var client = new CountedClient(connections.Enter(_pod.Namespace)) { NoDelay = true };
+        var address = "";
         try
         {
+            address = await AddressAsync(cancellationToken);
             await client.ConnectAsync(address, port, cancellationToken);
             return client;
         }

@@ -22,7 +22,8 @@ public sealed class KubeletClientTests : IDisposable
     {
         InMemoryObjects objects = new InMemoryObjects().With("", "nodes", $$"""
             {"metadata":{"name":"n1"},
-             "status":{"addresses":[{"type":"InternalIP","address":"{{address}}"}],"daemonEndpoints":{"kubeletEndpoint":{"Port":{{port}} } } } }
+             "status":{"addresses":[{"type":"InternalIP","address":"{{address}}"}],
+                       "daemonEndpoints":{"kubeletEndpoint":{"Port":{{port}} } } } }
             """);
         var error = await Assert.ThrowsAsync<StatusException>(
             async () => await KubeletClient.AddressAsync(Requests.Context(objects, "", "nodes"), "n1", default));
