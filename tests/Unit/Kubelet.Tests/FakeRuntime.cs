@@ -153,6 +153,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
                     State = Cri.ContainerState.ContainerCreated,
                     CreatedAt = Nanoseconds(),
                     Image = config.Image,
+                    LogPath = Path.Combine(sandbox.LogDirectory, config.LogPath),
                     Labels = { config.Labels },
                     Annotations = { config.Annotations },
                 };
@@ -216,7 +217,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public Task<Uri> AttachAsync(Cri.AttachRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
 
-    public Task ReopenContainerLogAsync(string id, CancellationToken cancellationToken) => Task.CompletedTask;
+    public async Task ReopenContainerLogAsync(string id, CancellationToken cancellationToken) =>
+        await File.AppendAllTextAsync((await ContainerStatusAsync(id, cancellationToken))!.LogPath, "", cancellationToken);
 
     public Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<Cri.ContainerStats>>([]);

@@ -17,11 +17,13 @@ public sealed class LogRotation(IContainerRuntime runtime, long maxBytes, int ma
         {
             if (container.State != Cri.ContainerState.ContainerRunning) continue;
             var path = (await runtime.ContainerStatusAsync(container.Id, cancellationToken))?.LogPath;
-            if (string.IsNullOrEmpty(path) || !File.Exists(path) || new FileInfo(path).Length < maxBytes) continue;
+            if (string.IsNullOrEmpty(path) || (new FileInfo(path) is { Exists: true } file && file.Length < maxBytes)) continue;
             try
             {
                 using var folder = ContainerFile.OpenFolder(path);
-                await RotateAsync(container.Id, folder, Path.GetFileName(path), cancellationToken);
+                // If the log has been deleted, the runtime goes on writing to a file that nobody can read or measure.
+                if (!File.Exists(path)) await runtime.ReopenContainerLogAsync(container.Id, cancellationToken);
+                else await RotateAsync(container.Id, folder, Path.GetFileName(path), cancellationToken);
             }
             catch (Exception e) when (e is RuntimeException or IOException or UnauthorizedAccessException)
             {
@@ -32,12 +34,26 @@ public sealed class LogRotation(IContainerRuntime runtime, long maxBytes, int ma
         if (failure is not null) ExceptionDispatchInfo.Throw(failure);
     }
 
+    /// <summary>Deletes the log of a container, with its rotated files.</summary>
+    /// <exception cref="IOException">A file cannot be deleted.</exception>
+    public static void Delete(string path)
+    {
+        if (!Directory.Exists(Path.GetDirectoryName(path))) return;
+        using var folder = ContainerFile.OpenFolder(path);
+        var name = Path.GetFileName(path);
+        foreach (var file in Rotated(folder, name).Append(Path.Combine(folder.Path, name))) File.Delete(file);
+    }
+
+    // With the default type of pattern, "0.log.*" would match "0.log", too.
+    private static string[] Rotated(Inode folder, string name) =>
+        Directory.GetFiles(folder.Path, name + ".*", new EnumerationOptions { MatchType = MatchType.Simple });
+
     // The folder is held, so that nobody can exchange it while files are moved, written and removed in it.
     private async Task RotateAsync(string id, Inode folder, string name, CancellationToken cancellationToken)
     {
         var path = Path.Combine(folder.Path, name);
         var rotated = $"{path}.{time.GetUtcNow().ToString("yyyyMMdd-HHmmss", CultureInfo.InvariantCulture)}";
-        var older = Directory.GetFiles(folder.Path, name + ".*").Order(StringComparer.Ordinal).ToList();
+        var older = Rotated(folder, name).Order(StringComparer.Ordinal).ToList();
         foreach (var plain in older.Where(f => !f.EndsWith(".gz", StringComparison.Ordinal)).ToArray())
         {
             await CompressAsync(folder, Path.GetFileName(plain), cancellationToken);
