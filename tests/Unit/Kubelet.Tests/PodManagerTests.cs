@@ -106,12 +106,16 @@ public sealed class PodManagerTests : IAsyncDisposable
         Assert.Single(_world.Events, killing);
     }
 
-    [Fact]
-    public async Task A_pod_is_evicted_with_its_containers_if_unused_images_do_not_free_the_disk()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_pod_is_evicted_with_its_containers_if_unused_images_do_not_free_the_disk(bool listFails)
     {
         var hasImages = true;
+        Task<bool> FreeDisk(CancellationToken _) =>
+            listFails && !hasImages ? throw new RuntimeException("ResourceExhausted", "too large") : Task.FromResult(hasImages);
         var eviction = new EvictionLoop(_pods, new PodUsageReader(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance),
-            () => new NodePressures(Memory: false, Disk: true, Pids: false), _ => Task.FromResult(hasImages), _world.Time,
+            () => new NodePressures(Memory: false, Disk: true, Pids: false), FreeDisk, _world.Time,
             NullLogger.Instance);
         _pods.Apply(Pod());
         await _world.SeeLaterAsync((s, _) => s.Phase == "Running");

@@ -44,7 +44,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         if (pressure.IsDiskScarce && volumes is not null) await volumes.EvictAsync(cancellationToken);
 
         // The runtime needs a moment to free the space of what was removed.
-        if (pressure.HasFullDisk && await freeDisk(cancellationToken)) pressure = pressure with { Disk = false, Files = false };
+        if (pressure.HasFullDisk && await TryFreeDiskAsync(cancellationToken)) pressure = pressure with { Disk = false, Files = false };
         var active = pods.List().Where(p => EvictionPlan.MayRun(p) && !EvictionPlan.IsCritical(p)).ToArray();
         var candidates = pressure.IsAny ? active : [.. active.Where(EvictionPlan.LimitsDisk)];
         if (candidates.Length == 0) return;
@@ -59,5 +59,19 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
             evicted = true;
         }
         if (!evicted && EvictionPlan.First(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
+    }
+
+    /// <summary>A few images with a huge configuration make the runtime's list of images too large. That must not stop evictions.</summary>
+    private async Task<bool> TryFreeDiskAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await freeDisk(cancellationToken);
+        }
+        catch (RuntimeException e)
+        {
+            log.CleanUpFailed(e.Message);
+            return false;
+        }
     }
 }
