@@ -30,6 +30,15 @@ public sealed class HostilePodTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task No_container_is_created_from_an_image_with_a_huge_list_of_groups()
+    {
+        _world.ImageFiles.Script = "mkdir etc; truncate -s 1G etc/group";
+        _world.Start(Pod(Container("main")));
+        var status = await _world.SeeAsync(s => s.ContainerStatuses?[0].State?.Waiting?.Reason == "CreateContainerConfigError");
+        Assert.Contains("/etc/group must be", status.ContainerStatuses![0].State!.Waiting!.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Many_long_arguments_are_refused()
     {
         var pod = Pod(Container("main") with { Args = [.. Enumerable.Repeat("$(A)", 1000)] });

@@ -193,7 +193,7 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
             Storage = objects,
             Drivers = _drivers,
             Images = _world.Images,
-            ImageContents = new EmptyImages(),
+            ImageContents = new FakeImageContents(),
             NodeName = "node-1",
             Time = TimeProvider.System,
         });
@@ -254,13 +254,6 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
             await step();
             moments.Pass();
         }
-    }
-
-    private sealed class EmptyImages : IImageContents
-    {
-        public Task MountAsync(string key, string image, string folder, CancellationToken cancellationToken) => Task.CompletedTask;
-
-        public Task ReleaseAsync(string key, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 
     private sealed class OneConfigMap : IReferencedObjects

@@ -24,6 +24,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     public ImagePuller Images => field ??= new ImagePuller(Runtime, this, Doubling(), this, Time, 3,
         new ImageAccess(Path.Combine(_folder, "image-access")));
 
+    public FakeImageContents ImageFiles { get; } = new();
+
     public List<string> Events { get; } = [];
 
     public List<string> Cgroups { get; } = [];
@@ -209,8 +211,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new EnvironmentBuilder(this), this, new EnvironmentCheckpoint(paths), starts,
-                hooks, probes, this, paths, node, ids, NullLogger.Instance),
+            Starter = new ContainerStarter(Runtime, Images, new UserFiles(ImageFiles, paths), new EnvironmentBuilder(this), this,
+                new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids, NullLogger.Instance),
             Starts = starts,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),

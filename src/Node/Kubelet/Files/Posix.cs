@@ -12,7 +12,6 @@ internal static partial class Posix
     private const int DoNotFollow = 8;
     private const ulong BindMount = 4096;
     private const ulong ReadOnlyMount = 1;
-    private const ulong Remount = 32;
 
     /// <summary>Sets owner and group; −1 leaves one as it is.</summary>
     public static void ChangeOwner(string path, long uid, long gid) =>
@@ -24,19 +23,9 @@ internal static partial class Posix
             $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}"),
         "mount", path);
 
-    /// <param name="options">As for the program <c>mount</c>: those that the kernel knows as flags, and others for the file system.</param>
-    public static void Mount(string type, string source, string target, IReadOnlyCollection<string> options)
-    {
-        var isBind = options.Contains("bind") || options.Contains("rbind");
-        var flags = (isBind ? BindMount : 0) | (options.Contains("ro") ? ReadOnlyMount : 0);
-        Check(Mount(CheckPath(source), CheckPath(target), type, flags, string.Join(',', options.Except(["bind", "rbind", "ro"]))), "mount", target);
-
-        // Linux ignores the flags when it binds, so they are set afterwards.
-        if (flags != (BindMount | ReadOnlyMount) || Mount(source, target, null, flags | Remount, null) == 0) return;
-        var failure = Failure("mount", target);
-        Unmount(target);
-        throw failure;
-    }
+    /// <summary>Mounts an overlay file system that can only be read.</summary>
+    public static void MountOverlay(string target, IEnumerable<string> options) =>
+        Check(Mount("overlay", CheckPath(target), "overlay", ReadOnlyMount, string.Join(',', options)), "mount", target);
 
     /// <summary>Shows a file or folder at a second place too, which must exist and be of the same kind.</summary>
     public static void Bind(string source, string target) =>

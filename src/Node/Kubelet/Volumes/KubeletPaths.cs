@@ -56,6 +56,9 @@ public sealed class KubeletPaths(string root, string logRoot)
 
     public string Container(string uid, string container) => Path.Combine(Pod(uid), "containers", Step(container));
 
+    /// <summary>Where an image of the pod is mounted while it is checked.</summary>
+    public string CheckedImage(string uid) => Path.Combine(Pod(uid), "image");
+
     public string SubPaths(string uid) => Path.Combine(Pod(uid), "volume-subpaths");
 
     public string SubPaths(string uid, string container) => Path.Combine(SubPaths(uid), Step(container));

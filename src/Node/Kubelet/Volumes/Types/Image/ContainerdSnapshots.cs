@@ -10,6 +10,10 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Image;
 public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) : IImageContents
 {
     private const string Snapshotter = "overlayfs";
+
+    /// <summary>The kernel silently cuts off the options for more. Docker builds at most 127.</summary>
+    private const int MaxLayers = 190;
+
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
     private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
     private readonly Snapshots.SnapshotsClient _snapshots = new(channel);
@@ -22,10 +26,14 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
             var status = await _images.ImageStatusAsync(
                 new Cri.ImageStatusRequest { Image = new Cri.ImageSpec { Image = image }, Verbose = true }, Options(cancellationToken));
             if (!status.Info.TryGetValue("info", out var info) || (string?)JsonNode.Parse(info)?["chainID"] is not { Length: > 0 } layers)
-                throw new VolumeException("image volumes are not supported by the container runtime");
+                throw Unsupported("image volumes are not supported by the container runtime");
             var mounts = await ViewAsync(key, layers, cancellationToken);
             if (mounts is not [var mount]) throw new VolumeException($"the runtime gives image \"{image}\" as {mounts.Count} mounts");
-            Posix.Mount(mount.Type, mount.Source, folder, mount.Options);
+            MountLayers(mount.Source, folder, mount.Options);
+        }
+        catch (RpcException e) when (IsUnknown(e))
+        {
+            throw Unsupported(e.Status.Detail);
         }
         catch (RpcException e)
         {
@@ -39,15 +47,45 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
         {
             await _snapshots.RemoveAsync(new RemoveSnapshotRequest { Snapshotter = Snapshotter, Key = key }, Options(cancellationToken));
         }
-        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        catch (RpcException e) when (IsUnknown(e))
         {
-            // It was released before.
+            // It was released before, or could not be mounted.
         }
         catch (RpcException e)
         {
             throw Failure(e, cancellationToken);
         }
     }
+
+    /// <summary>Mounts an overlay without a writable layer. A bind mount can be made writable again, and layers are shared.</summary>
+    /// <param name="source">The only layer, unless the options list them.</param>
+    /// <param name="folder">Must be empty.</param>
+    /// <exception cref="IOException">The kernel has refused.</exception>
+    public static void MountLayers(string source, string folder, IReadOnlyCollection<string> options)
+    {
+        const string prefix = "lowerdir=";
+        var list = options.FirstOrDefault(o => o.StartsWith(prefix, StringComparison.Ordinal));
+        var paths = list?[prefix.Length..].Split(':') ?? [source, folder]; // an overlay needs two
+        if (paths.Length > MaxLayers) throw new IOException($"the image has more than {MaxLayers} layers");
+        var layers = new List<Inode>();
+        try
+        {
+            // The options can have 4 KiB, which is too little for the paths of 40 layers. Open folders have shorter ones.
+            foreach (var path in paths) layers.Add(Inode.At(path));
+            var others = list is null ? [] : options.Where(o => o != list);
+            Posix.MountOverlay(folder, [.. others, prefix + string.Join(':', layers.Select(l => l.Path))]);
+        }
+        finally
+        {
+            foreach (var layer in layers) layer.Dispose();
+        }
+    }
+
+    /// <summary>The runtime has no such service, snapshotter or snapshot.</summary>
+    private static bool IsUnknown(RpcException e) =>
+        e.StatusCode is StatusCode.Unimplemented or StatusCode.InvalidArgument or StatusCode.NotFound;
+
+    private static VolumeException Unsupported(string message) => new(message, new NotSupportedException());
 
     private async Task<IReadOnlyList<Mount>> ViewAsync(string key, string layers, CancellationToken cancellationToken)
     {
