@@ -44,4 +44,29 @@ public sealed class PodCgroupsTests : IDisposable
         await left.WaitForExitAsync();
         Assert.Equal(128 + 9, left.ExitCode);
     }
+
+    [Fact]
+    public async Task Cgroups_that_a_pod_has_made_are_thawed_and_removed_at_any_depth()
+    {
+        await File.WriteAllTextAsync(Path.Combine(_cgroups, "cgroup.controllers"), "");
+        var state = Path.Combine(_cgroups, "state");
+        await File.WriteAllTextAsync(state, "FROZEN");
+        await FakeImageContents.RunAsync(_cgroups, $"""
+            for pod in frozen empty; do (
+              mkdir $pod; cd $pod
+              for i in $(seq 25); do name=$(printf '\377%0200d' $i); mkdir $name; cd -P $name; done
+              [ $pod = empty ] || ln {state} freezer.state
+            ) done
+            """);
+        try
+        {
+            Assert.True(new PodCgroups(_cgroups).Remove("/empty"));
+            Assert.False(new PodCgroups(_cgroups).Remove("/frozen"));
+            Assert.Equal("THAWED", await File.ReadAllTextAsync(state));
+        }
+        finally
+        {
+            await FakeImageContents.RunAsync(_cgroups, "rm -rf frozen empty");
+        }
+    }
 }

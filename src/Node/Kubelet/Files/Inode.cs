@@ -68,6 +68,10 @@ public sealed class Inode : IDisposable
         return made;
     }
 
+    /// <summary>Removes an empty folder in this one.</summary>
+    /// <exception cref="IOException">It cannot be removed.</exception>
+    public void RemoveFolder(ReadOnlySpan<byte> name) => FolderCalls.RemoveFolder(_handle, name);
+
     /// <summary>How many names it has, and what distinguishes it from everything else on the machine.</summary>
     public (uint Names, ulong Device, ulong Number) Identity => FolderCalls.Identify(_handle);
 

@@ -61,7 +61,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         var clean = true;
         foreach (var tree in Trees())
         {
-            if (Directory.Exists(tree + path)) clean &= RemoveTree(tree + path);
+            if (Directory.Exists(tree + path)) clean &= CgroupRemoval.Remove(tree + path);
         }
         return clean;
     }
@@ -182,19 +182,5 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
             if (File.Exists(target)) File.WriteAllText(target, value);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException) { }
-    }
-
-    private static bool RemoveTree(string directory)
-    {
-        try
-        {
-            foreach (var child in Directory.GetDirectories(directory)) RemoveTree(child);
-            // The runtime leaves a process behind if the start of a container hangs. Those of other PID namespaces are listed as 0.
-            foreach (var pid in Lines(Path.Combine(directory, "cgroup.procs")).Select(Number).Where(p => p > 0)) Posix.Kill((int)pid);
-            Directory.Delete(directory, recursive: false);
-            return true;
-        }
-        catch (DirectoryNotFoundException) { return true; }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException) { return false; }
     }
 }

@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+
+namespace MiniKube.Node.Kubelet.Resources;
+
+/// <summary>Removes a cgroup with those below it. Root in a container can create these in a user namespace: with any names, deeper than a
+/// path can be, and frozen, so that their processes do not end when they are killed.</summary>
+public static class CgroupRemoval
+{
+    /// <summary>Kills the processes, too. The runtime leaves one behind if the start of a container hangs.</summary>
+    /// <returns>False until they have ended.</returns>
+    public static bool Remove(string directory)
+    {
+        Attempt(() => RemoveAll(directory));
+        return !Directory.Exists(directory);
+    }
+
+    // Only one folder is open at a time. Cgroups cannot be moved to another parent, so ".." leads back.
+    private static void RemoveAll(string directory)
+    {
+        var levels = new Stack<Queue<byte[]>>([new([Encoding.UTF8.GetBytes(Path.GetFileName(directory))])]);
+        var current = Inode.At(Path.GetDirectoryName(directory)!);
+        try
+        {
+            while (levels.Count > 1 || levels.Peek().Count > 0)
+            {
+                if (!levels.Peek().TryPeek(out var name))
+                {
+                    levels.Pop();
+                    Enter(Inode.At(current.Path + "/.."));
+                    Attempt(() => current.RemoveFolder(levels.Peek().Dequeue()));
+                }
+                else if (current.Find(name) is { } child)
+                {
+                    Enter(child);
+                    Attempt(() => Kill(current.Path));
+                    levels.Push(new(current.Names().Where(n => IsFolder(current, n))));
+                }
+                else levels.Peek().Dequeue();
+            }
+        }
+        finally
+        {
+            current.Dispose();
+        }
+
+        void Enter(Inode next)
+        {
+            current.Dispose();
+            current = next;
+        }
+    }
+
+    private static bool IsFolder(Inode parent, byte[] name)
+    {
+        using var child = parent.Find(name);
+        return child?.Kind == InodeKind.Folder;
+    }
+
+    private static void Kill(string cgroup)
+    {
+        var (processes, freezer) = (Path.Combine(cgroup, "cgroup.procs"), Path.Combine(cgroup, "freezer.state"));
+        foreach (var line in File.Exists(processes) ? File.ReadAllLines(processes) : [])
+        {
+            // Those of other PID namespaces are listed as 0.
+            if (int.TryParse(line, CultureInfo.InvariantCulture, out var pid) && pid > 0) Posix.Kill(pid);
+        }
+        if (File.Exists(freezer)) File.WriteAllText(freezer, "THAWED");
+    }
+
+    private static void Attempt(Action step)
+    {
+        try
+        {
+            step();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The cgroup is busy or has just been removed. The others must not wait for it.
+        }
+    }
+}
