@@ -17,7 +17,7 @@ require_dotnet() {
 is_stale() {
   [ -f "$stamp" ] || return 0
   [ -n "$(find "$here/src" "$here/protos" "$here/deploy/bundle" "$here/deploy/manifests" "$here"/Directory.*.props "$here/global.json" \
-      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.yaml' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
+      -newer "$stamp" \( -name '*.cs' -o -name '*.csproj' -o -name '*.proto' -o -name '*.props' -o -name '*.yaml' -o -name '*.awk' -o -name 'global.json' -o -path '*/Page/*' \) -print -quit)" ]
 }
 
 build() {

@@ -28,7 +28,7 @@ public static class ProcessCommands
                 ? Task.FromResult("is not paused")
                 : Sent(process, process.Resume(), "resumed"));
         yield return Ended(time);
-        yield return MountDevLast();
+        yield return ArrangeMounts();
     }
 
     private static Command Kill(TimeProvider time)
@@ -71,14 +71,13 @@ public static class ProcessCommands
         return command;
     }
 
-    /// <summary>Called by <see cref="GuardedCrun"/>, not by users.</summary>
-    private static Command MountDevLast()
+    /// <summary>Called by <see cref="GuardedRuntimes"/>, not by users.</summary>
+    private static Command ArrangeMounts()
     {
-        var file = new Argument<string>("FILE");
-        var command = new Command(GuardedCrun.Command, "Reorder the mounts in the OCI configuration of a container") { file };
+        var (runtime, bundle) = (new Argument<string>("RUNTIME"), new Argument<string>("BUNDLE"));
+        var command = new Command(GuardedRuntimes.Command, "Rewrite the mounts in the OCI bundle of a container") { runtime, bundle };
         command.Hidden = true;
-        command.SetAction(result =>
-            File.WriteAllText(result.GetValue(file)!, GuardedCrun.MountDevLast(File.ReadAllText(result.GetValue(file)!))));
+        command.SetAction(result => GuardedRuntimes.ArrangeMounts(result.GetValue(runtime)!, result.GetValue(bundle)!));
         return command;
     }
 

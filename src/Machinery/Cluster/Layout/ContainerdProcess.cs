@@ -30,9 +30,10 @@ public static class ContainerdProcess
     /// the CPU time.</param>
     public static string Config(int n, ClusterPaths paths, string? runtime = null)
     {
-        runtime ??= GuardedCrun.FileOf(n, paths);
+        runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
-        var handlers = new[] { runtime, "runc" }.DistinctBy(Path.GetFileName).Select(program => Handler(node, program));
+        var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
+            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program));
         return $"""
             version = 2
             root = "{node}/containerd"

@@ -137,7 +137,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         {
             if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
             Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
-            GuardedCrun.Write(n, _paths);
+            GuardedRuntimes.Write(n, _paths);
             await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths),
                 cancellationToken).ConfigureAwait(false);
             await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),

@@ -1,0 +1,83 @@
+namespace MiniKube.Machinery.Cluster.Layout;
+
+/// <summary>
+/// The scripts that containerd runs in place of crun and runc. These follow links in a container with the privileges of the node, and a pod
+/// can put links anywhere, also in /dev: with its image, or with a volume whose mount path leads there.
+/// </summary>
+public static class GuardedRuntimes
+{
+    public const string Crun = "crun";
+    public const string Runc = "runc";
+
+    /// <summary>The hidden command of mk that calls <see cref="ArrangeMounts"/>.</summary>
+    public const string Command = "arrange-mounts";
+
+    private const string MountCheck = "check-mounts.awk";
+
+    /// <summary>
+    /// If /dev itself is a link, the runtime creates devices at its target on the node. If /dev/null is one, it opens the target as the
+    /// output of the container. That and the read-only volumes are checked afterwards, because a volume can change at any time; the
+    /// container has not started by then, and other containers cannot look into it.
+    /// <para>While a container is created, its process still has the root folder of the node. A working directory that links to it
+    /// (<c>/proc/PID/root</c>) would give that to another process of the pod, so none is started meanwhile. The lock is in the current
+    /// folder, which is that of the pod's shim. A process that the pod stops halfway has inherited the lock, and keeps it.</para>
+    /// </summary>
+    private static string Script(string runtime, ClusterPaths paths) => $$"""
+        #!/bin/sh
+        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
+        discard() { {{runtime}} --root "$root" delete --force "$last"; refuse "$1"; }
+        lock() { exec 9>>runtime.lock && flock "$1" --wait 60 9 || refuse "another process of the pod has not finished starting"; }
+        arrange() { "{{paths.Binary("mk")}}" {{Command}} {{runtime}} "$bundle" || refuse "$1"; }
+        option= bundle= terminal=
+        for last; do
+          case $option in
+            --root) root=$last ;; --log) log=$last ;; --bundle) bundle=$last ;; --pid-file) file=$last ;; --console-socket) terminal=1 ;;
+            --process) lock --shared ;;
+          esac
+          option=$last
+        done
+        [ -n "$bundle" ] || exec {{runtime}} "$@"
+        [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
+        {{Arrangement(runtime)}}
+        lock --exclusive
+        {{runtime}} "$@" && flock --unlock 9 || exit
+        read -r pid <"$file"
+        [ -c "/proc/$pid/fd/1" ] || [ "/proc/$pid/fd/1" -ef /proc/$$/fd/1 ] ||
+          discard "/dev/null and /dev/pts must not be replaced by a volume"
+        LC_ALL=C awk -f "${0%/*}/{{MountCheck}}" "$bundle/config.json" /proc/self/mountinfo "/proc/$pid/mountinfo" ||
+          discard "volumes must not be mounted at /, in /proc or /sys, or through links that lead elsewhere afterwards"
+
+        """;
+
+    private static string Arrangement(string runtime) => runtime == Runc
+        ? """arrange "with runc, volumes must not be mounted inside other volumes, at / or /dev, or in /proc, /sys or /dev/pts" """
+        : """[ -z "$terminal" ] || arrange "could not arrange the mounts in /dev; with a terminal, they must not be nested" """;
+
+    /// <summary>Its name is that of the runtime handler.</summary>
+    public static string FileOf(int n, ClusterPaths paths, string runtime) => Path.Combine(paths.Node(n), "bin", runtime);
+
+    public static void Write(int n, ClusterPaths paths)
+    {
+        using var check = new StreamReader(typeof(GuardedRuntimes).Assembly.GetManifestResourceStream(MountCheck)!);
+        Replace(FileOf(n, paths, MountCheck), check.ReadToEnd());
+        foreach (var runtime in new[] { Crun, Runc }) Replace(FileOf(n, paths, runtime), Script(runtime, paths));
+    }
+
+    /// <summary>Rewrites the OCI configuration of a container, so that the runtime can safely make its mounts.</summary>
+    /// <exception cref="ClusterException">That is not possible.</exception>
+    public static void ArrangeMounts(string runtime, string bundle)
+    {
+        var (file, image) = (Path.Combine(bundle, "config.json"), Path.Combine(bundle, "rootfs"));
+        var config = File.ReadAllText(file);
+        File.WriteAllText(file, runtime == Runc ? OciMounts.Resolve(config, image) : OciMounts.MountDevLast(config));
+    }
+
+    /// <summary>Atomically, because a running node may be using the file.</summary>
+    private static void Replace(string file, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(file + ".new", text);
+        File.SetUnixFileMode(file + ".new", UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        File.Move(file + ".new", file, overwrite: true);
+    }
+}

@@ -1,0 +1,111 @@
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Cluster.Tests;
+
+/// <summary>The script, with a runtime whose container is a process that sleeps.</summary>
+public sealed class GuardedRuntimesTests : IDisposable
+{
+    private readonly ClusterPaths _paths = new(Directory.CreateTempSubdirectory("mk-crun").FullName);
+
+    public void Dispose() => Directory.Delete(_paths.Root, recursive: true);
+
+    [Fact]
+    public void All_handlers_are_guarded() => Assert.Equal(
+        [GuardedRuntimes.FileOf(1, _paths, "crun"), GuardedRuntimes.FileOf(1, _paths, "runc")],
+        ContainerdProcess.Config(1, _paths).Split("BinaryName = \"").Skip(1).Select(rest => rest.Split('"')[0]));
+
+    [Theory]
+    [InlineData("mkdir rootfs/dev", "", "create 0")]
+    [InlineData("mkdir rootfs/dev", ">/dev/null", "create 0")]
+    [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image")]
+    [InlineData("mkdir rootfs/dev", ">file-of-the-node", "create delete 1 /dev/null and /dev/pts must not be replaced by a volume")]
+    [InlineData("ln -s /bin/true mk", "", "create 0", "--console-socket s")]
+    [InlineData("ln -s /bin/false mk", "", "1 could not arrange the mounts in /dev; with a terminal, they must not be nested", "--console-socket s")]
+    [InlineData("""echo '{"type":"bind","source":"/not-mounted"}' >config.json""", "",
+        "create delete 1 volumes must not be mounted at /, in /proc or /sys, or through links that lead elsewhere afterwards")]
+    [InlineData("ln -s /bin/true mk", "", "create 0", "", "runc")]
+    [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image", "", "runc")]
+    [InlineData("ln -s /bin/false mk", "",
+        "1 with runc, volumes must not be mounted inside other volumes, at / or /dev, or in /proc, /sys or /dev/pts", "", "runc")]
+    public async Task A_container_with_dangerous_links_is_refused(string setUp, string redirection, string expected, string options = "",
+        string runtime = "crun")
+    {
+        GuardedRuntimes.Write(1, _paths with { Binaries = _paths.Root });
+        await File.WriteAllTextAsync(Path.Combine(_paths.Root, runtime), $$"""
+            #!/bin/sh
+            case $3 in delete) echo delete >>calls; exit ;; esac
+            echo create >>calls
+            { sleep 60 & } {{redirection}}
+            printf $! >pid
+            """);
+        var result = await Tool.RunAsync("sh", ["-c", $"""
+            cd {_paths.Root}; chmod +x {runtime}; mkdir rootfs; {setUp}; touch calls log config.json
+            PATH=$PWD:$PATH
+            {GuardedRuntimes.FileOf(1, _paths, runtime)} --root state --log log create --bundle . --pid-file pid {options} id >output 2>&1
+            code=$?
+            [ ! -e pid ] || kill $(cat pid)
+            echo $(cat calls) $code $(cut -d'"' -f8 log)
+            """]);
+        Assert.Equal(expected, result.Output.Trim());
+    }
+
+    [Theory]
+    [InlineData("create --bundle . --pid-file pid", "exec waits, create waits, afterwards free")]
+    [InlineData("exec --process spec", "create waits,")]
+    public async Task No_other_process_of_a_pod_starts_while_a_container_is_created(string command, string expected)
+    {
+        GuardedRuntimes.Write(1, _paths);
+        await File.WriteAllTextAsync(Path.Combine(_paths.Root, "crun"), """
+            #!/bin/sh
+            flock --nonblock --shared runtime.lock true || echo exec waits, >>seen
+            flock --nonblock runtime.lock true || echo create waits, >>seen
+            sleep 60 &
+            printf $! >pid
+            """);
+        var result = await Tool.RunAsync("sh", ["-c", $"""
+            cd {_paths.Root}; chmod +x crun; touch config.json
+            PATH=$PWD:$PATH {GuardedRuntimes.FileOf(1, _paths, "crun")} {command} id >output 2>&1
+            echo $(cat seen; flock --nonblock runtime.lock echo afterwards free)
+            kill $(cat pid)
+            """]);
+        Assert.Equal(expected, result.Output.Trim());
+    }
+
+    /// <param name="volumes">The source and the mode of each volume.</param>
+    /// <param name="mounts">The device, root, place and mode of each mount of the container.</param>
+    [Theory]
+    [InlineData(true, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,ro 8:1,/data/empty,/e,rw")]
+    [InlineData(false, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,rw 8:1,/data/empty,/e,ro")]
+    [InlineData(true, "/k/empty,ro /k/empty,rw", "8:1,/data/empty,/a,ro 8:1,/data/empty,/b,rw")]
+    [InlineData(true, "/k/image,ro", "8:1,/layer,/i,ro")]
+    [InlineData(false, "/k/image,ro", "8:1,/layer,/i,rw")]
+    [InlineData(false, "/k/secret,ro /k/secret,ro", "8:1,/data/secret,/s,ro")]
+    [InlineData(false, "/k/empty,rw", "8:1,/data/empty,/proc,rw")]
+    [InlineData(true, "/k/covered/x,ro", "8:1,/data/covered/x,/x,ro")]
+    [InlineData(true, "/k/file,ro", "8:1,/data/file//deleted,/f,ro")]
+    [InlineData(true, "/k,ro /k/image,ro", "8:1,/data,/k,ro 8:1,/layer,/k/image,rw 8:1,/layer,/i,ro")]
+    [InlineData(true, "/,ro /k/secret,ro", "8:0,/,/host,ro 8:1,/data/secret,/s,ro 8:1,/data/secret,/host/rootfs/s,rw")]
+    [InlineData(true, "/sys,ro /dev/null,ro", "")]
+    public async Task Read_only_volumes_must_be_read_only_wherever_they_are(bool isAccepted, string volumes, string mounts)
+    {
+        GuardedRuntimes.Write(1, _paths);
+        var (config, node, container) = ($"{_paths.Root}/config", $"{_paths.Root}/node", $"{_paths.Root}/own");
+        await File.WriteAllTextAsync(config, string.Join(',', Items(volumes).Select(v =>
+            $$"""{"destination":"/x","type":"bind","source":"{{v[0]}}","options":["rbind","{{v[1]}}"]}""")));
+        await File.WriteAllLinesAsync(node,
+            ["1 0 8:0 / / rw", "2 1 8:2 / /k/covered rw", "3 1 8:1 /data /k rw", "4 3 8:1 /layer /k/image ro"]);
+        await File.WriteAllLinesAsync(container, Items(mounts).Select(m => "9 8 " + string.Join(' ', m)));
+
+        // The nodes of docker compose have the awk of BusyBox.
+        foreach (var awk in new[] { "awk", "busybox awk" })
+        {
+            var result = await Tool.RunAsync("sh",
+                ["-c", $"{awk} -f {_paths.Node(1)}/bin/check-mounts.awk {config} {node} {container}; echo $?"]);
+            Assert.Equal(isAccepted ? "0" : "1", result.Output.Trim());
+        }
+
+        static IEnumerable<string[]> Items(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(i => i.Split(','));
+    }
+}
