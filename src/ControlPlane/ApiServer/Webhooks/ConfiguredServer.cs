@@ -4,6 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -76,7 +77,7 @@ public sealed class ConfiguredServer
         {
             using HttpResponseMessage response = await _invoker.SendAsync(request, stop.Token);
             return response.IsSuccessStatusCode
-                ? await WebhookClient.ReadAsync(response.Content, stop.Token)
+                ? await WebhookClient.ReadAsync(response, ApiLimits.BodyBytes, stop.Token)
                 : throw new WebhookException($"{url.Authority} responded with the status code {(int)response.StatusCode}");
         }
         catch (Exception e) when (e is OperationCanceledException or HttpRequestException or IOException or CryptographicException)

@@ -50,12 +50,13 @@ public sealed class WebhookClient
         try
         {
             using HttpResponseMessage response = await _invoker.Value.SendAsync(request, stop.Token);
-            byte[] body = await ReadAsync(response.Content, stop.Token);
+            byte[] body = await ReadAsync(response, MostBytesFor(review.Span), stop.Token);
             return response.IsSuccessStatusCode
                 ? body
                 : throw new WebhookException(ApiErrors.FromResponse((int)response.StatusCode, body).Message);
         }
-        catch (Exception e) when (e is OperationCanceledException or HttpRequestException or IOException or CryptographicException)
+        catch (Exception e) when (e is OperationCanceledException or HttpRequestException or IOException or CryptographicException
+            or UriFormatException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             string reason = deadline.IsCancellationRequested ? "context deadline exceeded" : Reason(e);
@@ -85,15 +86,19 @@ public sealed class WebhookClient
         return new HttpMessageInvoker(handler.WithLimitedHandshakes());
     }
 
-    internal static async Task<byte[]> ReadAsync(HttpContent content, CancellationToken cancellationToken)
+    /// <summary>A response may repeat the request, and contain its objects once more. Go writes some characters as six bytes.</summary>
+    private static long MostBytesFor(ReadOnlySpan<byte> review) =>
+        ApiLimits.BodyBytes + (2 * (review.Length + (5L * review.CountAny("<>&"u8))));
+
+    internal static async Task<byte[]> ReadAsync(HttpResponseMessage response, long mostBytes, CancellationToken cancellationToken)
     {
-        await using Stream stream = await content.ReadAsStreamAsync(cancellationToken);
+        await using Stream stream = await response.Content.ReadAsStreamAsync(cancellationToken);
         using var body = new MemoryStream();
         var piece = new byte[16 * 1024];
         while (await stream.ReadAsync(piece, cancellationToken) is > 0 and var read)
         {
-            if (body.Length + read > ApiLimits.BodyBytes)
-                throw new WebhookException($"the response has more than {ApiLimits.BodyBytes} bytes");
+            if (body.Length + read > mostBytes)
+                throw new WebhookException($"the response has more than {mostBytes} bytes") { MayBeRefusal = response.IsSuccessStatusCode };
             body.Write(piece, 0, read);
         }
         return body.ToArray();

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -132,6 +133,7 @@ internal sealed class LenientStrings : JsonConverter<string>
     public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options) => writer.WriteStringValue(value);
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(LenientStrings)])]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(LenientStrings)],
+    MaxDepth = ApiLimits.ReaderDepth)]
 [JsonSerializable(typeof(AdmissionReview))]
 internal sealed partial class AdmissionReviewJson : JsonSerializerContext;

@@ -37,7 +37,7 @@ internal sealed class WebhookCaller(ILogger log)
             }
             catch (WebhookException e)
             {
-                throw new WebhookException($"failed to call webhook: {e.Message}", e);
+                throw new WebhookException($"failed to call webhook: {e.Message}", e) { MayBeRefusal = e.MayBeRefusal };
             }
 
             return AdmissionReviews.Read(answer, version, uid, mutates);
@@ -53,7 +53,7 @@ internal sealed class WebhookCaller(ILogger log)
         {
             response = await answer;
         }
-        catch (WebhookException e) when (call.Webhook.IgnoresFailures)
+        catch (WebhookException e) when (call.Webhook.IgnoresFailures && !e.MayBeRefusal)
         {
             AdmissionLog.WebhookIgnored(log, call.Webhook.Name, OneLine(e.Message));
             return null;

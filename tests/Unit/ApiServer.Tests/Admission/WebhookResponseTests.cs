@@ -1,0 +1,46 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Admission;
+
+/// <summary>A webhook whose failures are ignored quotes the value that it refuses.</summary>
+public sealed class WebhookResponseTests
+{
+    [Theory]
+    [InlineData(600_000, 1, 1, 200, 400)]
+    [InlineData(1, 1, 100, 200, 400)]
+    [InlineData(1000, 600, 1, 200, 500)]
+    [InlineData(1000, 600, 1, 502, null)]
+    public async Task A_user_cannot_make_a_refusal_count_as_a_failure(int length, int quotes, int depth, int status, int? expected)
+    {
+        var objects = new InMemoryObjects().With("", "namespaces", """{"metadata":{"name":"default"}}""");
+        await using var hook = await FakeWebhook.StartAsync(objects, (http, review) =>
+        {
+            var quoted = string.Join(',', Enumerable.Repeat(review["request"]!["object"]!["data"]!["k"]!.ToJsonString(), quotes));
+            http.Response.StatusCode = status;
+            return http.Response.WriteAsync($$"""
+                {"apiVersion":"admission.k8s.io/v1","kind":"AdmissionReview","response":{"uid":"{{review["request"]!["uid"]}}"},
+                 "request":{{new string('[', depth)}}{{quoted}}{{new string(']', depth)}} }
+                """);
+        });
+        objects.With("admissionregistration.k8s.io", "validatingwebhookconfigurations", $$"""
+            {"metadata":{"name":"a"},"webhooks":[{"name":"hook.example.com","clientConfig":{{hook.Client}},"failurePolicy":"Ignore",
+             "rules":[{"apiGroups":[""],"apiVersions":["v1"],"operations":["CREATE"],"resources":["configmaps"]}],
+             "timeoutSeconds":30,"sideEffects":"None","admissionReviewVersions":["v1"]}]}
+            """);
+        var write = Requests.Write(objects, "configmaps",
+            new JsonObject { ["data"] = new JsonObject { ["k"] = new string('<', length) } }.ToJsonString());
+        var webhooks = new ValidatingWebhooks(objects, new RbacAuthorizer(objects), () => new ResourceMap(ResourceTable.All),
+            FakeWebhook.Clients(objects), NullLogger.Instance);
+
+        var error = await Record.ExceptionAsync(() => webhooks.ValidateAsync(write, default).AsTask());
+
+        Assert.Equal(expected, error is null ? (int?)null : Assert.IsType<StatusException>(error).Code);
+    }
+}
