@@ -12,6 +12,12 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
     /// <summary>The number of items of the longest list in it.</summary>
     public int LongestList { get; private init; }
 
+    /// <summary>The objects, lists and scalars in it, and the value itself.</summary>
+    public int Values { get; private init; } = 1;
+
+    /// <summary>Whether an object of this extent can be decoded, which every patch and update has to do.</summary>
+    public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues;
+
     public static JsonExtent Of(JsonNode? node)
     {
         var inside = new JsonExtent(2, 0);
@@ -38,5 +44,9 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
     }
 
     private JsonExtent With(JsonExtent member, int more) =>
-        new(Bytes + member.Bytes + more, Math.Max(Depth, member.Depth)) { LongestList = Math.Max(LongestList, member.LongestList) };
+        new(Bytes + member.Bytes + more, Math.Max(Depth, member.Depth))
+        {
+            LongestList = Math.Max(LongestList, member.LongestList),
+            Values = Values + member.Values,
+        };
 }

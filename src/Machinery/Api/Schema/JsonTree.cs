@@ -13,11 +13,12 @@ public static class JsonTree
     /// <param name="repeated">Gets the names that an object has more than once; the last value counts. Null refuses them.</param>
     /// <exception cref="JsonException">The text is not JSON, nests deeper than <paramref name="maxDepth"/>, has too many values or a
     /// repeated name.</exception>
-    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = ApiLimits.ObjectDepth)
+    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = ApiLimits.ObjectDepth,
+        int maxValues = ApiLimits.ObjectValues)
     {
         var reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = maxDepth });
         if (!reader.Read()) throw new JsonException("unexpected end of JSON input");
-        var left = ApiLimits.ObjectValues;
+        var left = maxValues;
         var root = Read(ref reader, repeated, ref left);
         return reader.Read() ? throw new JsonException("trailing data") : root;
     }

@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Schema;
@@ -60,9 +61,12 @@ internal static class ConversionReviews
     public static JsonObject Accept(JsonElement converted, JsonObject original, string apiVersion)
     {
         ApiObject now, was = new(original);
+        // An object at the limits may grow in another version. If that failed, one user could break the lists of all namespaces.
+        JsonExtent extent = JsonExtent.Of(original);
+        var (depth, values) = (Math.Max(ApiLimits.ObjectDepth, 2 * extent.Depth), Math.Max(ApiLimits.ObjectValues, 2 * extent.Values));
         try
         {
-            now = new ApiObject(JsonTree.Parse(JsonMarshal.GetRawUtf8Value(converted)) as JsonObject
+            now = new ApiObject(JsonTree.Parse(JsonMarshal.GetRawUtf8Value(converted), repeated: null, depth, values) as JsonObject
                 ?? throw new WebhookException("not an object"));
         }
         catch (JsonException e)
@@ -110,6 +114,6 @@ internal sealed record ConversionResponse(
 
 internal sealed record ConversionResult(string? Status = null, string? Message = null);
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, MaxDepth = ApiLimits.ReaderDepth)]
 [JsonSerializable(typeof(ConversionReview))]
 internal sealed partial class ConversionReviewJson : JsonSerializerContext;

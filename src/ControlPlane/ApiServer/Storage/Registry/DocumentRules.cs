@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
@@ -50,6 +51,9 @@ public static class DocumentRules
         JsonExtent extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes)
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
+        if (!extent.IsDecodable)
+            throw ApiErrors.RequestEntityTooLarge(
+                $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
         if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural)
             throw ApiErrors.RequestEntityTooLarge($"the object has a list of {items} items, limit is {ApiLimits.ListItems}");
         if (obj.Metadata.Name.Length > ApiLimits.NameLength)
@@ -59,6 +63,15 @@ public static class DocumentRules
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
             Normalize(resource, obj);
+    }
+
+    /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,
+    /// they are dropped, as Kubernetes does for an object that is too large.</summary>
+    public static void SetManagedFields(ApiObject obj, JsonArray entries)
+    {
+        FieldManager.Store(obj.Edit(), entries);
+        if (!JsonExtent.Of(obj.Document).IsDecodable)
+            FieldManager.Store(obj.Edit(), []);
     }
 
     /// <summary>Restores the zero values of an object, some of which are lost when it is written from its record.</summary>

@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
-using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
@@ -32,7 +31,7 @@ public sealed partial class ObjectRegistry
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
             if (owners is not null)
-                FieldManager.Store(obj.Edit(), owners);
+                DocumentRules.SetManagedFields(obj, owners);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;

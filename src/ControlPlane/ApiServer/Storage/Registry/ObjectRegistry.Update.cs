@@ -46,7 +46,7 @@ public sealed partial class ObjectRegistry
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
             if (tracks) // the writer of another subresource owns only what the strategy has kept of its change
-                FieldManager.Store(obj.Edit(), owners ?? Fields.Owners(c, obj, old));
+                DocumentRules.SetManagedFields(obj, owners ?? Fields.Owners(c, obj, old));
             else if (request.ManagesFields && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
             written = null; // unknown until the store responds

@@ -1,0 +1,66 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
+
+namespace MiniKube.ApiServer.Tests.CustomResources;
+
+/// <summary>What users cannot do with the objects of an ordinary definition.</summary>
+public sealed class CustomObjectTests
+{
+    private readonly InMemoryObjects _objects = new();
+
+    [Fact]
+    public void Defaults_cannot_add_more_values_than_a_patch_can_read()
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
+        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", ApiLimits.ObjectValues / 2))}]");
+        Assert.Equal(413, Assert.Throws<StatusException>(() => DocumentRules.Default(things, obj)).Code);
+    }
+
+    [Theory]
+    [InlineData(ApiLimits.ObjectDepth - 3, true)]
+    [InlineData(ApiLimits.ObjectDepth - 2, false)]
+    public void Managed_fields_that_a_patch_cannot_read_are_dropped(int depth, bool areKept)
+    {
+        var obj = Thing("\"spec\":{}");
+        DocumentRules.SetManagedFields(obj, new JsonArray(JsonNode.Parse(Nested(depth))));
+        Assert.Equal(areKept, obj.Metadata.Has("managedFields"));
+    }
+
+    [Theory]
+    [InlineData(ApiLimits.ObjectDepth - 1, 1)]
+    [InlineData(1, ApiLimits.ObjectValues - 10)]
+    public void An_object_at_the_limits_may_grow_in_a_conversion(int depth, int values)
+    {
+        var original = Thing($"\"a\":{Nested(depth)},\"b\":[{string.Join(',', Enumerable.Repeat(0, values))}]").Document;
+        var grown = $"{original.ToJsonString()[..^1]},\"c\":{Nested(depth + 20)}}}";
+        var response = """{"response":{"result":{"status":"Success"},"convertedObjects":[""" + grown + "]}}";
+        var converted = Assert.Single(ConversionReviews.Read(Encoding.UTF8.GetBytes(response), "v1beta1", ""));
+        Assert.True(ConversionReviews.Accept(converted, original, "example.com/v1").ContainsKey("c"));
+    }
+
+    private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
+
+    private static ApiObject Thing(string members) =>
+        new(Requests.Json($$"""{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"a"},{{members}} }"""));
+
+    /// <summary>The version v1. The version v0 is no longer served.</summary>
+    private ResourceDescriptor Describe(string properties)
+    {
+        var definition = ApiJson.Deserialize<CustomResourceDefinition>(Encoding.UTF8.GetBytes("""
+            {"metadata":{"name":"things.example.com"},"status":{"acceptedNames":{"plural":"things","kind":"Thing"}},
+             "spec":{"group":"example.com","scope":"Cluster","names":{"plural":"things","kind":"Thing"},
+              "versions":[{"name":"v0","served":false,"storage":false},{"name":"v1","served":true,"storage":true}]}}
+            """));
+        var schema = ApiJson.Deserialize<JSONSchemaProps>(Encoding.UTF8.GetBytes($$"""{"type":"object","properties":{{properties}} }"""));
+        return Assert.Single(CustomResourceDescriptors.Of(definition, _ => schema, FakeWebhook.Clients(_objects)));
+    }
+}
