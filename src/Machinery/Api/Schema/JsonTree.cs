@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -53,7 +54,7 @@ public static class JsonTree
             JsonValueKind.Array => ToArray(value, repeated, ref left),
             JsonValueKind.String => JsonValue.Create(value.GetString()),
             JsonValueKind.Null => null,
-            JsonValueKind.Number when !value.TryGetInt64(out _) => Number(value),
+            JsonValueKind.Number when !value.TryGetInt64(out _) || JsonMarshal.GetRawUtf8Value(value).SequenceEqual("-0"u8) => Number(value),
             _ => JsonValue.Create(value),
         };
     }

@@ -30,14 +30,14 @@ public static class SchemaValidator
         var errors = Validate(document, schema);
         if (!schema.IsStructural || errors.Count == 0) return errors;
         // There can be many errors for the same large value.
-        var known = new Dictionary<string, bool>();
+        var known = new Dictionary<JsonNode, bool>(ReferenceEqualityComparer.Instance);
         return [.. errors.Where(e => !IsKnown(e))];
 
         bool IsKnown(FieldError error)
         {
             // A member is missing in the object around it, and an element repeats another one of its list.
             var path = error.Type is FieldErrorType.Required or FieldErrorType.Duplicate ? error.Path.Parent : error.Path;
-            var place = $"{path}";
+            if (path?.Find(document) is not { } place) return false;
             return known.TryGetValue(place, out var isOld) ? isOld : known[place] = IsOld(path, document, old);
         }
     }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
@@ -47,10 +48,46 @@ public sealed class CustomObjectTests
         Assert.True(ConversionReviews.Accept(converted, original, "example.com/v1").ContainsKey("c"));
     }
 
+    [Fact]
+    public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
+    {
+        var c = Context(Describe("""{"status":{"type":"integer","x-kubernetes-validations":[{"rule":"self > oldSelf"}]}}"""));
+        DocumentRules.ValidateUpdate(c, Thing("\"status\":5"), Thing("\"status\":5"));
+        var error = Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, Thing("\"status\":1"), Thing("\"status\":5")));
+        Assert.Contains("failed rule: self > oldSelf", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_old_invalid_value_does_not_excuse_a_new_one_whose_path_is_written_alike()
+    {
+        var c = Context(Describe("""
+            {"m":{"type":"object","additionalProperties":{"type":"object","additionalProperties":{"type":"integer","maximum":3}}}}
+            """));
+        var (obj, old) = (Thing(""" "m":{"a":{"b][c":9},"a][b":{"c":99}} """), Thing(""" "m":{"a":{"b][c":9}} """));
+        Assert.Contains("99", Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, obj, old)).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Zero_has_one_spelling_so_that_it_is_one_key_of_a_list() =>
+        Assert.Equal("[0,0]", Machinery.Api.Schema.JsonTree.Parse("[-0,-0.0]"u8)!.ToJsonString());
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>
         new(Requests.Json($$"""{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"a"},{{members}} }"""));
+
+    private RequestContext Context(ResourceDescriptor resource) => new()
+    {
+        User = Requests.User("alice"),
+        Verb = "update",
+        Resource = resource,
+        Namespace = "",
+        Time = TimeProvider.System,
+        Objects = _objects,
+        Writer = _objects,
+        Services = new ServiceCollection().BuildServiceProvider(),
+    };
 
     /// <summary>The version v1. The version v0 is no longer served.</summary>
     private ResourceDescriptor Describe(string properties)

@@ -91,12 +91,12 @@ public static class DocumentRules
     }
 
     /// <summary>A stored object may break a rule that is newer than it. Its metadata and status can still be changed, so that it can lose
-    /// its finalizers.</summary>
+    /// its finalizers. The status of a custom resource is an exception: a rule fails with the same error for any value.</summary>
     /// <exception cref="StatusException">422 with all errors.</exception>
     public static void ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         List<FieldError> errors = UpdateErrors(c, obj, old);
-        if (errors.Count > 0 && HasSameContent(obj.Document, old.Document))
+        if (errors.Count > 0 && HasSameContent(obj.Document, old.Document, withStatus: c.Resource.Schema.IsStructural))
         {
             HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(e => e.ToString())];
             errors.RemoveAll(e => stored.Contains(e.ToString()));
@@ -106,8 +106,8 @@ public static class DocumentRules
             Warn(c, obj);
     }
 
-    private static bool HasSameContent(JsonObject now, JsonObject before) => now.Concat(before)
-        .All(member => member.Key is "metadata" or "status" || JsonNode.DeepEquals(now[member.Key], before[member.Key]));
+    private static bool HasSameContent(JsonObject now, JsonObject before, bool withStatus) => now.Concat(before).All(member =>
+        member.Key == "metadata" || (member.Key == "status" && !withStatus) || JsonNode.DeepEquals(now[member.Key], before[member.Key]));
 
     private static List<FieldError> UpdateErrors(RequestContext c, ApiObject obj, ApiObject old)
     {
