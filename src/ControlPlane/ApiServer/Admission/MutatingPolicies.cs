@@ -44,7 +44,7 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
                 reinvocation.OnCalled(step, ((MutatingAdmissionPolicySpec)policy.Spec).ReinvocationPolicy == "IfNeeded", hasChanged);
             }
 
-            if (errors.Count > 0 && !policy.IgnoresErrors)
+            if (errors.Count > 0 && (!policy.IgnoresErrors || mutation.HasRunOutEarly))
                 refusal ??= $"policy '{policy.Name}' with binding '{policy.BindingName}' denied request: {errors[0]}";
         }
 

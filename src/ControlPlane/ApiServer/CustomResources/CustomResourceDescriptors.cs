@@ -28,12 +28,16 @@ internal static class CustomResourceDescriptors
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
                 clients.For(client));
-        return [.. spec.Versions.Where(v => v.Served || v.Storage)
-            .Select(v => Of(definition.Metadata!.Name!, TypeOf(definition, v, schemaOf), v, storedVersion, converter))];
+        ResourceDescriptor[] unserved = [.. spec.Versions.Where(v => !v.Served).Select(v => Describe(v, []))];
+        return [.. spec.Versions.Where(v => v.Served || v.Storage).Select(v => Describe(v, unserved))];
+
+        ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others) =>
+            Of(definition.Metadata!.Name!, TypeOf(definition, version, schemaOf), version, storedVersion, converter, others);
     }
 
     private static ResourceDescriptor Of(
-        string definition, ResourceType type, CustomResourceDefinitionVersion version, string storedVersion, WebhookConverter? converter)
+        string definition, ResourceType type, CustomResourceDefinitionVersion version, string storedVersion, WebhookConverter? converter,
+        IReadOnlyList<ResourceDescriptor> unserved)
     {
         return new ResourceDescriptor
         {
@@ -42,6 +46,7 @@ internal static class CustomResourceDescriptors
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
             Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale) : new ScalePaths(),
             StatusKeepsMetadata = true,
+            UnservedVersions = unserved,
             Warning = version.Deprecated != true ? null : version.DeprecationWarning ?? $"{type.ApiVersion} {type.Kind} is deprecated",
             StoredAs = converter is null
                 ? new StoredForm($"{type.Group}/{type.Plural}", obj => With(obj, storedVersion), obj => Read(obj, type))

@@ -54,6 +54,10 @@ public sealed record ResourceDescriptor
     /// </summary>
     public bool StatusKeepsMetadata { get; init; }
 
+    /// <summary>Versions of a custom resource that are defined but not served. Webhooks and policies can still be written for them.
+    /// </summary>
+    public IReadOnlyList<ResourceDescriptor> UnservedVersions { get; init; } = [];
+
     public IReadOnlyList<SubresourceDescriptor> Subresources => field ??= [.. Type.Subresources.Select(s => new SubresourceDescriptor(s)
     {
         Handler = Handlers.GetValueOrDefault(s.Name),

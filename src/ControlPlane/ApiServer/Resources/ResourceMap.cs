@@ -27,7 +27,7 @@ public sealed class ResourceMap
 
     /// <summary>The other versions of a resource: those that show the same stored objects.</summary>
     public IEnumerable<ResourceDescriptor> OtherVersions(ResourceDescriptor resource) =>
-        _byStorage[StoragePrefix(resource)].Where(r => !r.Equals(resource));
+        _byStorage[StoragePrefix(resource)].Where(r => !r.Equals(resource)).Concat(resource.UnservedVersions);
 
     private static string StoragePrefix(ResourceDescriptor resource) => resource.StoredAs?.StoragePrefix ?? resource.StoragePrefix;
 }

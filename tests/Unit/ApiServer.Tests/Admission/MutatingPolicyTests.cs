@@ -67,13 +67,15 @@ public sealed class MutatingPolicyTests
         Assert.EndsWith("the object that the expression creates is too large", error.Message, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task The_size_of_the_object_counts_for_each_mutation()
+    [Theory]
+    [InlineData("Fail")]
+    [InlineData("Ignore")]
+    public async Task The_size_of_the_object_counts_for_each_mutation(string failurePolicy)
     {
         var nothing = Patch("[JSONPatch{op: 'test', path: '/spec/replicas', value: 9}]");
         Policy(string.Join(',', Enumerable.Repeat(nothing, 20)));
         await AdmitAsync(new string('x', 900_000));
-        Policy(string.Join(',', Enumerable.Repeat(nothing, 30)));
+        Policy(string.Join(',', Enumerable.Repeat(nothing, 30)), failurePolicy: failurePolicy);
         var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync(new string('x', 900_000)));
         Assert.Contains("cost", error.Message, StringComparison.Ordinal);
     }

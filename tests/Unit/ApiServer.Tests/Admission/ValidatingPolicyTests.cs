@@ -170,6 +170,35 @@ public sealed class ValidatingPolicyTests
             write.Context.Audit!.Annotations.Select(a => $"{a.Key}={a.Value}"));
     }
 
+    [Theory]
+    [InlineData("mutatingwebhookconfigurations", 422)]
+    [InlineData("validatingwebhookconfigurations", 422)]
+    [InlineData("validatingadmissionpolicybindings", null)]
+    public async Task Policies_apply_to_webhook_configurations_but_not_to_themselves(string resource, int? code)
+    {
+        _objects.With(Group, "validatingadmissionpolicies", """
+            {"metadata":{"name":"p"},"spec":{"validations":[{"expression":"false"}],
+             "matchConstraints":{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*"]}]}}}
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        var write = Requests.Write(_objects, resource, """{"metadata":{"name":"a"}}""", Group, ns: "");
+        Assert.Equal(code, (await Record.ExceptionAsync(() => Plugin().ValidateAsync(write, default).AsTask()) as StatusException)?.Code);
+    }
+
+    [Theory]
+    [InlineData("object.data.k.replace('a', object.data.k) == ''", 422)]
+    [InlineData("object.data.k.matches(object.data.k)", null)]
+    public async Task Only_the_cost_limit_of_Kubernetes_can_be_ignored(string expression, int? code)
+    {
+        _objects.With(Group, "validatingadmissionpolicies", $$"""
+            {"metadata":{"name":"p"},"spec":{"failurePolicy":"Ignore","validations":[{"expression":"{{expression}}"}],
+             "matchConstraints":{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*"]}]} } }
+            """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        var write = Requests.Write(_objects, "configmaps", $$"""{"data":{"k":"{{new string('a', 10_000)}}"} }""");
+        Assert.Equal(code, (await Record.ExceptionAsync(() => Plugin().ValidateAsync(write, default).AsTask()) as StatusException)?.Code);
+    }
+
     private void Policy(string spec) => _objects.With(Group, "validatingadmissionpolicies",
         $$$"""{"metadata":{"name":"p"},"spec":{"matchConstraints":{{{Rules}}},{{{spec}}}}}""");
 

@@ -2,6 +2,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -9,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
@@ -71,6 +74,15 @@ public sealed class CustomObjectTests
     [Fact]
     public void Zero_has_one_spelling_so_that_it_is_one_key_of_a_list() =>
         Assert.Equal("[0,0]", Machinery.Api.Schema.JsonTree.Parse("[-0,-0.0]"u8)!.ToJsonString());
+
+    [Fact]
+    public void A_rule_for_a_version_that_is_no_longer_served_still_matches()
+    {
+        var things = Describe("{}");
+        var rule = new RuleWithOperations { ApiGroups = ["*"], ApiVersions = ["v0"], Operations = ["*"], Resources = ["things"] };
+        var write = new AdmissionAttributes { Context = Context(things), Operation = AdmissionOperation.Update };
+        Assert.Equal("v0", RequestMatch.Version([rule], otherVersions: true, new ResourceMap([things]), write)?.Version);
+    }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 

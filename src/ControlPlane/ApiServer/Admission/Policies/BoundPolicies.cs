@@ -39,15 +39,12 @@ internal sealed class BoundPolicies(
 {
     private const string Group = "admissionregistration.k8s.io";
 
-    /// <summary>Policies do not apply to themselves, so that a mistake can be repaired, nor to questions that change nothing.</summary>
-    private static readonly string[] Exempt = [Group, "authentication.k8s.io", "authorization.k8s.io"];
-
     private readonly ConditionalWeakTable<StoredObject, CompiledPolicy> _compiled = new();
     private readonly PolicyParams _params = new(objects, served);
 
     public async ValueTask<IReadOnlyList<BoundPolicy>> FindAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        if (Exempt.Contains(a.Resource.Group)) return [];
+        if (IsExempt(a.Resource)) return [];
         var bindings = await objects.SnapshotAsync(objects.Resource(Group, binding.Resource), cancellationToken);
         if (!bindings.Items.Range().Any()) return [];
         var policies = await objects.SnapshotAsync(objects.Resource(Group, policy.Resource), cancellationToken);
@@ -68,6 +65,12 @@ internal sealed class BoundPolicies(
 
         return found;
     }
+
+    /// <summary>Policies do not apply to policies and bindings, so that a mistake can be repaired, nor to questions that change nothing.
+    /// </summary>
+    private static bool IsExempt(ResourceDescriptor resource) => resource.Group == Group
+        ? resource.Resource is not ("mutatingwebhookconfigurations" or "validatingwebhookconfigurations")
+        : resource.Group is "authentication.k8s.io" or "authorization.k8s.io";
 
     private async ValueTask<(IEnumerable<JsonObject?> Parameters, string? Error)> ParametersAsync(
         IPolicySpec policy, IPolicyBindingSpec binding, AdmissionAttributes a, CancellationToken cancellationToken)

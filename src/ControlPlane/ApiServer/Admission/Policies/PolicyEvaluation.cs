@@ -36,13 +36,13 @@ internal static class PolicyEvaluation
         CompiledPolicy policy, PolicyScope scope, bool ignoresErrors, Action<string, string>? annotate)
     {
         var (matches, error) = await MatchAsync(policy, scope);
-        if (error is not null && !ignoresErrors) return [new PolicyViolation(error)];
+        if (error is not null && ErrorsCount()) return [new PolicyViolation(error)];
         if (!matches) return None;
         var violations = new List<PolicyViolation>();
         foreach (var (index, validation) in policy.Validations.Index())
         {
             var value = await scope.EvaluateAsync(validation.Expression);
-            if (value.IsError && !ignoresErrors) violations.Add(new PolicyViolation(value.Error!) { Index = index });
+            if (value.IsError && ErrorsCount()) violations.Add(new PolicyViolation(value.Error!) { Index = index });
             if (value.IsError || value.IsTrue) continue;
             violations.Add(
                 new PolicyViolation(await MessageAsync(validation, scope), validation.Rule.Reason ?? "Invalid") { Index = index });
@@ -57,6 +57,8 @@ internal static class PolicyEvaluation
         }
 
         return violations;
+
+        bool ErrorsCount() => !ignoresErrors || scope.HasRunOutEarly;
     }
 
     /// <summary>Whether all match conditions are true. One that is false decides, even if another one fails.</summary>

@@ -19,6 +19,8 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
     private readonly PolicyBudget _budget = new();
 
+    public bool HasRunOutEarly => _budget.HasRunOutEarly;
+
     /// <summary>Applies all mutations of the policy, one after the other. Each sees what the one before has changed.</summary>
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
     public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
@@ -52,7 +54,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     {
         if (value.IsError) throw new FormatException(value.Error);
         // The whole object is copied and decoded for each mutation and parameter, and users may be able to create any number of parameters.
-        _budget.Left -= seen.Object!.Json.Length / 2;
+        _budget.Surcharge(seen.Object!.Json.Length / 2);
         JsonObject? changed;
         if (value.Kind == CelKind.List)
         {

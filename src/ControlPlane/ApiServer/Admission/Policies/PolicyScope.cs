@@ -11,7 +11,24 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// webhook.</summary>
 internal sealed class PolicyBudget
 {
+    private long _surcharge;
+    private bool _hasCutShort;
+
     public long Left { get; set; } = CelLimits.CostOfObject;
+
+    /// <summary>A limit that Kubernetes does not have was reached. A user can cause that with a large object, so the failure policy must
+    /// not ignore it.</summary>
+    public bool HasRunOutEarly => _hasCutShort || (Left <= 0 && Left + _surcharge > 0);
+
+    public void Charge(in CelOutcome outcome)
+    {
+        Left -= outcome.Cost;
+        Surcharge(outcome.Spent - outcome.Cost);
+        _hasCutShort |= outcome is { Value.IsError: true, Cost: <= CelLimits.CostOfCall, Spent: > CelLimits.CostOfCall };
+    }
+
+    /// <param name="cost">Of work that Kubernetes does not count.</param>
+    public void Surcharge(long cost) => (Left, _surcharge) = (Left - cost, _surcharge + cost);
 }
 
 /// <summary>Evaluates the expressions of one policy for one request and one set of parameters, and keeps account of what they
@@ -54,6 +71,8 @@ internal sealed class PolicyScope
         };
     }
 
+    public bool HasRunOutEarly => _budget.HasRunOutEarly;
+
     /// <summary>The value, or an error.</summary>
     public async ValueTask<CelValue> EvaluateAsync(PolicyExpression expression)
     {
@@ -77,7 +96,7 @@ internal sealed class PolicyScope
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
         var outcome = expression.Program.Evaluate(inputs, Math.Min(_budget.Left, CelLimits.CostOfCall));
-        _budget.Left -= outcome.Spent;
+        _budget.Charge(outcome);
         return outcome.Value.IsError
             ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {outcome.Value.Error}")
             : outcome.Value;
