@@ -30,6 +30,9 @@ public static class AdmissionServices
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (RbacEscalation.PluginName,
             s => new RbacEscalation(s.GetRequiredService<RbacAuthorizer>(), s.GetRequiredService<Authorization.IAuthorizer>())),
+        (PolicyParamAccess.PluginName, s => new PolicyParamAccess(
+            s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
+            () => s.GetRequiredService<Resources.ServedResources>().Current)),
         (CertificateApproval.PluginName, s => new CertificateApproval(s.GetRequiredService<Authorization.IAuthorizer>())),
         (CertificateSigning.PluginName, s => new CertificateSigning(s.GetRequiredService<Authorization.IAuthorizer>())),
         (CertificateSubjectRestriction.PluginName, _ => new CertificateSubjectRestriction()),

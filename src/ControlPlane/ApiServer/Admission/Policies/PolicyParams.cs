@@ -16,7 +16,7 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
         ParamKind? kind, ParamRef? reference, string requestNamespace, CancellationToken cancellationToken)
     {
         if (kind is null || reference is null) return [null];
-        var resource = served().All.FirstOrDefault(r => r.Kind == kind.Kind && r.GroupVersion == kind.ApiVersion && r.Virtual is null)
+        var resource = ResourceOf(kind, served())
             ?? throw new PolicyConfigurationException($"paramKind kind `{kind.ApiVersion}, Kind={kind.Kind}` not known");
         var space = NamespaceOf(resource, reference, requestNamespace);
         var found = new List<JsonObject?>();
@@ -39,6 +39,9 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             ? found
             : throw new PolicyConfigurationException("no params found for policy binding with `Deny` parameterNotFoundAction");
     }
+
+    public static ResourceDescriptor? ResourceOf(ParamKind kind, ResourceMap resources) =>
+        resources.All.FirstOrDefault(r => r.Kind == kind.Kind && r.GroupVersion == kind.ApiVersion && r.Virtual is null);
 
     private static string NamespaceOf(ResourceDescriptor resource, ParamRef reference, string requestNamespace)
     {
