@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -13,11 +14,12 @@ public static class JsonTree
     /// <param name="repeated">Gets the names that an object has more than once; the last value counts. Null refuses them.</param>
     /// <exception cref="JsonException">The text is not JSON, nests deeper than <paramref name="maxDepth"/>, has too many values or a
     /// repeated name.</exception>
-    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = ApiLimits.ObjectDepth)
+    public static JsonNode? Parse(ReadOnlySpan<byte> utf8, ICollection<string>? repeated = null, int maxDepth = ApiLimits.ObjectDepth,
+        int maxValues = ApiLimits.ObjectValues)
     {
         var reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = maxDepth });
         if (!reader.Read()) throw new JsonException("unexpected end of JSON input");
-        var left = ApiLimits.ObjectValues;
+        var left = maxValues;
         var root = Read(ref reader, repeated, ref left);
         return reader.Read() ? throw new JsonException("trailing data") : root;
     }
@@ -52,7 +54,7 @@ public static class JsonTree
             JsonValueKind.Array => ToArray(value, repeated, ref left),
             JsonValueKind.String => JsonValue.Create(value.GetString()),
             JsonValueKind.Null => null,
-            JsonValueKind.Number when !value.TryGetInt64(out _) => Number(value),
+            JsonValueKind.Number when !value.TryGetInt64(out _) || JsonMarshal.GetRawUtf8Value(value).SequenceEqual("-0"u8) => Number(value),
             _ => JsonValue.Create(value),
         };
     }

@@ -1,0 +1,115 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.AdmissionRegistration;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
+
+namespace MiniKube.ApiServer.Tests.CustomResources;
+
+/// <summary>What users cannot do with the objects of an ordinary definition.</summary>
+public sealed class CustomObjectTests
+{
+    private readonly InMemoryObjects _objects = new();
+
+    [Fact]
+    public void Defaults_cannot_add_more_values_than_a_patch_can_read()
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
+        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", ApiLimits.ObjectValues / 2))}]");
+        Assert.Equal(413, Assert.Throws<StatusException>(() => DocumentRules.Default(things, obj)).Code);
+    }
+
+    [Theory]
+    [InlineData(ApiLimits.ObjectDepth - 3, true)]
+    [InlineData(ApiLimits.ObjectDepth - 2, false)]
+    public void Managed_fields_that_a_patch_cannot_read_are_dropped(int depth, bool areKept)
+    {
+        var obj = Thing("\"spec\":{}");
+        DocumentRules.SetManagedFields(obj, new JsonArray(JsonNode.Parse(Nested(depth))));
+        Assert.Equal(areKept, obj.Metadata.Has("managedFields"));
+    }
+
+    [Theory]
+    [InlineData(ApiLimits.ObjectDepth - 1, 1)]
+    [InlineData(1, ApiLimits.ObjectValues - 10)]
+    public void An_object_at_the_limits_may_grow_in_a_conversion(int depth, int values)
+    {
+        var original = Thing($"\"a\":{Nested(depth)},\"b\":[{string.Join(',', Enumerable.Repeat(0, values))}]").Document;
+        var grown = $"{original.ToJsonString()[..^1]},\"c\":{Nested(depth + 20)}}}";
+        var response = """{"response":{"result":{"status":"Success"},"convertedObjects":[""" + grown + "]}}";
+        var converted = Assert.Single(ConversionReviews.Read(Encoding.UTF8.GetBytes(response), "v1beta1", ""));
+        Assert.True(ConversionReviews.Accept(converted, original, "example.com/v1").ContainsKey("c"));
+    }
+
+    [Fact]
+    public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
+    {
+        var c = Context(Describe("""{"status":{"type":"integer","x-kubernetes-validations":[{"rule":"self > oldSelf"}]}}"""));
+        DocumentRules.ValidateUpdate(c, Thing("\"status\":5"), Thing("\"status\":5"));
+        var error = Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, Thing("\"status\":1"), Thing("\"status\":5")));
+        Assert.Contains("failed rule: self > oldSelf", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void An_old_invalid_value_does_not_excuse_a_new_one_whose_path_is_written_alike()
+    {
+        var c = Context(Describe("""
+            {"m":{"type":"object","additionalProperties":{"type":"object","additionalProperties":{"type":"integer","maximum":3}}}}
+            """));
+        var (obj, old) = (Thing(""" "m":{"a":{"b][c":9},"a][b":{"c":99}} """), Thing(""" "m":{"a":{"b][c":9}} """));
+        Assert.Contains("99", Assert.Throws<StatusException>(() => DocumentRules.ValidateUpdate(c, obj, old)).Message,
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Zero_has_one_spelling_so_that_it_is_one_key_of_a_list() =>
+        Assert.Equal("[0,0]", Machinery.Api.Schema.JsonTree.Parse("[-0,-0.0]"u8)!.ToJsonString());
+
+    [Fact]
+    public void A_rule_for_a_version_that_is_no_longer_served_still_matches()
+    {
+        var things = Describe("{}");
+        var rule = new RuleWithOperations { ApiGroups = ["*"], ApiVersions = ["v0"], Operations = ["*"], Resources = ["things"] };
+        var write = new AdmissionAttributes { Context = Context(things), Operation = AdmissionOperation.Update };
+        Assert.Equal("v0", RequestMatch.Version([rule], otherVersions: true, new ResourceMap([things]), write)?.Version);
+    }
+
+    private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
+
+    private static ApiObject Thing(string members) =>
+        new(Requests.Json($$"""{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"a"},{{members}} }"""));
+
+    private RequestContext Context(ResourceDescriptor resource) => new()
+    {
+        User = Requests.User("alice"),
+        Verb = "update",
+        Resource = resource,
+        Namespace = "",
+        Time = TimeProvider.System,
+        Objects = _objects,
+        Writer = _objects,
+        Services = new ServiceCollection().BuildServiceProvider(),
+    };
+
+    /// <summary>The version v1. The version v0 is no longer served.</summary>
+    private ResourceDescriptor Describe(string properties)
+    {
+        var definition = ApiJson.Deserialize<CustomResourceDefinition>(Encoding.UTF8.GetBytes("""
+            {"metadata":{"name":"things.example.com"},"status":{"acceptedNames":{"plural":"things","kind":"Thing"}},
+             "spec":{"group":"example.com","scope":"Cluster","names":{"plural":"things","kind":"Thing"},
+              "versions":[{"name":"v0","served":false,"storage":false},{"name":"v1","served":true,"storage":true}]}}
+            """));
+        var schema = ApiJson.Deserialize<JSONSchemaProps>(Encoding.UTF8.GetBytes($$"""{"type":"object","properties":{{properties}} }"""));
+        return Assert.Single(CustomResourceDescriptors.Of(definition, _ => schema, FakeWebhook.Clients(_objects)));
+    }
+}
