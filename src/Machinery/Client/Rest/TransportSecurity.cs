@@ -32,16 +32,27 @@ internal sealed class TransportSecurity
         return options;
     }
 
-    /// <summary>As in Go, the name must be among the certificate's alternative names: the common name does not count.</summary>
     private static RemoteCertificateValidationCallback Verification(ClientConfig config)
     {
         var name = string.IsNullOrEmpty(config.TlsServerName) ? config.Server.IdnHost : config.TlsServerName;
         var authorities = config.CertificateAuthority is { } source ? Authorities(source) : null;
-        return (_, peer, chain, errors) => peer is X509Certificate2 certificate
-            && Uri.CheckHostName(name) != UriHostNameType.Unknown && certificate.MatchesHostname(name, allowCommonName: false)
+        return (_, peer, chain, errors) => peer is X509Certificate2 certificate && HasName(certificate, name)
             && (authorities is null
                 ? !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
                 : IsIssuedBy(certificate, authorities, chain));
+    }
+
+    /// <summary>As in Go, the name must be among the certificate's alternative names: the common name does not count.</summary>
+    private static bool HasName(X509Certificate2 certificate, string name)
+    {
+        try
+        {
+            return certificate.MatchesHostname(name, allowCommonName: false);
+        }
+        catch (Exception e) when (e is ArgumentException or CryptographicException)
+        {
+            return false;
+        }
     }
 
     private static X509Certificate2Collection Authorities(PemSource source)

@@ -12,8 +12,9 @@ public static class ClientTls
     /// <param name="trust">The server's authorities, instead of those of the machine. Null trusts those of the machine.</param>
     /// <param name="certificate">Asked at every handshake; null presents none.</param>
     public static SslClientAuthenticationOptions Options(Func<X509Certificate2Collection>? trust, Func<X509Certificate2>? certificate) =>
-        Create(trust is null ? null
-            : (tls, peer, chain, errors) => !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
+        Create((tls, peer, chain, errors) => trust is null
+            ? errors == SslPolicyErrors.None && peer is X509Certificate2 server && HasName(server, ((SslStream)tls).TargetHostName)
+            : !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)
                 && IsTrusted(((SslStream)tls).TargetHostName, peer, chain, trust()), certificate);
 
     /// <summary>Accepts any server.</summary>
@@ -55,7 +56,7 @@ public static class ClientTls
         }
     }
 
-    private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback? verify,
+    private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback verify,
         Func<X509Certificate2>? certificate) => new()
         {
             RemoteCertificateValidationCallback = verify,
