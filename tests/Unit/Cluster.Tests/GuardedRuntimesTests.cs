@@ -24,7 +24,7 @@ public sealed class GuardedRuntimesTests : IDisposable
     [InlineData("ln -s /bin/true mk", "", "create 0", "--console-socket s")]
     [InlineData("ln -s /bin/false mk", "", "1 could not arrange the mounts in /dev; with a terminal, they must not be nested", "--console-socket s")]
     [InlineData("""echo '{"type":"bind","source":"/not-mounted"}' >config.json""", "",
-        "create delete 1 volumes must not be mounted at /, in /proc or /sys, or through links that lead elsewhere afterwards")]
+        "create delete 1 volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount")]
     [InlineData("ln -s /bin/true mk", "", "create 0", "", "runc")]
     [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image", "", "runc")]
     [InlineData("ln -s /bin/false mk", "",

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.CompilerServices;
+using Microsoft.AspNetCore.Http;
 using MiniKube.Node.Kubelet.Server;
 using MiniKube.Node.Kubelet.Server.Spdy;
 
@@ -26,6 +27,24 @@ public sealed class HostileSessionTests
         Assert.Equal("too many sessions on this node, limit is 4", Refusal("a"));
 
         string Refusal(string ns) => Assert.Throws<RequestException>(() => shares.Enter(ns)).Message;
+    }
+
+    [Fact]
+    public async Task A_request_counts_while_it_is_served()
+    {
+        var ends = new TaskCompletionSource();
+        var serve = new NamespaceShares(4, "sessions").Limit(_ => ends.Task);
+        var first = StatusAsync();
+        Assert.Equal(429, await StatusAsync().WaitAsync(TimeSpan.FromMinutes(5)));
+        ends.SetResult();
+        Assert.Equal((200, 200), (await first, await StatusAsync()));
+
+        async Task<int> StatusAsync()
+        {
+            var http = new DefaultHttpContext { Request = { RouteValues = { ["ns"] = "a" } } };
+            await serve(http);
+            return http.Response.StatusCode;
+        }
     }
 
     [Fact]

@@ -44,8 +44,9 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
                 reinvocation.OnCalled(step, ((MutatingAdmissionPolicySpec)policy.Spec).ReinvocationPolicy == "IfNeeded", hasChanged);
             }
 
-            if (errors.Count > 0 && (!policy.IgnoresErrors || mutation.HasRunOutEarly))
-                refusal ??= $"policy '{policy.Name}' with binding '{policy.BindingName}' denied request: {errors[0]}";
+            if (errors.Count == 0 || (policy.IgnoresErrors && !mutation.ExceededOwnLimit)) continue;
+            var reason = policy.IgnoresErrors ? errors[^1] : errors[0];
+            refusal ??= $"policy '{policy.Name}' with binding '{policy.BindingName}' denied request: {reason}";
         }
 
         reinvocation.Leave(a.Object);

@@ -45,7 +45,7 @@ public static class GuardedRuntimes
         [ -c "/proc/$pid/fd/1" ] || [ "/proc/$pid/fd/1" -ef /proc/$$/fd/1 ] ||
           discard "/dev/null and /dev/pts must not be replaced by a volume"
         LC_ALL=C awk -f "${0%/*}/{{MountCheck}}" "$bundle/config.json" /proc/self/mountinfo "/proc/$pid/mountinfo" ||
-          discard "volumes must not be mounted at /, in /proc or /sys, or through links that lead elsewhere afterwards"
+          discard "volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount"
 
         """;
 

@@ -51,7 +51,7 @@ function read_config(json,    parts, count, i, source) {
   count = split(json, parts, /"type":"bind","source":"/)
   for (i = 2; i <= count; i++) {
     source = substr(parts[i], 1, index(parts[i], "\"") - 1)
-    # Only a hostPath can have such a path. The runtime may mount or remove the same by itself.
+    # Only a hostPath can have such a path. The runtime may mount or mask these paths itself.
     if (source ~ /^\/((proc|sys|var\/lib\/lxcfs)(\/|$)|dev(\/[^\/]*)?$)|['\\]/) continue
     sources[i] = source
     is_read_only[i] = parts[i] ~ /^[^"]*","options":\[[^]]*"r?ro"/

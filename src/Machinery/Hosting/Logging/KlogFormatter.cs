@@ -5,7 +5,7 @@ using Serilog.Formatting;
 namespace MiniKube.Machinery.Hosting.Logging;
 
 /// <summary>Lines as klog writes them. Line breaks inside a message are escaped, and so are control characters, with which a user
-/// could command the terminal of the reader. An exception follows on lines of its own.</summary>
+/// could inject terminal escape sequences. An exception follows on lines of its own.</summary>
 internal sealed class KlogFormatter(int processId) : ITextFormatter
 {
     public void Format(LogEvent logEvent, TextWriter output)

@@ -6,7 +6,7 @@ using MiniKube.Node.Kubelet.Volumes.Types.Image;
 namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>To create a container, containerd reads /etc/passwd and /etc/group of its image into memory, whatever they are. With a device
-/// or a huge file, a pod could use up the memory of the node. So each image is checked once before. Thread-safe.</summary>
+/// or a huge file, a pod could use up the memory of the node. So each image is checked before its first use. Thread-safe.</summary>
 public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
 {
     public const int MaxBytes = 4 * 1024 * 1024;

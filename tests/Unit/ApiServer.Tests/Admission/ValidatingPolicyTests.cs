@@ -182,7 +182,7 @@ public sealed class ValidatingPolicyTests
             """);
         Bind("""{"policyName":"p","validationActions":["Deny"]}""");
         var write = Requests.Write(_objects, resource, """{"metadata":{"name":"a"}}""", Group, ns: "");
-        Assert.Equal(code, (await Record.ExceptionAsync(() => Plugin().ValidateAsync(write, default).AsTask()) as StatusException)?.Code);
+        Assert.Equal(code, await RefusalAsync(write));
     }
 
     [Theory]
@@ -196,8 +196,13 @@ public sealed class ValidatingPolicyTests
             """);
         Bind("""{"policyName":"p","validationActions":["Deny"]}""");
         var write = Requests.Write(_objects, "configmaps", $$"""{"data":{"k":"{{new string('a', 10_000)}}"} }""");
-        Assert.Equal(code, (await Record.ExceptionAsync(() => Plugin().ValidateAsync(write, default).AsTask()) as StatusException)?.Code);
+        Assert.Equal(code, await RefusalAsync(write));
     }
+
+    private async Task<int?> RefusalAsync(AdmissionAttributes write) =>
+        await Record.ExceptionAsync(() => Plugin().ValidateAsync(write, default).AsTask()) is { } error
+            ? Assert.IsType<StatusException>(error).Code
+            : null;
 
     private void Policy(string spec) => _objects.With(Group, "validatingadmissionpolicies",
         $$$"""{"metadata":{"name":"p"},"spec":{"matchConstraints":{{{Rules}}},{{{spec}}}}}""");

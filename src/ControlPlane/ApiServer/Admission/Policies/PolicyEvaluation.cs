@@ -58,7 +58,7 @@ internal static class PolicyEvaluation
 
         return violations;
 
-        bool ErrorsCount() => !ignoresErrors || scope.HasRunOutEarly;
+        bool ErrorsCount() => !ignoresErrors || scope.ExceededOwnLimit;
     }
 
     /// <summary>Whether all match conditions are true. One that is false decides, even if another one fails.</summary>

@@ -19,7 +19,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
     private readonly PolicyBudget _budget = new();
 
-    public bool HasRunOutEarly => _budget.HasRunOutEarly;
+    public bool ExceededOwnLimit => _budget.ExceededOwnLimit;
 
     /// <summary>Applies all mutations of the policy, one after the other. Each sees what the one before has changed.</summary>
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>

@@ -12,19 +12,19 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 internal sealed class PolicyBudget
 {
     private long _surcharge;
-    private bool _hasCutShort;
+    private bool _exceededWorkLimit;
 
     public long Left { get; set; } = CelLimits.CostOfObject;
 
     /// <summary>A limit that Kubernetes does not have was reached. A user can cause that with a large object, so the failure policy must
     /// not ignore it.</summary>
-    public bool HasRunOutEarly => _hasCutShort || (Left <= 0 && Left + _surcharge > 0);
+    public bool ExceededOwnLimit => _exceededWorkLimit || (Left <= 0 && Left + _surcharge > 0);
 
     public void Charge(in CelOutcome outcome)
     {
         Left -= outcome.Cost;
         Surcharge(outcome.Spent - outcome.Cost);
-        _hasCutShort |= outcome is { Value.IsError: true, Cost: <= CelLimits.CostOfCall, Spent: > CelLimits.CostOfCall };
+        _exceededWorkLimit |= outcome is { Value.IsError: true, Cost: <= CelLimits.CostOfCall, Spent: > CelLimits.CostOfCall };
     }
 
     /// <param name="cost">Of work that Kubernetes does not count.</param>
@@ -71,7 +71,7 @@ internal sealed class PolicyScope
         };
     }
 
-    public bool HasRunOutEarly => _budget.HasRunOutEarly;
+    public bool ExceededOwnLimit => _budget.ExceededOwnLimit;
 
     /// <summary>The value, or an error.</summary>
     public async ValueTask<CelValue> EvaluateAsync(PolicyExpression expression)

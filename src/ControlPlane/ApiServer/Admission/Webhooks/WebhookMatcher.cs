@@ -33,6 +33,6 @@ internal sealed class WebhookMatcher(
         var scope = new PolicyScope(conditions, call.Request, _decisions, AdmissionRequest.Of(call.Request, call.Resource),
             space.Object?.Document, null, new PolicyBudget { Left = CelLimits.CostOfMatchConditions });
         var (matches, error) = await PolicyEvaluation.MatchAsync(conditions, scope);
-        return error is null || (call.Webhook.IgnoresFailures && !scope.HasRunOutEarly) ? matches : throw a.Forbidden(error);
+        return error is null || (call.Webhook.IgnoresFailures && !scope.ExceededOwnLimit) ? matches : throw a.Forbidden(error);
     }
 }

@@ -91,7 +91,8 @@ public static class DocumentRules
     }
 
     /// <summary>A stored object may break a rule that is newer than it. Its metadata and status can still be changed, so that it can lose
-    /// its finalizers. The status of a custom resource is an exception: a rule fails with the same error for any value.</summary>
+    /// its finalizers. The status of a custom resource is an exception: a CEL rule gives the same message for every invalid value, so an
+    /// old error would hide a new one.</summary>
     /// <exception cref="StatusException">422 with all errors.</exception>
     public static void ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {

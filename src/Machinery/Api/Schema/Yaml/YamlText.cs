@@ -52,7 +52,7 @@ public static partial class YamlText
 
     private static void WriteString(Emitter emitter, string text)
     {
-        // The emitter would copy control characters into a literal block, where they are invalid and command the reader's terminal.
+        // The emitter would copy control characters into a literal block, where they are invalid and can inject escape sequences.
         ScalarStyle style = text.Any(c => char.IsControl(c) && c is not ('\n' or '\t')) ? ScalarStyle.DoubleQuoted
             : text.Contains('\n', StringComparison.Ordinal) ? ScalarStyle.Literal
             : YamlScalars.LooksTyped(text) || !ReadsAsText().IsMatch(text) ? ScalarStyle.DoubleQuoted : ScalarStyle.Any;

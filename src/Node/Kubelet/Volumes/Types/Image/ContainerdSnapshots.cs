@@ -11,7 +11,7 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
 {
     private const string Snapshotter = "overlayfs";
 
-    /// <summary>The kernel silently cuts off the options for more. Docker builds at most 127.</summary>
+    /// <summary>The kernel silently truncates the mount options of more layers. Docker builds at most 127.</summary>
     private const int MaxLayers = 190;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
