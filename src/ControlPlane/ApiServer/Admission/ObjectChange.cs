@@ -20,12 +20,17 @@ internal static class ObjectChange
     public static bool Set(AdmissionAttributes a, ApiObject changed, SchemaNode schema, ResourceDescriptor? version = null)
     {
         KeepIdentity(changed.Metadata, a.Object!.Metadata);
+        if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
         if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.Set(changed.Json);
         return true;
     }
+
+    /// <summary>If a webhook could set the status of a new object, it could, for example, approve a certificate signing request.</summary>
+    private static bool HasStatusOfServer(AdmissionAttributes a) =>
+        a is { Operation: AdmissionOperation.Create, HasWholeObject: true } && a.Resource.Strategy.CreateStatus(a.Context) is not null;
 
     private static void KeepIdentity(ObjectMetadata now, ObjectMetadata was)
     {

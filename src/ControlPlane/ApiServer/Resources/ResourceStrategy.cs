@@ -7,8 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.Resources;
 
 /// <summary>What a kind does that a schema cannot express. Stateless and shared by all requests. The defaults fit a kind without special
 /// behaviour; a kind overrides what differs. Objects belong to the request, except <c>old</c>, which must never be changed.</summary>
-/// <remarks>Order on create: <see cref="CreateStatus"/>, the defaults of the schema and <see cref="Default"/>, mutating admission, all
-/// three again, <see cref="BeginCreateAsync"/>, <see cref="PrepareForCreate"/>, validation of metadata and schema,
+/// <remarks>Order on create: <see cref="CreateStatus"/>, the defaults of the schema and <see cref="Default"/>, mutating admission, both
+/// defaults again, <see cref="BeginCreateAsync"/>, <see cref="PrepareForCreate"/>, validation of metadata and schema,
 /// <see cref="Validate"/>, validating admission, write. On update likewise, with the old object.</remarks>
 public class ResourceStrategy
 {

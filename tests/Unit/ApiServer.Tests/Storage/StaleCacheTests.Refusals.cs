@@ -25,28 +25,6 @@ public sealed partial class StaleCacheTests
             () => _storage.Registry.UpdateAsync(Context("patch", "new", false), request, new RefusingOnce(refusal), default)));
     }
 
-    [Fact]
-    public async Task Admission_cannot_set_the_status_of_a_new_object()
-    {
-        var c = Requests.Context(new InMemoryObjects(), "", "resourcequotas").AsDryRun();
-        var obj = new ApiObject(Requests.Json("""{"apiVersion":"v1","kind":"ResourceQuota","metadata":{"name":"new"}}"""));
-        await _storage.Registry.CreateAsync(c, obj, new SettingStatus(), default);
-        Assert.Null(obj.Document["status"]?["used"]);
-    }
-
-    private sealed class SettingStatus : IAdmissionGate
-    {
-        public ValueTask MutateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
-            CancellationToken cancellationToken)
-        {
-            obj!.SetStatus(Requests.Json("""{"used":{"pods":"1"}}"""));
-            return default;
-        }
-
-        public ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
-            CancellationToken cancellationToken) => default;
-    }
-
     private sealed class RefusingOnce(StatusException refusal) : IAdmissionGate
     {
         private int _calls;

@@ -157,8 +157,6 @@ public sealed partial class ObjectRegistry
     {
         int changes = obj.Changes;
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
-        if (obj.Changes != changes && operation == AdmissionOperation.Create)
-            DocumentRules.Initialize(c, obj); // otherwise a webhook could, for example, approve a certificate signing request
         if (obj.Changes != changes)
             DocumentRules.Default(c.Resource, obj);
         HoldForConversion(c, obj);
