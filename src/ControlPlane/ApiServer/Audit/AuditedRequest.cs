@@ -11,7 +11,7 @@ using MiniKube.Machinery.Api.Schema.Yaml;
 
 namespace MiniKube.ControlPlane.ApiServer.Audit;
 
-/// <summary>What is recorded about one request, collected while it is handled. Only requests that the policy selects have one. Only
+/// <summary>Collects the audit data of a request that the audit policy selects. Only
 /// <see cref="Annotate"/> is thread-safe: the objects of a collection are deleted in parallel.</summary>
 /// <param name="attributes">With the user who has authenticated; with one without a name if that has failed.</param>
 public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDecision decision)

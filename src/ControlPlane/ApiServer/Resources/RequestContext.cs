@@ -68,8 +68,8 @@ public sealed class RequestContext
     /// <summary>Null unless the request is audited.</summary>
     public AuditedRequest? Audit { get; init; }
 
-    /// <summary>Counts an object of this many bytes like a body of the user, or throws 429. To be called before a write waits for a
-    /// webhook, because another one may have made a small object large. Null if there is no limit.</summary>
+    /// <summary>Counts the size of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
+    /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
     public Action<long>? Hold { get; set; }
 
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>

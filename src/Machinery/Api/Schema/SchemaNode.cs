@@ -75,7 +75,7 @@ public sealed class SchemaNode
     /// <summary>What values must fulfil beyond their type; null where any value of the type may stand.</summary>
     public ValueRules? Rules { get; internal set; }
 
-    /// <summary>What a structural schema demands of members that are not among <see cref="Fields"/>, or that are records there. It is used
+    /// <summary>The constraints of a structural schema on members that <see cref="Fields"/> omits or describes as records. Used
     /// only for validation.</summary>
     public SchemaNode? Restrictions { get; internal init; }
 

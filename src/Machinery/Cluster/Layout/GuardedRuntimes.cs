@@ -53,7 +53,7 @@ public static class GuardedRuntimes
         ? """arrange "with runc, volumes must not be mounted inside other volumes, at / or /dev, or in /proc, /sys or /dev/pts" """
         : """[ -z "$terminal" ] || arrange "could not arrange the mounts in /dev; with a terminal, they must not be nested" """;
 
-    /// <summary>Its name is that of the runtime handler.</summary>
+    /// <summary>The path of a script. The file name is also the name of the runtime handler.</summary>
     public static string FileOf(int n, ClusterPaths paths, string runtime) => Path.Combine(paths.Node(n), "bin", runtime);
 
     public static void Write(int n, ClusterPaths paths)
@@ -72,7 +72,7 @@ public static class GuardedRuntimes
         File.WriteAllText(file, runtime == Runc ? OciMounts.Resolve(config, image) : OciMounts.MountDevLast(config));
     }
 
-    /// <summary>Atomically, because a running node may be using the file.</summary>
+    /// <summary>Replaces the file atomically, because a running node may be using it.</summary>
     private static void Replace(string file, string text)
     {
         Directory.CreateDirectory(Path.GetDirectoryName(file)!);

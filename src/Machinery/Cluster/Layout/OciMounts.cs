@@ -9,7 +9,7 @@ public static class OciMounts
 {
     private const int MaxLinks = 40;
 
-    /// <summary>In characters. Far below the kernel's limit, above which a link could not be read.</summary>
+    /// <summary>The maximum length, in characters. A link whose path exceeded the kernel's limit could not be read.</summary>
     private const int LongestPath = 512;
 
     private static readonly string[] KernelFolders = ["/proc", "/sys", "/dev/pts"];

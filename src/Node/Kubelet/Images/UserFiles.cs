@@ -5,14 +5,14 @@ using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
 namespace MiniKube.Node.Kubelet.Images;
 
-/// <summary>To create a container, containerd reads /etc/passwd and /etc/group of its image into memory, whatever they are. With a device
-/// or a huge file, a pod could use up the memory of the node. So each image is checked before its first use. Thread-safe.</summary>
+/// <summary>To create a container, containerd reads /etc/passwd and /etc/group of its image into memory without checking them. With
+/// a device or a huge file, a pod could use up the memory of the node. Each image is checked before its first use. Thread-safe.</summary>
 public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
 {
     public const int MaxBytes = 4 * 1024 * 1024;
     private const int MaxLinks = 16;
 
-    /// <summary>In characters. Far below the kernel's limit, above which a file would seem to be missing.</summary>
+    /// <summary>The maximum length, in characters. A path that exceeded the kernel's limit would appear not to exist.</summary>
     private const int LongestPath = 512;
 
     private readonly ConcurrentDictionary<string, bool> _accepted = new(StringComparer.Ordinal);
@@ -60,7 +60,7 @@ public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
         }
     }
 
-    /// <summary>containerd resolves links in a way of its own. Only those are followed for which all ways have the same result.</summary>
+    /// <summary>Follows only those symbolic links that containerd and the kernel resolve to the same file.</summary>
     private static string Follow(string root, string start, int links)
     {
         for (var path = start; ;)

@@ -3,8 +3,8 @@ using System.Text;
 
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>Removes a cgroup with those below it. Root in a container can create these in a user namespace: with any names, deeper than a
-/// path can be, and frozen, so that their processes do not end when they are killed.</summary>
+/// <summary>Removes a cgroup and its descendants. A container can create descendants in a user namespace. They can have any name, exceed
+/// the maximum path length, or be frozen, in which case their processes do not exit when they are killed.</summary>
 public static class CgroupRemoval
 {
     /// <summary>Kills the processes, too. The runtime leaves one behind if the start of a container hangs.</summary>

@@ -4,14 +4,14 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Limits what users keep open in the kubelet, which cannot go on when it runs out of files. The pods of one namespace get a
 /// quarter, so that a tenant cannot lock out the others. Thread-safe.</summary>
-/// <param name="what">In the plural, for the refusal.</param>
+/// <param name="what">The plural name of what is limited, for error messages.</param>
 public sealed class NamespaceShares(int most, string what)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _open = new(StringComparer.Ordinal);
     private int _total;
 
-    /// <summary>Counts one until the result is disposed.</summary>
+    /// <summary>Takes one slot of the namespace's share. Dispose the result to release it.</summary>
     /// <exception cref="RequestException">429.</exception>
     public IDisposable Enter(string ns)
     {
@@ -26,7 +26,7 @@ public sealed class NamespaceShares(int most, string what)
         return new Share(this, ns);
     }
 
-    /// <summary>Counts each request of a path with <c>{ns}</c> while it is served.</summary>
+    /// <summary>Applies the limit to a handler. Its route must have the parameter <c>{ns}</c>.</summary>
     public RequestDelegate Limit(RequestDelegate serve) => async http =>
     {
         try

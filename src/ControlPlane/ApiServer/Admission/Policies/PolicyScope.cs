@@ -27,7 +27,7 @@ internal sealed class PolicyBudget
         _exceededWorkLimit |= outcome is { Value.IsError: true, Cost: <= CelLimits.CostOfCall, Spent: > CelLimits.CostOfCall };
     }
 
-    /// <param name="cost">Of work that Kubernetes does not count.</param>
+    /// <param name="cost">The cost of work that Kubernetes does not count.</param>
     public void Surcharge(long cost) => (Left, _surcharge) = (Left - cost, _surcharge + cost);
 }
 

@@ -4,7 +4,7 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
-/// <summary>Drops the body of a response whose status allows none. Kestrel would fail the request and log an error.</summary>
+/// <summary>Drops the body of a 204 or 205 response. Otherwise Kestrel would fail the request and log an error.</summary>
 internal abstract class BackendTransformer : HttpTransformer
 {
     /// <returns>Whether the body is to be copied.</returns>

@@ -8,8 +8,8 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
-/// <summary>The pod of a request and the address of its kubelet. It has only names, because a session keeps it for hours, and
-/// each session could keep another version of a large pod.</summary>
+/// <summary>The pod of a request and the address of its kubelet. It contains only names, because sessions last for hours and
+/// could each retain a different version of a large pod.</summary>
 public sealed record PodTarget(string Namespace, string Name, string Node, string Kubelet)
 {
     /// <exception cref="StatusException">404: there is no such node; 400: the pod has not been scheduled.</exception>
