@@ -39,22 +39,22 @@ public abstract class UpkeepSuite(IStoreUnderTest store) : StoreSuite(store)
     public async Task A_learner_is_added_watched_over_and_removed()
     {
         var url = $"http://127.0.0.1:{Ports.Take()}";
-        var added = await _members.MemberAddAsync(new MemberAddRequest { PeerURLs = { url }, IsLearner = true });
+        var added = await ChangeAsync(m => m.MemberAddAsync(new() { PeerURLs = { url }, IsLearner = true }));
+        var id = added.Member.ID;
         Assert.Equal((true, "", url), (added.Member.IsLearner, added.Member.Name, added.Member.PeerURLs.Single()));
         Assert.Equal(2, added.Members.Count);
-        await ExpectAsync(_members.MemberAddAsync(new MemberAddRequest { PeerURLs = { "http://127.0.0.1:9" }, IsLearner = true }),
+        await ExpectAsync(m => m.MemberAddAsync(new() { PeerURLs = { "http://127.0.0.1:9" }, IsLearner = true }),
             StatusCode.FailedPrecondition, "etcdserver: too many learner members in cluster");
-        await ExpectAsync(_members.MemberAddAsync(new MemberAddRequest { PeerURLs = { url, "http://127.0.0.1:9" } }),
+        await ExpectAsync(m => m.MemberAddAsync(new() { PeerURLs = { url, "http://127.0.0.1:9" } }),
             StatusCode.FailedPrecondition, "etcdserver: Peer URLs already exists");
-        await ExpectAsync(_members.MemberPromoteAsync(new MemberPromoteRequest { ID = added.Member.ID }), StatusCode.FailedPrecondition,
+        await ExpectAsync(m => m.MemberPromoteAsync(new() { ID = id }), StatusCode.FailedPrecondition,
             "etcdserver: can only promote a learner member which is in sync with leader");
         var moved = $"http://127.0.0.1:{Ports.Take()}";
-        var updated = await _members.MemberUpdateAsync(new MemberUpdateRequest { ID = added.Member.ID, PeerURLs = { moved } });
-        Assert.Contains(updated.Members, m => m.ID == added.Member.ID && m.PeerURLs.Single() == moved);
-        var removed = await _members.MemberRemoveAsync(new MemberRemoveRequest { ID = added.Member.ID });
+        var updated = await ChangeAsync(m => m.MemberUpdateAsync(new() { ID = id, PeerURLs = { moved } }));
+        Assert.Contains(updated.Members, m => m.ID == id && m.PeerURLs.Single() == moved);
+        var removed = await ChangeAsync(m => m.MemberRemoveAsync(new() { ID = id }));
         Assert.Single(removed.Members);
-        await ExpectAsync(_members.MemberRemoveAsync(new MemberRemoveRequest { ID = added.Member.ID }), StatusCode.NotFound,
-            "etcdserver: member not found");
+        await ExpectAsync(m => m.MemberRemoveAsync(new() { ID = id }), StatusCode.NotFound, "etcdserver: member not found");
         Assert.Single((await _members.MemberListAsync(new MemberListRequest { Linearizable = true })).Members);
     }
 
@@ -65,20 +65,19 @@ public abstract class UpkeepSuite(IStoreUnderTest store) : StoreSuite(store)
         Assert.NotEqual("", self.Name);
         Assert.Single(self.ClientURLs);
         const string NotFound = "etcdserver: member not found";
-        await ExpectAsync(_members.MemberPromoteAsync(new MemberPromoteRequest { ID = self.ID }), StatusCode.FailedPrecondition,
+        await ExpectAsync(m => m.MemberPromoteAsync(new() { ID = self.ID }), StatusCode.FailedPrecondition,
             "etcdserver: can only promote a learner member");
-        await ExpectAsync(_members.MemberPromoteAsync(new MemberPromoteRequest { ID = 4711 }), StatusCode.NotFound, NotFound);
-        await ExpectAsync(_members.MemberRemoveAsync(new MemberRemoveRequest { ID = 4711 }), StatusCode.NotFound, NotFound);
-        await ExpectAsync(_members.MemberUpdateAsync(new MemberUpdateRequest { ID = 4711, PeerURLs = { "http://127.0.0.1:9" } }),
-            StatusCode.NotFound, NotFound);
+        await ExpectAsync(m => m.MemberPromoteAsync(new() { ID = 4711 }), StatusCode.NotFound, NotFound);
+        await ExpectAsync(m => m.MemberRemoveAsync(new() { ID = 4711 }), StatusCode.NotFound, NotFound);
+        await ExpectAsync(m => m.MemberUpdateAsync(new() { ID = 4711, PeerURLs = { "http://127.0.0.1:9" } }), StatusCode.NotFound, NotFound);
         const string BadUrls = "etcdserver: given member URLs are invalid";
-        await ExpectAsync(_members.MemberAddAsync(new MemberAddRequest { PeerURLs = { "no url" } }), StatusCode.InvalidArgument, BadUrls);
-        await ExpectAsync(_members.MemberAddAsync(new MemberAddRequest()), StatusCode.InvalidArgument, BadUrls);
-        await ExpectAsync(_members.MemberAddAsync(new MemberAddRequest { PeerURLs = { self.PeerURLs } }), StatusCode.FailedPrecondition,
+        await ExpectAsync(m => m.MemberAddAsync(new() { PeerURLs = { "no url" } }), StatusCode.InvalidArgument, BadUrls);
+        await ExpectAsync(m => m.MemberAddAsync(new()), StatusCode.InvalidArgument, BadUrls);
+        await ExpectAsync(m => m.MemberAddAsync(new() { PeerURLs = { self.PeerURLs } }), StatusCode.FailedPrecondition,
             "etcdserver: Peer URLs already exists");
-        var last = await FailAsync(_members.MemberRemoveAsync(new MemberRemoveRequest { ID = self.ID }));
+        var last = await Assert.ThrowsAsync<RpcException>(() => ChangeAsync(m => m.MemberRemoveAsync(new() { ID = self.ID })));
         // etcd 3.4 has the code Unknown here
-        Assert.Equal("etcdserver: re-configuration failed due to not enough started members", last.Detail);
+        Assert.Equal("etcdserver: re-configuration failed due to not enough started members", last.Status.Detail);
     }
 
     [Fact]
@@ -134,6 +133,22 @@ public abstract class UpkeepSuite(IStoreUnderTest store) : StoreSuite(store)
         await Maintenance.HashAsync(new HashRequest());
         await ExpectAsync(Maintenance.MoveLeaderAsync(new MoveLeaderRequest { TargetID = 4711 }), StatusCode.FailedPrecondition,
             "etcdserver: bad leader transferee");
+    }
+
+    /// <summary>
+    /// etcd 3.4 answers a change of members before its Raft has noticed that the change is applied. It drops the next change if that comes
+    /// in between, and never answers it (etcd's issue 14040). After a write, Raft has caught up.
+    /// </summary>
+    private async Task<T> ChangeAsync<T>(Func<Cluster.ClusterClient, AsyncUnaryCall<T>> change)
+    {
+        await PutAsync("between changes", "");
+        return await change(_members);
+    }
+
+    private async Task ExpectAsync<T>(Func<Cluster.ClusterClient, AsyncUnaryCall<T>> change, StatusCode code, string text)
+    {
+        var status = (await Assert.ThrowsAsync<RpcException>(() => ChangeAsync(change))).Status;
+        Assert.Equal((code, text), (status.StatusCode, status.Detail));
     }
 }
 
