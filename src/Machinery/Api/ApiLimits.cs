@@ -76,6 +76,10 @@ public static class ApiLimits
     /// <summary>The watches, logs, sessions and other streams that one user may have open.</summary>
     public const int UserStreams = 2000;
 
+    /// <summary>The requests of all users that are being forwarded to kubelets, pods and aggregated API servers. Together with the
+    /// connections of clients, they need fewer than the 8192 files that a process can open at least.</summary>
+    public const int ForwardedRequests = 3000;
+
     /// <summary>The large events that the watches of one user send at the same time in another form than the cached JSON.</summary>
     public const int UserEncodings = 32;
 

@@ -19,33 +19,14 @@ public sealed class ContainerLogs(ContainerLookup lookup, IContainerRuntime runt
         }
         catch (FormatException e)
         {
-            await FailAsync(http, StatusCodes.Status422UnprocessableEntity, e.Message);
-        }
-        catch (RequestException e)
-        {
-            await FailAsync(http, e.Status, e.Message);
-        }
-        catch (RuntimeException e)
-        {
-            await FailAsync(http, StatusCodes.Status500InternalServerError, e.Message);
+            throw new RequestException(422, e.Message);
         }
         catch (IOException)
         {
-            await FailAsync(http, StatusCodes.Status500InternalServerError, "the log of the container cannot be read");
-        }
-        catch (OperationCanceledException) when (ct.IsCancellationRequested)
-        {
-            // The reader went away.
+            throw new RequestException(500, "the log of the container cannot be read");
         }
     }
 
     private async Task<bool> IsRunningAsync(string id, CancellationToken cancellationToken) =>
         (await runtime.ContainerStatusAsync(id, cancellationToken))?.State == Cri.ContainerState.ContainerRunning;
-
-    private static async Task FailAsync(HttpContext http, int status, string message)
-    {
-        if (http.Response.HasStarted) return;
-        http.Response.StatusCode = status;
-        await http.Response.WriteAsync(message, http.RequestAborted);
-    }
 }

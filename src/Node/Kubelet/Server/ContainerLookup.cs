@@ -4,12 +4,6 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>A request that cannot be served: the HTTP status and the words for it.</summary>
-public sealed class RequestException(int status, string message) : Exception(message)
-{
-    public int Status { get; } = status;
-}
-
 /// <summary>Finds the container that a request's path names.</summary>
 public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
 {

@@ -34,6 +34,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
         builder.Services.Configure<Microsoft.Extensions.Hosting.HostOptions>(o => o.ShutdownTimeout = ShutdownGrace);
         builder.WebHost.UseKestrelForUntrustedClients().ConfigureKestrel(Configure);
         await using var app = builder.Build();
+        app.Use(RequestException.RespondAsync);
         app.Use(AuthorizeAsync);
         app.UseRouting();
         endpoints.Map(app);

@@ -20,43 +20,31 @@ public sealed class PortForwarding(ContainerLookup lookup)
     public async Task ServeAsync(HttpContext http)
     {
         var ct = http.RequestAborted;
-        try
+        var pod = lookup.DialerFor(http);
+        await pod.AddressAsync(ct);
+        if (SpdyUpgrade.IsWanted(http))
         {
-            var pod = lookup.DialerFor(http);
-            await pod.AddressAsync(ct);
-            if (SpdyUpgrade.IsWanted(http))
-            {
-                if (!SpdyUpgrade.Offers(http).Contains(SpdyProtocol))
-                    throw new RequestException(403, $"unable to negotiate protocol: the server supports {SpdyProtocol}");
-                await using var connection = await SpdyUpgrade.AcceptAsync(http, SpdyProtocol);
-                await TunnelAsync(connection, pod, ct);
-                return;
-            }
-            if (!WebSocketUpgrade.IsWanted(http)) throw new RequestException(400, "Upgrade request required");
-            if (WebSocketUpgrade.Offers(http).Contains(PortForwardTunnel.Protocol))
-            {
-                using var inner = await WebSocketUpgrade.AcceptAsync(http, PortForwardTunnel.Protocol);
-                await using var messages = WebSocketStream.Create(inner, WebSocketMessageType.Binary, TimeSpan.FromSeconds(1));
-                await TunnelAsync(messages, pod, ct);
-                return;
-            }
-            var ports = Ports(http);
-            var protocol = ChannelProtocol.Choose(WebSocketUpgrade.Offers(http));
-            using var webSocket = await WebSocketUpgrade.AcceptAsync(http, protocol.Name);
-            // The errors of ports are plain text in every version.
-            using var socket = new ChannelSocket(webSocket, protocol with { HasStatus = true });
-            await ForwardAsync(socket, pod, ports, ct);
-            await socket.CloseAsync(ct);
+            if (!SpdyUpgrade.Offers(http).Contains(SpdyProtocol))
+                throw new RequestException(403, $"unable to negotiate protocol: the server supports {SpdyProtocol}");
+            await using var connection = await SpdyUpgrade.AcceptAsync(http, SpdyProtocol);
+            await TunnelAsync(connection, pod, ct);
+            return;
         }
-        catch (RequestException e)
+        if (!WebSocketUpgrade.IsWanted(http)) throw new RequestException(400, "Upgrade request required");
+        if (WebSocketUpgrade.Offers(http).Contains(PortForwardTunnel.Protocol))
         {
-            http.Response.StatusCode = e.Status;
-            await http.Response.WriteAsync(e.Message, ct);
+            using var inner = await WebSocketUpgrade.AcceptAsync(http, PortForwardTunnel.Protocol);
+            await using var messages = WebSocketStream.Create(inner, WebSocketMessageType.Binary, TimeSpan.FromSeconds(1));
+            await TunnelAsync(messages, pod, ct);
+            return;
         }
-        catch (OperationCanceledException) when (ct.IsCancellationRequested)
-        {
-            // The client went away.
-        }
+        var ports = Ports(http);
+        var protocol = ChannelProtocol.Choose(WebSocketUpgrade.Offers(http));
+        using var webSocket = await WebSocketUpgrade.AcceptAsync(http, protocol.Name);
+        // The errors of ports are plain text in every version.
+        using var socket = new ChannelSocket(webSocket, protocol with { HasStatus = true });
+        await ForwardAsync(socket, pod, ports, ct);
+        await socket.CloseAsync(ct);
     }
 
     private static async Task TunnelAsync(Stream stream, PodDialer pod, CancellationToken cancellationToken)

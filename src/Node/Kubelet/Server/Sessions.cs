@@ -12,28 +12,17 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
     public async Task ServeAsync(HttpContext http, SessionKind kind)
     {
         var ct = http.RequestAborted;
-        try
+        var request = SessionRequest.Parse(http.Request.Query, kind);
+        if (SpdyUpgrade.IsWanted(http))
         {
-            var request = SessionRequest.Parse(http.Request.Query, kind);
-            if (SpdyUpgrade.IsWanted(http))
-            {
-                await ServeSpdyAsync(http, request, kind, ct);
-                return;
-            }
-            if (!WebSocketUpgrade.IsWanted(http)) throw new RequestException(400, "Upgrade request required");
-            var protocol = ChannelProtocol.Choose(WebSocketUpgrade.Offers(http));
-            using var webSocket = await WebSocketUpgrade.AcceptAsync(http, protocol.Name);
-            using var socket = new ChannelSocket(webSocket, protocol);
-            await RunAsync(http, socket, kind, () => BeginAsync(http, request, kind, ct), ct);
+            await ServeSpdyAsync(http, request, kind, ct);
+            return;
         }
-        catch (RequestException e)
-        {
-            await FailAsync(http, e.Status, e.Message);
-        }
-        catch (OperationCanceledException) when (ct.IsCancellationRequested)
-        {
-            // The client went away.
-        }
+        if (!WebSocketUpgrade.IsWanted(http)) throw new RequestException(400, "Upgrade request required");
+        var protocol = ChannelProtocol.Choose(WebSocketUpgrade.Offers(http));
+        using var webSocket = await WebSocketUpgrade.AcceptAsync(http, protocol.Name);
+        using var socket = new ChannelSocket(webSocket, protocol);
+        await RunAsync(http, socket, kind, () => BeginAsync(http, request, kind, ct), ct);
     }
 
     /// <summary>Serves <c>/run</c>: the command's output as the answer.</summary>
@@ -48,13 +37,9 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
             await http.Response.Body.WriteAsync(answer.Stdout.Memory, http.RequestAborted);
             await http.Response.Body.WriteAsync(answer.Stderr.Memory, http.RequestAborted);
         }
-        catch (RequestException e)
+        catch (TimeoutException e)
         {
-            await FailAsync(http, e.Status, e.Message);
-        }
-        catch (Exception e) when (e is RuntimeException or TimeoutException)
-        {
-            await FailAsync(http, StatusCodes.Status500InternalServerError, e.Message);
+            throw new RequestException(500, e.Message);
         }
     }
 
@@ -118,7 +103,7 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
         catch (Exception e) when (e is RuntimeException or IOException or System.Net.Sockets.SocketException or InvalidDataException)
         {
             log.SessionFailed(kind.ToString(), http.Request.Path, e.Message);
-            await FailAsync(http, StatusCodes.Status500InternalServerError, e.Message);
+            throw new RequestException(500, e.Message);
         }
     }
 
@@ -139,12 +124,5 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
             await client.SendAsync(ChannelSocket.Error, SessionBridge.Failure(e.Message), cancellationToken);
         }
         await client.CloseAsync(cancellationToken);
-    }
-
-    private static async Task FailAsync(HttpContext http, int status, string message)
-    {
-        if (http.Response.HasStarted) return;
-        http.Response.StatusCode = status;
-        await http.Response.WriteAsync(message, http.RequestAborted);
     }
 }

@@ -55,6 +55,19 @@ public sealed class RequestSharesTests
     }
 
     [Fact]
+    public void ForwardedRequestsOfAllUsersAreLimitedTogether()
+    {
+        RequestShares.Share[] all = [.. Enumerable.Range(0, ApiLimits.ForwardedRequests).Select(i => _shares.Open(Account("x", $"n{i}")))];
+        Array.ForEach(all, share => share.EnterForwarded());
+        using RequestShares.Share late = _shares.Open(Account("x"));
+
+        Assert.True(Assert.Throws<StatusException>(late.EnterForwarded).IsTooManyRequests);
+        _shares.Open(Requests.User("admin", UserInfo.Masters)).EnterForwarded();
+        all[0].Dispose();
+        late.EnterForwarded();
+    }
+
+    [Fact]
     public void LongSelectorsCountAsSeveralStreams()
     {
         static int Weight(string query) =>

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -14,6 +15,7 @@ public sealed class RequestShares
     private const string NodeOfToken = "authentication.kubernetes.io/node-name";
     private readonly Lock _gate = new();
     private readonly Dictionary<string, UserLoad> _users = new(StringComparer.Ordinal);
+    private readonly FairShares _forwarded = new(ApiLimits.ForwardedRequests);
 
     /// <summary>The pending requests of one user. Guarded by the gate.</summary>
     internal sealed class UserLoad
@@ -81,6 +83,7 @@ public sealed class RequestShares
         private readonly string _key;
         private int _streams;
         private long _bodyBytes;
+        private IDisposable? _socket;
 
         internal Share(RequestShares shares, UserLoad? load, string key) => (_shares, _load, _key) = (shares, load, key);
 
@@ -97,6 +100,14 @@ public sealed class RequestShares
                 _load.Streams += weight;
                 _streams = weight;
             }
+        }
+
+        /// <summary>Counts the request as one that is forwarded to another server, for which it needs a socket.</summary>
+        /// <exception cref="StatusException">429.</exception>
+        public void EnterForwarded()
+        {
+            if (_load is not null)
+                _socket = _shares._forwarded.TryTake(_key) ?? throw ApiErrors.TooManyRequests();
         }
 
         /// <summary>Counts further bytes of the body until the request is complete.</summary>
@@ -140,6 +151,7 @@ public sealed class RequestShares
         {
             if (_load is null)
                 return;
+            _socket?.Dispose();
             lock (_shares._gate)
             {
                 _load.Streams -= _streams;

@@ -30,6 +30,8 @@ public static class RequestVerbs
     public static bool IsWrite(string verb) => verb is "create" or "update" or "patch" or "delete" or "deletecollection";
 
     /// <summary>Requests that may last for hours. They count only towards the number of streams of their user.</summary>
-    public static bool IsLongRunning(string verb, string subresource) =>
-        verb == "watch" || subresource is "log" or "exec" or "attach" or "portforward" or "proxy";
+    public static bool IsLongRunning(string verb, string subresource) => verb == "watch" || IsForwarded(subresource);
+
+    /// <summary>Requests that go on to a kubelet or a pod.</summary>
+    public static bool IsForwarded(string subresource) => subresource is "log" or "exec" or "attach" or "portforward" or "proxy";
 }

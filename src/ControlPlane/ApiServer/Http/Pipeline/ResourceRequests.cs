@@ -46,6 +46,8 @@ public sealed class ResourceRequests(
         byte[] body = write ? await RequestBody.ReadAsync(http.Request, share, reach.Time, http.RequestAborted) : [];
         if (RequestVerbs.IsLongRunning(verb, info.Subresource))
             share.EnterStream(RequestShares.WeightOfStream(http.Request.Query));
+        if (RequestVerbs.IsForwarded(info.Subresource))
+            share.EnterForwarded();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
@@ -90,6 +92,7 @@ public sealed class ResourceRequests(
         await AuthorizeAsync(http, info, user, verb);
         bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource) || http.Request.Headers.Upgrade.Count > 0;
         using RequestShares.Share share = shares.Open(user, "aggregated");
+        share.EnterForwarded();
         if (isStream)
             share.EnterStream();
         using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
