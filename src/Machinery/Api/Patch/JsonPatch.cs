@@ -4,7 +4,8 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.Machinery.Api.Patch;
 
 /// <summary>RFC 6902: a list of operations, all of which apply or none. Whatever is put into the document is measured first, since a short
-/// patch can ask for a large and deep result.</summary>
+/// patch can ask for a large and deep result. As in Kubernetes, <c>replace</c> and <c>test</c> take a missing member as null, and a
+/// negative index counts from the end.</summary>
 public static class JsonPatch
 {
     private const long MostShifted = 10_000_000;
@@ -55,15 +56,15 @@ public static class JsonPatch
     {
         var copied = work.Copied += JsonExtent.Of(value).Bytes;
         if (copied > ApiLimits.PatchCopyBytes)
-            throw new PatchException(
-                $"Unable to complete the copy, the accumulated size increase of copy is {copied}, exceeding the limit {ApiLimits.PatchCopyBytes}",
-                isMalformed: false);
+            throw TooLarge(
+                $"Unable to complete the copy, the accumulated size increase of copy is {copied}, "
+                + $"exceeding the limit {ApiLimits.PatchCopyBytes}");
     }
 
     private static void CheckDepth(string[] path, JsonNode? value)
     {
         if (path.Length + JsonExtent.Of(value).Depth > ApiLimits.ObjectDepth)
-            throw new PatchException($"the patched object exceeds the max depth of {ApiLimits.ObjectDepth}", isMalformed: false);
+            throw TooLarge($"the patched object exceeds the max depth of {ApiLimits.ObjectDepth}");
     }
 
     private static JsonNode? Add(JsonNode? root, string[] path, JsonNode? value)
@@ -91,7 +92,7 @@ public static class JsonPatch
         var parent = JsonPointer.Get(root, path.AsSpan(0, path.Length - 1));
         JsonPointer.Child(parent, path[^1]);
         if (parent is JsonObject large && (work.Shifted += large.Count) > MostShifted)
-            throw new PatchException("the patch removes too many members of large objects; use a merge patch", isMalformed: false);
+            throw TooLarge("the patch removes too many members of large objects; use a merge patch");
         if (parent is JsonObject obj) obj.Remove(path[^1]);
         else if (parent is JsonArray list) list.RemoveAt(JsonPointer.Index(list, path[^1], forInsert: false));
         return root;
@@ -102,7 +103,7 @@ public static class JsonPatch
         CheckDepth(path, value);
         if (path.Length == 0) return value;
         var parent = JsonPointer.Get(root, path.AsSpan(0, path.Length - 1));
-        JsonPointer.Child(parent, path[^1]);
+        if (parent is not JsonObject) JsonPointer.Child(parent, path[^1]);
         if (parent is JsonObject obj) obj[path[^1]] = value;
         else if (parent is JsonArray list) list[JsonPointer.Index(list, path[^1], forInsert: false)] = value;
         return root;
@@ -110,7 +111,10 @@ public static class JsonPatch
 
     private static JsonNode? Test(JsonNode? root, string[] path, JsonObject operation)
     {
-        if (!JsonNode.DeepEquals(JsonPointer.Get(root, path), operation["value"]))
+        var found = path.Length > 0 && JsonPointer.Get(root, path.AsSpan(0, path.Length - 1)) is JsonObject parent
+            ? parent[path[^1]]
+            : JsonPointer.Get(root, path);
+        if (!JsonNode.DeepEquals(found, operation["value"]))
             throw new PatchException($"testing value {Text(operation, "path")} failed: test failed", isMalformed: false) { IsFailedTest = true };
         return root;
     }
@@ -123,6 +127,8 @@ public static class JsonPatch
         operation[member] is JsonValue v && v.TryGetValue<string>(out var text)
             ? text
             : throw new PatchException($"operation has no {member}", isMalformed: true);
+
+    private static PatchException TooLarge(string message) => new(message, isMalformed: false) { IsTooLarge = true };
 
     private static PatchException NoParent(string op, string[] path) =>
         new($"{op} operation does not apply: doc is missing path: \"/{string.Join('/', path)}\": missing value", isMalformed: false);

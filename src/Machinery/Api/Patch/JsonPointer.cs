@@ -39,9 +39,10 @@ internal static class JsonPointer
         if (!int.TryParse(step, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var index)
             || (step.Length > 1 && step[0] == '0'))
             throw Missing(step);
-        if (index < 0 || index > list.Count || (index == list.Count && !forInsert))
+        var places = forInsert ? list.Count + 1 : list.Count;
+        if (index < -places || index >= places)
             throw new PatchException($"Unable to access invalid index: {index}: invalid index referenced", isMalformed: false);
-        return index;
+        return index < 0 ? index + places : index;
     }
 
     private static PatchException Missing(string step) => new($"Unable to find key: {step}: missing value", isMalformed: false);

@@ -8,4 +8,7 @@ public sealed class PatchException(string message, bool isMalformed) : Exception
 
     /// <summary>A test operation found another value.</summary>
     public bool IsFailedTest { get; init; }
+
+    /// <summary>The patch is correct, but exceeds a limit.</summary>
+    public bool IsTooLarge { get; init; }
 }

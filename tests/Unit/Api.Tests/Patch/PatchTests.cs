@@ -19,6 +19,8 @@ public class PatchTests
     [InlineData("""{"a":{"b":1}}""", """[{"op":"move","from":"/a/b","path":"/c"},{"op":"remove","path":"/a"}]""", """{"c":1}""")]
     [InlineData("""{"a/b":1,"m~n":2}""", """[{"op":"copy","from":"/a~1b","path":"/x"},{"op":"remove","path":"/m~0n"}]""",
         """{"a/b":1,"x":1}""")]
+    [InlineData("{}", """[{"op":"test","path":"/a","value":null},{"op":"replace","path":"/a","value":1}]""", """{"a":1}""")]
+    [InlineData("""{"a":[1,2]}""", """[{"op":"remove","path":"/a/-1"},{"op":"add","path":"/a/-1","value":3}]""", """{"a":[1,3]}""")]
     public void Json_patch(string document, string patch, string result) =>
         Assert.Equal(result, Patched(PatchMediaTypes.Json, document, patch));
 
