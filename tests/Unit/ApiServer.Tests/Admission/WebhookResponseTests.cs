@@ -1,10 +1,13 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Admission;
@@ -12,6 +15,12 @@ namespace MiniKube.ApiServer.Tests.Admission;
 /// <summary>A webhook whose failures are ignored quotes the value that it refuses.</summary>
 public sealed class WebhookResponseTests
 {
+    [Theory]
+    [InlineData("""{"response":{"allowed": false,"auditAnnotations":{"\ud83d":""}}}""", true)]
+    [InlineData("<html>", false)]
+    public void A_malformed_refusal_is_not_ignored(string response, bool isRefusal) => Assert.Equal(isRefusal,
+        Assert.Throws<WebhookException>(() => AdmissionReviews.Read(Encoding.UTF8.GetBytes(response), "v1", "", false)).MayBeRefusal);
+
     [Theory]
     [InlineData(600_000, 1, 1, 200, 400)]
     [InlineData(1, 1, 100, 200, 400)]

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using System.Text.RegularExpressions;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -12,12 +13,13 @@ using MiniKube.Machinery.Api;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
 /// <summary>What webhooks get and answer: AdmissionReview of admission.k8s.io.</summary>
-internal static class AdmissionReviews
+internal static partial class AdmissionReviews
 {
     public static readonly string[] Versions = ["v1", "v1beta1"];
 
     private const string Kind = nameof(AdmissionReview);
     private const string JsonPatch = "JSONPatch";
+    private const string InvalidResponse = "received invalid webhook response";
 
     /// <param name="a">With the objects in the version of <paramref name="matched"/>.</param>
     public static ReadOnlyMemory<byte> Write(AdmissionAttributes a, ResourceDescriptor matched, string version, string uid)
@@ -51,7 +53,10 @@ internal static class AdmissionReviews
         }
         catch (JsonException e)
         {
-            throw Invalid($"couldn't get version/kind; json parse error: {e.Message}", e);
+            throw new WebhookException($"{InvalidResponse}: couldn't get version/kind; json parse error: {e.Message}", e)
+            {
+                MayBeRefusal = NotAllowed().IsMatch(Encoding.UTF8.GetString(json)),
+            };
         }
 
         var response = review.Response ?? throw Invalid("webhook response was absent");
@@ -79,7 +84,10 @@ internal static class AdmissionReviews
             throw Invalid("webhook returned response.patchType but not response.patch");
     }
 
-    private static WebhookException Invalid(string why, Exception? inner = null) => new($"received invalid webhook response: {why}", inner);
+    private static WebhookException Invalid(string why) => new($"{InvalidResponse}: {why}");
+
+    [GeneratedRegex("""  "allowed" \s* : \s* (false|null)  """, RegexOptions.IgnorePatternWhitespace)]
+    private static partial Regex NotAllowed();
 
     private static void Write(Utf8JsonWriter writer, string name, JsonNode? value)
     {
