@@ -44,7 +44,7 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
                 reinvocation.OnCalled(step, ((MutatingAdmissionPolicySpec)policy.Spec).ReinvocationPolicy == "IfNeeded", hasChanged);
             }
 
-            if (errors.Count == 0 || (policy.IgnoresErrors && !mutation.ExceededOwnLimit)) continue;
+            if (errors.Count == 0 || (policy.IgnoresErrors && !mutation.MustRefuse)) continue;
             var reason = policy.IgnoresErrors ? errors[^1] : errors[0];
             refusal ??= $"policy '{policy.Name}' with binding '{policy.BindingName}' denied request: {reason}";
         }

@@ -14,7 +14,8 @@ public sealed record CelVariable(string Name, CelType Type);
 /// <summary>How much the checker demands.</summary>
 public enum CelTyping
 {
-    /// <summary>The elements of a list or a map have one type, as Kubernetes demands.</summary>
+    /// <summary>The elements of a list or a map have one type, as Kubernetes demands. Evaluation also follows Kubernetes where
+    /// that differs from the specification of the language.</summary>
     Kubernetes,
 
     /// <summary>Elements can have different types, as the language allows.</summary>
@@ -79,7 +80,10 @@ public sealed class CelEnvironment
         var type = checker.Check(expression);
         if (compilation.Issues.Count > 0) return compilation;
         var cost = CostEstimator.Estimate(expression, (Find("self") as InputVariable)?.Type);
-        compilation.Program = new CelProgram(text, type, Planner.Plan(expression), checker.Slots, cost, patterns);
+        compilation.Program = new CelProgram(text, type, Planner.Plan(expression), checker.Slots, cost, patterns)
+        {
+            IsKubernetes = Typing == CelTyping.Kubernetes,
+        };
         return compilation;
     }
 

@@ -16,6 +16,8 @@ public sealed record CelOverload(string Function, bool IsMethod, CelType Result,
     /// <summary>Null for a cost of 1.</summary>
     public CelCostModel? Cost { get; init; }
 
+    internal ChargeKind Charged { get; init; }
+
     /// <summary>False where Kubernetes estimates a cost of 1 whatever the arguments are. An evaluation counts the real cost.</summary>
     internal bool IsEstimated { get; init; } = true;
 

@@ -10,7 +10,11 @@ namespace MiniKube.Machinery.Api.Cel;
 /// <param name="Cost">As Kubernetes counts it.</param>
 /// <param name="Spent">What it takes from the budget of an object or a request: more than the cost if the evaluation took longer than its
 /// cost says.</param>
-public readonly record struct CelOutcome(CelValue Value, long Cost, long Spent);
+public readonly record struct CelOutcome(CelValue Value, long Cost, long Spent)
+{
+    /// <summary>The evaluation was stopped at a limit that it might not have reached in Kubernetes.</summary>
+    public bool ExceededOwnLimit { get; init; }
+}
 
 /// <summary>A compiled expression. Thread-safe.</summary>
 public sealed class CelProgram
@@ -25,6 +29,9 @@ public sealed class CelProgram
 
     public string Text { get; }
 
+    /// <inheritdoc cref="CelBudget.IsKubernetes"/>
+    internal bool IsKubernetes { get; init; }
+
     /// <summary>Dynamic where only an evaluation can tell.</summary>
     public CelType ResultType { get; }
 
@@ -35,7 +42,7 @@ public sealed class CelProgram
     /// <param name="costLimit">An evaluation that costs more fails.</param>
     public CelOutcome Evaluate(CelValue[] inputs, long costLimit = CelLimits.CostOfCall)
     {
-        var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns);
+        var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns, IsKubernetes);
         frame.Begin(inputs, costLimit);
         try
         {
@@ -45,7 +52,10 @@ public sealed class CelProgram
         }
         catch (CelLimitException e)
         {
-            return new CelOutcome(CelValue.Fail(e.Message), frame.Budget.Cost, frame.Budget.Spent);
+            return new CelOutcome(CelValue.Fail(e.Message), frame.Budget.Cost, frame.Budget.Spent)
+            {
+                ExceededOwnLimit = frame.Budget.ExactCost <= CelLimits.CostOfCall,
+            };
         }
         finally
         {

@@ -65,7 +65,13 @@ internal sealed class CharacterSet
 
     public bool Contains(Rune c) => _isNegated != (Has(c) || (_ignoresCase && HasOtherCase(c)));
 
-    private bool HasOtherCase(Rune c) => Has(Rune.ToLowerInvariant(c)) || Has(Rune.ToUpperInvariant(c));
+    /// <summary>The long s and the Kelvin sign are further cases of two ASCII letters.</summary>
+    private bool HasOtherCase(Rune c) => c.Value switch
+    {
+        0x17F => Has(new Rune('s')) || Has(new Rune('S')),
+        0x212A => Has(new Rune('k')) || Has(new Rune('K')),
+        _ => Has(Rune.ToLowerInvariant(c)) || Has(Rune.ToUpperInvariant(c)),
+    };
 
     private bool Has(Rune c)
     {

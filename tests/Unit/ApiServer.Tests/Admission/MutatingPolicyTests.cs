@@ -30,6 +30,7 @@ public sealed class MutatingPolicyTests
     [InlineData("[JSONPatch{op: 'add', path: '/metadata/labels/' + jsonpatch.escapeKey('a/b'), value: 'c'}]", "metadata.labels.a/b", "c")]
     [InlineData("[JSONPatch{op: 'test', path: '/spec/replicas', value: 9}, JSONPatch{op: 'remove', path: '/spec/replicas'}]", "spec.replicas", "3")]
     [InlineData("[JSONPatch{op: 'add', path: '/spec/strategy', value: Object.spec.strategy{type: 'Recreate'}}]", "spec.strategy.type", "Recreate")]
+    [InlineData("[JSONPatch{op: 'test', path: '/spec/paused', value: true}, JSONPatch{op: 'remove', path: '/spec'}]", "spec.replicas", "3")]
     public Task Patches_are_applied(string expression, string path, string expected) => ExpectAsync(Patch(expression), path, expected);
 
     [Fact]
@@ -78,6 +79,18 @@ public sealed class MutatingPolicyTests
         Policy(string.Join(',', Enumerable.Repeat(nothing, 30)), failurePolicy: failurePolicy);
         var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync(new string('x', 900_000)));
         Assert.Contains("cost", error.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("[JSONPatch{op: 'add', path: '/metadata/finalizers', value: lists.range(10001).map(i, 'a')}]", "a list of 10001 items")]
+    [InlineData("lists.range(10001).map(i, JSONPatch{op: 'remove', path: '/spec'})", "at most 10000 operations")]
+    [InlineData("lists.range(20).map(i, JSONPatch{op: 'copy', from: '/spec', path: '/spec/' + string(i)})", "Unable to complete the copy")]
+    [InlineData("[JSONPatch{op: 'add', path: '/spec/replicas', value: object.metadata.name}]", "cannot be handled as a Deployment")]
+    public async Task A_user_cannot_have_a_mutation_ignored(string patch, string why)
+    {
+        Policy(Patch(patch), failurePolicy: "Ignore");
+        var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync(new string('x', 100_000)));
+        Assert.Contains(why, error.Message, StringComparison.Ordinal);
     }
 
     private static string Apply(string expression) =>

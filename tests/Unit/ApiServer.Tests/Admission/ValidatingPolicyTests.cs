@@ -31,6 +31,7 @@ public sealed class ValidatingPolicyTests
         "failed expression: namespaceObject.metadata.labels.team == 'b' || request.userInfo.username == 'bob'")]
     [InlineData("authorizer.group('apps').resource('deployments').namespace(request.namespace).check('delete').allowed()", 1, null)]
     [InlineData("authorizer.requestResource.check('patch').allowed()", 1, "failed expression: authorizer.requestResource.check('patch').allowed()")]
+    [InlineData("!has(request.subResource) && !has(request.userInfo.extra) && has(request.name)", 1, null)]
     public async Task A_rule_decides(string expression, int replicas, string? refusal)
     {
         Policy($$"""
@@ -188,6 +189,8 @@ public sealed class ValidatingPolicyTests
     [Theory]
     [InlineData("object.data.k.replace('a', object.data.k) == ''", 422)]
     [InlineData("object.data.k.matches(object.data.k)", null)]
+    [InlineData("lists.range(3000).all(i, format.dns1123Label().validate(object.data.k.substring(0, 100)).hasValue())", 422)]
+    [InlineData("[1, 2, 3].all(i, authorizer.path('/').check('get').allowed() == false) && false", null)]
     public async Task Only_the_cost_limit_of_Kubernetes_can_be_ignored(string expression, int? code)
     {
         _objects.With(Group, "validatingadmissionpolicies", $$"""
@@ -197,6 +200,29 @@ public sealed class ValidatingPolicyTests
         Bind("""{"policyName":"p","validationActions":["Deny"]}""");
         var write = Requests.Write(_objects, "configmaps", $$"""{"data":{"k":"{{new string('a', 10_000)}}"} }""");
         Assert.Equal(code, await RefusalAsync(write));
+    }
+
+    [Theory]
+    [InlineData("authorizer.path('/').check('delete').allowed()", "Fail", null)]
+    [InlineData("authorizer.path('/').check('get').allowed() || params.metadata.name != 'p39'", "Ignore", 422)]
+    [InlineData("!'TEXT'.contains('TEXT'.upperAscii()) && params.metadata.name != 'p39'", "Ignore", 422)]
+    public async Task Earlier_parameters_do_not_switch_off_later_ones(string expression, string failurePolicy, int? code)
+    {
+        for (var i = 0; i < 40; i++) _objects.With("", "configmaps", $$"""{"metadata":{"name":"p{{i:00}}","namespace":"default"} }""");
+        Policy($$"""
+            "failurePolicy":"{{failurePolicy}}","paramKind":{"apiVersion":"v1","kind":"ConfigMap"},
+            "validations":[{"expression":"{{expression.Replace("TEXT", new string('a', 9000), StringComparison.Ordinal)}}"}]
+            """);
+        Bind("""{"policyName":"p","paramRef":{"selector":{}},"validationActions":["Deny"]}""");
+        Assert.Equal(code, await RefusalAsync(Write(1)));
+    }
+
+    [Fact]
+    public async Task An_unknown_kind_of_parameters_is_an_error_even_without_a_reference()
+    {
+        Policy(""" "paramKind":{"apiVersion":"v1","kind":"Nothing"},"validations":[{"expression":"true"}] """);
+        Bind("""{"policyName":"p","validationActions":["Deny"]}""");
+        Assert.Equal(422, await RefusalAsync(Write(1)));
     }
 
     private async Task<int?> RefusalAsync(AdmissionAttributes write) =>

@@ -10,7 +10,7 @@ internal static class AdmissionRequest
 {
     /// <param name="matched">The resource in the version that a rule names, if that is not the version of the request.</param>
     public static JsonObject Of(AdmissionAttributes a, ResourceDescriptor? matched = null) =>
-        new()
+        WithoutEmpty(new()
         {
             ["kind"] = KindOf(a, matched ?? a.Resource),
             ["resource"] = Resource(matched ?? a.Resource),
@@ -21,16 +21,30 @@ internal static class AdmissionRequest
             ["name"] = a.ObjectName,
             ["namespace"] = a.Resource is { Group: "", Resource: "namespaces" } ? a.ObjectName : a.Namespace,
             ["operation"] = a.Operation.ToString().ToUpperInvariant(),
-            ["userInfo"] = new JsonObject
+            ["userInfo"] = WithoutEmpty(new()
             {
                 ["username"] = a.User.Name,
                 ["uid"] = a.User.Uid,
                 ["groups"] = List(a.User.Groups),
                 ["extra"] = new JsonObject(a.User.Extra.Select(e => KeyValuePair.Create(e.Key, (JsonNode?)List(e.Value)))),
-            },
+            }),
             ["dryRun"] = a.DryRun,
             ["options"] = Options(a),
-        };
+        });
+
+    /// <summary>Kubernetes omits empty members, and expressions rely on that: <c>!has(request.subResource)</c>.</summary>
+    private static JsonObject WithoutEmpty(JsonObject members)
+    {
+        for (var i = members.Count - 1; i >= 0; i--)
+        {
+            var value = members.GetAt(i).Value;
+            if (value is JsonArray { Count: 0 } or JsonObject { Count: 0 }
+                || (value is JsonValue scalar && scalar.TryGetValue(out string? text) && text.Length == 0))
+                members.RemoveAt(i);
+        }
+
+        return members;
+    }
 
     /// <summary>Subresources such as eviction have kinds of their own, in one version.</summary>
     private static JsonObject KindOf(AdmissionAttributes a, ResourceDescriptor resource)

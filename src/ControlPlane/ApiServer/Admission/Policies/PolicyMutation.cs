@@ -18,8 +18,11 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     private readonly SchemaNode _schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? policy.Resource.Schema;
     private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
     private readonly PolicyBudget _budget = new();
+    private bool _mustRefuse;
 
-    public bool ExceededOwnLimit => _budget.ExceededOwnLimit;
+    /// <summary>A mutation has exceeded a limit, or its result is not an object of the kind. A user can cause both, so the failure policy
+    /// must not ignore them.</summary>
+    public bool MustRefuse => _mustRefuse || _budget.ExceededOwnLimit;
 
     /// <summary>Applies all mutations of the policy, one after the other. Each sees what the one before has changed.</summary>
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
@@ -40,6 +43,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             catch (Exception e) when (e is FormatException or PatchException || (e is StatusException status && status.Code < 500))
             {
                 errors.Add(e.Message);
+                _mustRefuse |= e is PatchException { IsTooLarge: true } or StatusException { Code: 413 };
             }
         }
 
@@ -54,7 +58,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     {
         if (value.IsError) throw new FormatException(value.Error);
         // The whole object is copied and decoded for each mutation and parameter, and users may be able to create any number of parameters.
-        _budget.Surcharge(seen.Object!.Json.Length / 2);
+        _budget.Left -= seen.Object!.Json.Length / 2;
         JsonObject? changed;
         if (value.Kind == CelKind.List)
         {
@@ -66,15 +70,29 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             changed = FieldOverlay.Apply(seen.Object.Document, BodyDecoder.Decode(fields, _schema, FieldValidation.Strict), _schema);
         }
 
-        return changed is not null && ObjectChange.Set(
-            seen, new ApiObject(BodyDecoder.Decode(changed, _schema, FieldValidation.Strict)), _schema, policy.Resource);
+        return changed is not null && ObjectChange.Set(seen, Decode(changed), _schema, policy.Resource);
+    }
+
+    /// <summary>As in Kubernetes, unknown fields are pruned from a custom resource.</summary>
+    private ApiObject Decode(JsonObject changed)
+    {
+        try
+        {
+            var validation = _schema.IsStructural ? FieldValidation.Ignore : FieldValidation.Strict;
+            return new ApiObject(BodyDecoder.Decode(changed, _schema, validation));
+        }
+        catch (StatusException)
+        {
+            _mustRefuse = true;
+            throw;
+        }
     }
 
     /// <summary>Null if a test operation says that the patch is not for this object.</summary>
     private static JsonObject? Patch(JsonObject document, in CelValue operations)
     {
         if (operations.AsList.Count > ApiLimits.PatchOperations)
-            throw new FormatException($"a JSON patch can have at most {ApiLimits.PatchOperations} operations");
+            throw ApiErrors.RequestEntityTooLarge($"a JSON patch can have at most {ApiLimits.PatchOperations} operations");
         var (patch, writer) = (new JsonArray(), new DocumentWriter());
         foreach (var operation in operations.AsList.ToArray())
         {

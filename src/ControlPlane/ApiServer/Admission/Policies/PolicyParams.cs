@@ -15,9 +15,10 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
     public async ValueTask<IEnumerable<JsonObject?>> FindAsync(
         ParamKind? kind, ParamRef? reference, string requestNamespace, CancellationToken cancellationToken)
     {
-        if (kind is null || reference is null) return [null];
+        if (kind is null) return [null];
         var resource = ResourceOf(kind, served())
             ?? throw new PolicyConfigurationException($"paramKind kind `{kind.ApiVersion}, Kind={kind.Kind}` not known");
+        if (reference is null) return [null];
         var space = NamespaceOf(resource, reference, requestNamespace);
         var found = new List<JsonObject?>();
         if (!string.IsNullOrEmpty(reference.Name))

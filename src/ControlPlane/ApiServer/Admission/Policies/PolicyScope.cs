@@ -11,24 +11,19 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// webhook.</summary>
 internal sealed class PolicyBudget
 {
-    private long _surcharge;
-    private bool _exceededWorkLimit;
+    private bool _exceededLimitOfCall;
 
     public long Left { get; set; } = CelLimits.CostOfObject;
 
-    /// <summary>A limit that Kubernetes does not have was reached. A user can cause that with a large object, so the failure policy must
-    /// not ignore it.</summary>
-    public bool ExceededOwnLimit => _exceededWorkLimit || (Left <= 0 && Left + _surcharge > 0);
+    /// <summary>A limit was reached that Kubernetes might not have reached: it counts less work, and has a budget for each parameter and
+    /// mutation. A user can cause that with a large object, so the failure policy must not ignore it.</summary>
+    public bool ExceededOwnLimit => _exceededLimitOfCall || Left <= 0;
 
     public void Charge(in CelOutcome outcome)
     {
-        Left -= outcome.Cost;
-        Surcharge(outcome.Spent - outcome.Cost);
-        _exceededWorkLimit |= outcome is { Value.IsError: true, Cost: <= CelLimits.CostOfCall, Spent: > CelLimits.CostOfCall };
+        Left -= Math.Min(outcome.Spent, CelLimits.CostOfCall); // a call that costs more was not made
+        _exceededLimitOfCall |= outcome.ExceededOwnLimit;
     }
-
-    /// <param name="cost">The cost of work that Kubernetes does not count.</param>
-    public void Surcharge(long cost) => (Left, _surcharge) = (Left - cost, _surcharge + cost);
 }
 
 /// <summary>Evaluates the expressions of one policy for one request and one set of parameters, and keeps account of what they
@@ -39,6 +34,9 @@ internal sealed class PolicyScope
 
     /// <summary>How many variables may be under evaluation at once. One that uses itself would never end.</summary>
     private const int VariableDepth = 50;
+
+    /// <summary>Of a question to the authorizer that the request has not asked before.</summary>
+    private const int DecisionCost = 25_000;
 
     private readonly CompiledPolicy _policy;
     private readonly PolicyAuthorizer _authorizer;
@@ -84,6 +82,7 @@ internal sealed class PolicyScope
             }
             catch (PendingDecisionException e)
             {
+                _budget.Left -= DecisionCost;
                 await _authorizer.DecideAsync(e.Access);
             }
         }
@@ -95,7 +94,7 @@ internal sealed class PolicyScope
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
-        var outcome = expression.Program.Evaluate(inputs, Math.Min(_budget.Left, CelLimits.CostOfCall));
+        var outcome = expression.Program.Evaluate(inputs);
         _budget.Charge(outcome);
         return outcome.Value.IsError
             ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {outcome.Value.Error}")

@@ -23,22 +23,22 @@ public readonly ref struct CelSizes
 
     public CelRange this[int index] => _operands.IsEmpty ? CelRange.Exactly(ValueSize.Of(_values[index])) : _operands[index].SizeOrUnknown;
 
-    /// <summary>Of the strings in a list; 0 for elements whose size does not matter.</summary>
+    /// <summary>Of the strings in a list, on average if they are known; 0 for elements whose size does not matter.</summary>
     public CelRange ElementsOf(int index)
     {
         if (!_operands.IsEmpty) return _operands[index].ElementSize;
-        var largest = 0L;
+        var total = 0L;
         if (_values[index].Kind != CelKind.List) return CelRange.Unknown;
         var list = _values[index].AsList;
         for (var i = 0; i < list.Count; i++)
         {
             var element = list[i];
             // Code points are not counted: nothing has been paid yet, and a list can repeat a long text a million times.
-            if (element.Kind == CelKind.String) largest = Math.Max(largest, element.AsString.Length);
-            else if (element.Kind == CelKind.Bytes) largest = Math.Max(largest, element.AsBytes.Length);
+            if (element.Kind == CelKind.String) total += element.AsString.Length;
+            else if (element.Kind == CelKind.Bytes) total += element.AsBytes.Length;
         }
 
-        return CelRange.Exactly(largest);
+        return CelRange.Exactly(total == 0 ? 0 : ((total - 1) / list.Count) + 1);
     }
 
     /// <summary>An argument that is a number in the expression itself; null for any other.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Machinery.Api.Cel.Documents;
 
@@ -10,6 +11,7 @@ public sealed class DocumentWriter
     private long _characters;
 
     /// <exception cref="FormatException">JSON has no such value, or the name of a created object does not say where it is.</exception>
+    /// <exception cref="StatusException">413.</exception>
     public static JsonNode? Write(in CelValue value) => new DocumentWriter().Add(value);
 
     /// <summary>Writes one of several values, which share the limits.</summary>
@@ -65,5 +67,5 @@ public sealed class DocumentWriter
         return _characters <= ApiLimits.ObjectBytes ? text : throw TooLarge();
     }
 
-    private static FormatException TooLarge() => new("the object that the expression creates is too large");
+    private static StatusException TooLarge() => ApiErrors.RequestEntityTooLarge("the object that the expression creates is too large");
 }

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Cel.Costs;
+using MiniKube.Machinery.Api.Cel.Values;
 
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
@@ -26,11 +27,11 @@ internal sealed class CallNode(string function, CelOverload[] overloads, Node[] 
         foreach (var overload in overloads)
         {
             if (!overload.Accepts(values)) continue;
-            frame.Budget.Charge(overload.Cost is { } cost ? Charge(cost(new CelSizes(values)).Cost) : 1);
+            frame.Budget.Charge(overload.Cost is { } cost ? Charge(cost(new CelSizes(values)).Cost) : 1, overload.Charged);
             return overload.Body(new CelCall(values, frame.Budget));
         }
 
-        return CelValue.Fail($"no such overload: {function}");
+        return function == "_[?_]" && IsAbsentIn(values[0], frame) ? CelOptional.None : CelValue.Fail($"no such overload: {function}");
     }
 
     private static long Charge(CelRange cost) => (long)Math.Min(cost.Max, long.MaxValue / 2);

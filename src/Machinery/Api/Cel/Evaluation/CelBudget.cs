@@ -13,8 +13,16 @@ public sealed class CelBudget
 
     private long _limit;
     private long _work;
+    private long _nominalCost;
 
     public long Cost { get; private set; }
+
+    /// <summary>The part of the cost that Kubernetes is certain to count too. It counts less for many other operations, such as constant
+    /// lists and calls with dynamic arguments.</summary>
+    internal long ExactCost { get; private set; }
+
+    /// <summary>Where Kubernetes and the specification of the language differ, the evaluation follows Kubernetes.</summary>
+    internal bool IsKubernetes { get; init; }
 
     /// <summary>The regular expressions that the program has as literals. Their size is limited, and is not paid for.</summary>
     internal PatternSet? Patterns { get; init; }
@@ -23,13 +31,20 @@ public sealed class CelBudget
     internal long WorkLeft => _work;
 
     /// <summary>The budget used so far: the cost of the expression or of the text it has created, whichever is higher.</summary>
-    public long Spent => Math.Max(Cost, (CelLimits.CreatedCharacters - _work) / CelLimits.WorkPerCost);
+    public long Spent => Math.Max(Cost - _nominalCost, (CelLimits.CreatedCharacters - _work) / CelLimits.WorkPerCost);
 
     /// <exception cref="CelLimitException">The cost exceeds the limit.</exception>
     public void Charge(long cost)
     {
         Cost += cost;
         if (Cost > _limit) throw new CelLimitException();
+    }
+
+    internal void Charge(long cost, ChargeKind kind)
+    {
+        if (kind != ChargeKind.Approximate) ExactCost += cost;
+        if (kind == ChargeKind.Nominal) _nominalCost += cost;
+        Charge(cost);
     }
 
     /// <summary>Everything that goes down into nested values calls this at each level.</summary>
@@ -58,7 +73,20 @@ public sealed class CelBudget
         _ => 0,
     };
 
-    internal void Reset(long limit) => (Cost, _limit, _work) = (0, limit, CelLimits.CreatedCharacters);
+    internal void Reset(long limit) => (Cost, ExactCost, _nominalCost, _limit, _work) = (0, 0, 0, limit, CelLimits.CreatedCharacters);
+}
+
+/// <summary>What the cost of a call stands for.</summary>
+internal enum ChargeKind
+{
+    /// <summary>Kubernetes may count less.</summary>
+    Approximate,
+
+    /// <summary>Kubernetes counts the same.</summary>
+    Exact,
+
+    /// <summary>Kubernetes counts the same, but the work is not done by the evaluation, so it is not counted as spent.</summary>
+    Nominal,
 }
 
 /// <summary>Ends an evaluation that costs more than it may. <c>||</c> does not hide this error, so it is not a value.</summary>

@@ -3,12 +3,12 @@ using MiniKube.Machinery.Api.Patterns;
 namespace MiniKube.Machinery.Api.Cel.Evaluation;
 
 /// <summary>What one evaluation works on. Frames are used again, one evaluation after the other.</summary>
-internal sealed class Frame(int slots, PatternSet patterns)
+internal sealed class Frame(int slots, PatternSet patterns, bool isKubernetes)
 {
     private readonly CelValue[] _locals = new CelValue[slots];
     private CelValue[] _inputs = [];
 
-    public CelBudget Budget { get; } = new() { Patterns = patterns };
+    public CelBudget Budget { get; } = new() { Patterns = patterns, IsKubernetes = isKubernetes };
 
     public ref CelValue Local(int slot) => ref _locals[slot];
 

@@ -8,6 +8,11 @@ internal abstract class Node
     public abstract CelValue Evaluate(Frame frame);
 
     protected static CelValue NotBool(in CelValue value) => value.IsError ? value : CelValue.Fail("no such overload");
+
+    /// <summary>In Kubernetes, looking for a field of null or of a scalar is not an error: <c>has(oldObject.spec)</c> is false for a new
+    /// object.</summary>
+    protected static bool IsAbsentIn(in CelValue target, Frame frame) =>
+        frame.Budget.IsKubernetes && target.Kind is not (CelKind.List or CelKind.Map);
 }
 
 internal sealed class ConstantNode(CelValue value) : Node
@@ -50,7 +55,8 @@ internal sealed class SelectNode(Node operand, string field, bool isOptional) : 
             (target, wraps) = (optional.Value, true);
         }
 
-        if (target.Kind != CelKind.Map) return CelValue.Fail("no such overload");
+        if (target.Kind != CelKind.Map)
+            return wraps && IsAbsentIn(target, frame) ? CelOptional.None : CelValue.Fail("no such overload");
         frame.Budget.Work(field.Length);
         var isFound = target.AsMap.TryGetField(field, out var value);
         frame.Budget.Read(value);
@@ -74,7 +80,7 @@ internal sealed class PresenceNode(Node operand, string field) : Node
             target = optional.Value;
         }
 
-        if (target.Kind != CelKind.Map) return CelValue.Fail("no such overload");
+        if (target.Kind != CelKind.Map) return IsAbsentIn(target, frame) ? false : CelValue.Fail("no such overload");
         frame.Budget.Work(field.Length);
         var isFound = target.AsMap.TryGetField(field, out var value);
         frame.Budget.Read(value);
@@ -109,13 +115,14 @@ internal sealed class ConditionalNode(Node condition, Node then, Node otherwise)
     }
 }
 
-/// <summary><c>a.or(b)</c> and <c>a.orValue(b)</c>. The alternative is evaluated only if it is needed.</summary>
+/// <summary><c>a.or(b)</c> and <c>a.orValue(b)</c>. The alternative is evaluated only if it is needed. In Kubernetes, a value
+/// that is not optional is returned as it is.</summary>
 internal sealed class AlternativeNode(Node first, Node alternative, bool unwraps) : Node
 {
     public override CelValue Evaluate(Frame frame)
     {
         var value = first.Evaluate(frame);
-        if (!value.Is<CelOptional>(out var optional)) return NotBool(value);
+        if (!value.Is<CelOptional>(out var optional)) return frame.Budget.IsKubernetes ? value : NotBool(value);
         frame.Budget.Charge(1);
         return !optional.HasValue ? alternative.Evaluate(frame) : unwraps ? optional.Value : value;
     }

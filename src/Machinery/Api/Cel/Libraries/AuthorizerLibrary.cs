@@ -35,8 +35,10 @@ public static class AuthorizerLibrary
         Build("name", Resource, Resource, (check, name) => check with { Name = name }),
         Build("fieldSelector", Resource, Resource, (check, selector) => check with { FieldSelector = selector }),
         Build("labelSelector", Resource, Resource, (check, selector) => check with { LabelSelector = selector }),
-        Method("check", Path, [CelType.String], Decision, Decide) with { Cost = CelCosts.Fixed(CheckCost) },
-        Method("check", Resource, [CelType.String], Decision, Decide) with { Cost = CelCosts.Fixed(CheckCost) },
+        Method("check", Path, [CelType.String], Decision, Decide)
+            with { Cost = CelCosts.Fixed(CheckCost), Charged = ChargeKind.Nominal },
+        Method("check", Resource, [CelType.String], Decision, Decide)
+            with { Cost = CelCosts.Fixed(CheckCost), Charged = ChargeKind.Nominal },
         Method("allowed", Decision, [], CelType.Bool, c => DecisionOf(c).IsAllowed),
         Method("reason", Decision, [], CelType.String, c => DecisionOf(c).Reason),
         Method("errored", Decision, [], CelType.Bool, c => DecisionOf(c).Error.Length > 0),

@@ -43,7 +43,11 @@ internal static class Conversions
     };
 
     private static IEnumerable<CelOverload> From(string name, CelType result, Func<CelValue, CelValue> convert, params CelType[] sources) =>
-        sources.Select(source => Global(name, [source], result, c => convert(c[0])));
+        sources.Select(source => Global(name, [source], result,
+            c => name != "string" && EndsWithNul(c[0]) ? Failed(c[0], name) : convert(c[0])));
+
+    /// <summary>.NET reads such a text as a number.</summary>
+    private static bool EndsWithNul(in CelValue value) => value.Kind == CelKind.String && value.AsString.EndsWith('\0');
 
     private static CelValue TypeOf(in CelValue value) => CelType.Opaque(TypeName(value));
 

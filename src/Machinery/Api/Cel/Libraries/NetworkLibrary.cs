@@ -103,6 +103,7 @@ internal static class NetworkLibrary
         var slash = text.LastIndexOf('/');
         var address = slash < 0 ? default : ParseIp(text[..slash]);
         if (slash >= 0 && !address.IsError && text[(slash + 1)..] is "0" or [>= '1' and <= '9', ..] && text.Length - slash <= 4
+            && char.IsAsciiDigit(text[^1])
             && int.TryParse(text.AsSpan(slash + 1), out var length) && length <= (IsV4(AddressOf(address)) ? 32 : 128))
             return new CidrObject(AddressOf(address), length);
         var why = slash < 0 ? "no '/'" : "unable to parse";

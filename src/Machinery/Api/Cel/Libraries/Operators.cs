@@ -39,7 +39,7 @@ internal static class Operators
     /// <summary>Numbers of different types can be compared; other values only with their own kind.</summary>
     private static IEnumerable<CelOverload> Comparison(string name, Func<int, bool> isTrue)
     {
-        CelBody body = c => Equality.Compare(c[0], c[1]) is { } order && isTrue(order);
+        CelBody body = c => Equality.Compare(c[0], c[1]) is { } order ? isTrue(order) : CelValue.Fail("NaN values cannot be ordered");
         foreach (var type in Ordered)
         {
             yield return Global(name, [type, type], CelType.Bool, body) with
@@ -93,7 +93,7 @@ internal static class Operators
             return value.IsError ? value : CelOptional.Of(value);
         }
 
-        if (container.Kind != CelKind.List) return CelValue.Fail("no such overload");
+        if (container.Kind != CelKind.List) return CelOptional.None;
         var element = IndexOf(key) is { } at && at >= 0 && at < container.AsList.Count ? container.AsList[(int)at] : (CelValue?)null;
         return element switch
         {

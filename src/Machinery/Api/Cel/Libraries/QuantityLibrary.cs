@@ -27,8 +27,8 @@ internal static class QuantityLibrary
         Method("isLessThan", Type, [Type], CelType.Bool, c => Compare(c) < 0),
         Method("compareTo", Type, [Type], CelType.Int, c => (long)Compare(c)),
         Method("asApproximateFloat", Type, [], CelType.Double, c => (double)AmountOf(c[0]).Nanos / 1e9),
-        Method("isInteger", Type, [], CelType.Bool, c => AmountOf(c[0]).Nanos % Unit == 0),
-        Method("asInteger", Type, [], CelType.Int, c => AmountOf(c[0]).Nanos % Unit == 0
+        Method("isInteger", Type, [], CelType.Bool, c => IsInteger(AmountOf(c[0]))),
+        Method("asInteger", Type, [], CelType.Int, c => IsInteger(AmountOf(c[0]))
             ? (long)(AmountOf(c[0]).Nanos / Unit)
             : CelValue.Fail("cannot convert value to integer")),
         Method("add", Type, [Type], Type, c => Of(AmountOf(c[0]) + AmountOf(c[1]))),
@@ -36,6 +36,9 @@ internal static class QuantityLibrary
         Method("sub", Type, [Type], Type, c => Of(AmountOf(c[0]) - AmountOf(c[1]))),
         Method("sub", Type, [CelType.Int], Type, c => Of(AmountOf(c[0]) - Whole(c[1].AsInt))),
     ];
+
+    /// <summary>The largest amount also stands for all larger ones, so its value is not known.</summary>
+    private static bool IsInteger(QuantityAmount amount) => amount.Nanos % Unit == 0 && Int128.Abs(amount.Nanos) < QuantityAmount.Max;
 
     private static int Compare(CelCall call) => AmountOf(call[0]).Nanos.CompareTo(AmountOf(call[1]).Nanos);
 

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Cel.Costs;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Patterns;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
 
@@ -12,9 +13,10 @@ internal static class RegexLibrary
 
     public static IEnumerable<CelOverload> All =>
     [
-        Method("matches", CelType.String, [CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match },
+        Method("matches", CelType.String, [CelType.String], CelType.Bool, Matches)
+            with { Cost = CelCosts.Match, Charged = ChargeKind.Exact },
         Global("matches", [CelType.String, CelType.String], CelType.Bool, Matches) with { Cost = CelCosts.Match, IsEstimated = false },
-        Method("find", CelType.String, [CelType.String], CelType.String, Find) with { Cost = CelCosts.Match },
+        Method("find", CelType.String, [CelType.String], CelType.String, Find) with { Cost = CelCosts.Match, Charged = ChargeKind.Exact },
         Method("findAll", CelType.String, [CelType.String], CelType.List(CelType.String), c => FindAll(c, -1)) with
         {
             Cost = CelCosts.Match,

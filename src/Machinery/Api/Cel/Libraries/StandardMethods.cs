@@ -44,7 +44,9 @@ internal static class StandardMethods
         yield return Method(name, CelType.Timestamp, [CelType.String], CelType.Int, c => InZone(c, read));
         if (nanoseconds == 0) yield break;
         yield return Method(name, CelType.Duration, [], CelType.Int,
-            c => name == "getMilliseconds" ? c[0].AsDuration / nanoseconds % 1000 : c[0].AsDuration / nanoseconds);
+            c => name == "getMilliseconds" && !c.Budget.IsKubernetes
+                ? c[0].AsDuration / nanoseconds % 1000
+                : c[0].AsDuration / nanoseconds);
     }
 
     /// <summary>The zone is a name such as <c>Europe/Berlin</c>, or an offset such as <c>-02:00</c>.</summary>
