@@ -16,10 +16,10 @@ internal static class ObjectChange
 
     /// <param name="version">The version of the objects, if it is not that of the request.</param>
     /// <returns>Whether the object has changed.</returns>
-    /// <exception cref="StatusException">400: it has another name or namespace.</exception>
+    /// <exception cref="StatusException">400: it has another namespace, or another name than the path of the request.</exception>
     public static bool Set(AdmissionAttributes a, ApiObject changed, SchemaNode schema, ResourceDescriptor? version = null)
     {
-        KeepIdentity(changed.Metadata, a.Object!.Metadata);
+        KeepIdentity(changed.Metadata, a.Object!.Metadata, mayRename: a.Context is { Verb: "create", Subresource: "" });
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
         if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
@@ -32,9 +32,10 @@ internal static class ObjectChange
     private static bool HasStatusOfServer(AdmissionAttributes a) =>
         a is { Operation: AdmissionOperation.Create, HasWholeObject: true } && a.Resource.Strategy.CreateStatus(a.Context) is not null;
 
-    private static void KeepIdentity(ObjectMetadata now, ObjectMetadata was)
+    private static void KeepIdentity(ObjectMetadata now, ObjectMetadata was, bool mayRename)
     {
-        if (now.Name != was.Name) throw ApiErrors.BadRequest($"metadata.name must not change from \"{was.Name}\" to \"{now.Name}\"");
+        if (now.Name != was.Name && !mayRename)
+            throw ApiErrors.BadRequest($"metadata.name must not change from \"{was.Name}\" to \"{now.Name}\"");
         if (now.Namespace != was.Namespace)
             throw ApiErrors.BadRequest($"metadata.namespace must not change from \"{was.Namespace}\" to \"{now.Namespace}\"");
         foreach (var member in SystemMetadata) now.CopyFrom(was, member);

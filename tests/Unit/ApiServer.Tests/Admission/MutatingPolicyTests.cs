@@ -43,7 +43,7 @@ public sealed class MutatingPolicyTests
     [InlineData("Object{spec: Object.spec{nothing: 1}}", "unknown field \"spec.nothing\"")]
     [InlineData("Object{spec: Object.spec{selector: Object.spec.selector{matchLabels: {'a': 'b'}}}}", "may not mutate atomic arrays, maps or structs: .spec.selector")]
     [InlineData("Object{spec: Object.spec{replicas: object.spec.nothing}}", "no such key: nothing")]
-    [InlineData("Object{metadata: Object.metadata{name: 'other'}}", "metadata.name must not change")]
+    [InlineData("Object{metadata: Object.metadata{namespace: 'other'}}", "metadata.namespace must not change")]
     public async Task Changes_that_are_refused(string expression, string why)
     {
         Policy(Apply(expression));

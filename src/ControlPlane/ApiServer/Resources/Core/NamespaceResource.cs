@@ -77,6 +77,7 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
 
     protected override Namespace PrepareForCreate(RequestContext c, Namespace obj)
     {
+        obj = Default(obj); // the label needs the name, which may just have been generated
         IReadOnlyList<string> finalizers = obj.Spec?.Finalizers ?? [];
         return finalizers.Contains(Finalizer) ? obj : obj with { Spec = new NamespaceSpec { Finalizers = [.. finalizers, Finalizer] } };
     }

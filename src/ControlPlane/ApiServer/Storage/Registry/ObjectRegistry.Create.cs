@@ -14,13 +14,13 @@ public sealed partial class ObjectRegistry
     public async Task<ApiObject> CreateAsync(RequestContext c, ApiObject obj, IAdmissionGate admission,
         CancellationToken cancellationToken, bool managesFields = false)
     {
-        bool generated = obj.Metadata.Name.Length == 0 && obj.Metadata.GenerateName.Length > 0;
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
         DocumentRules.Default(c.Resource, obj);
         DocumentRules.RemoveRepeatedOwners(c, obj);
         JsonArray? owners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
+        bool generated = SettleName(c, obj.Metadata);
         IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);
         bool? written = false;
         c.BeginWrite();
@@ -60,9 +60,18 @@ public sealed partial class ObjectRegistry
             metadata.Namespace = c.Namespace;
         metadata.Uid = Guid.NewGuid().ToString("D");
         metadata.CreationTimestamp = ObjectMetadata.Timestamp(time.GetUtcNow());
-        if (metadata.Name.Length == 0 && metadata.GenerateName.Length > 0)
+        c.Name = metadata.Name;
+    }
+
+    /// <summary>Mutating admission can set or change the name, so it is final only afterwards.</summary>
+    /// <returns>Whether the name is a generated one.</returns>
+    private static bool SettleName(RequestContext c, ObjectMetadata metadata)
+    {
+        bool generated = metadata.Name.Length == 0 && metadata.GenerateName.Length > 0;
+        if (generated)
             metadata.Name = GeneratedNames.From(metadata.GenerateName);
         c.Name = metadata.Name;
+        return generated;
     }
 
     private static StatusException NameIsTaken(RequestContext c, string name) =>
