@@ -25,6 +25,9 @@ public sealed class FieldPath
     /// <summary>Null for the root.</summary>
     public FieldPath? Parent => _parent;
 
+    /// <summary>The last name, key or index.</summary>
+    internal string Step => _step;
+
     public static FieldPath Of(string name, params ReadOnlySpan<string> more)
     {
         var path = Root.Child(name);

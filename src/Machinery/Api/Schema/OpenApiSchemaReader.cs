@@ -69,14 +69,18 @@ public sealed class OpenApiSchemaReader
     private SchemaNode RestrictionsOf(JsonElement schema, Func<string, bool> includes) =>
         new(SchemaType.Any, "object", () => FieldsOf(schema, includes), null) { IsStructural = true };
 
-    private SchemaNode Read(JsonElement schema)
+    private SchemaNode Read(JsonElement schema) => Read(schema, isInPreservedList: false);
+
+    /// <param name="isInPreservedList">A list that preserves unknown fields does so for its elements.</param>
+    private SchemaNode Read(JsonElement schema, bool isInPreservedList)
     {
+        var preserves = isInPreservedList || Flag(schema, "x-kubernetes-preserve-unknown-fields");
         var type = TypeOf(schema);
         var isEmbedded = Flag(schema, "x-kubernetes-embedded-resource");
         IReadOnlyList<SchemaField> Fields() => type == SchemaType.Map ? []
             : isEmbedded ? [.. OfEveryEmbedded, .. FieldsOf(schema, name => !IsOfEveryObject(name))]
             : FieldsOf(schema, _ => true);
-        return new SchemaNode(type, NameOf(type), Fields, ElementsOf(schema, type))
+        return new SchemaNode(type, NameOf(type), Fields, ElementsOf(schema, type, preserves))
         {
             Document = schema,
             Doc = Text(schema, "description"),
@@ -84,8 +88,7 @@ public sealed class OpenApiSchemaReader
             IsStructural = true,
             IsEmbeddedResource = isEmbedded,
             IsNullable = Flag(schema, "nullable"),
-            PreservesUnknown = Flag(schema, "x-kubernetes-preserve-unknown-fields")
-                || (type == SchemaType.Object && Flag(schema, "additionalProperties")),
+            PreservesUnknown = preserves || (type == SchemaType.Object && Flag(schema, "additionalProperties")),
             Rules = RulesOf(schema),
             Restrictions = isEmbedded ? RestrictionsOf(schema, IsOfEveryObject)
                 : type == SchemaType.Map && Member(schema, "required") is not null ? RestrictionsOf(schema, _ => true)
@@ -104,12 +107,12 @@ public sealed class OpenApiSchemaReader
         };
     }
 
-    private Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type)
+    private Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type, bool preserves)
     {
         // The parts of allOf, anyOf, oneOf and not say nothing of the type, but they can restrict the elements of a list.
         var below = Member(schema, type == SchemaType.Map ? "additionalProperties" : "items");
         if (below is { ValueKind: JsonValueKind.Object } element && type is SchemaType.List or SchemaType.Map or SchemaType.Any)
-            return () => Read(element);
+            return () => Read(element, preserves && type == SchemaType.List);
         return type is SchemaType.List or SchemaType.Map ? () => SchemaNode.Open : null;
     }
 
@@ -174,6 +177,9 @@ public sealed class OpenApiSchemaReader
     {
         var rules = new ValueRules
         {
+            TypedEnum = Member(schema, "enum") is { ValueKind: JsonValueKind.Array } typed
+                ? [.. typed.EnumerateArray().Select(v => ValueChecks.EnumKey(JsonTree.Parse(JsonSerializer.SerializeToUtf8Bytes(v))))]
+                : null,
             Enum = Member(schema, "enum") is { ValueKind: JsonValueKind.Array } values
                 ? [.. values.EnumerateArray().Select(v => v.ValueKind == JsonValueKind.String ? v.GetString()! : v.GetRawText())]
                 : null,
@@ -181,7 +187,9 @@ public sealed class OpenApiSchemaReader
             ExclusiveMinimum = Flag(schema, "exclusiveMinimum"),
             Maximum = Number(schema, "maximum"),
             ExclusiveMaximum = Flag(schema, "exclusiveMaximum"),
-            MultipleOf = Number(schema, "multipleOf"),
+            MultipleOf = Member(schema, "multipleOf") is { ValueKind: JsonValueKind.Number } factor && factor.TryGetDecimal(out var exact)
+                ? exact
+                : null,
             MinLength = Count(schema, "minLength"),
             MaxLength = Count(schema, "maxLength"),
             Pattern = Text(schema, "pattern") is { Length: > 0 } pattern ? _patterns.Get(pattern) : null,
@@ -211,8 +219,8 @@ public sealed class OpenApiSchemaReader
 
     private static bool Flag(JsonElement schema, string name) => Member(schema, name)?.ValueKind == JsonValueKind.True;
 
-    private static decimal? Number(JsonElement schema, string name) =>
-        Member(schema, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetDecimal(out var number) ? number : null;
+    private static double? Number(JsonElement schema, string name) =>
+        Member(schema, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetDouble(out var number) ? number : null;
 
     private static long? Count(JsonElement schema, string name) =>
         Member(schema, name) is { ValueKind: JsonValueKind.Number } value && value.TryGetInt64(out var count) ? count : null;

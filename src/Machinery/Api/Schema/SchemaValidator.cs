@@ -29,25 +29,15 @@ public static class SchemaValidator
     {
         var errors = Validate(document, schema);
         if (!schema.IsStructural || errors.Count == 0) return errors;
-        // There can be many errors for the same large value.
-        var known = new Dictionary<JsonNode, bool>(ReferenceEqualityComparer.Instance);
-        return [.. errors.Where(e => !IsKnown(e))];
+        var unchanged = new UnchangedValues(document, old, schema);
 
-        bool IsKnown(FieldError error)
-        {
-            // A member is missing in the object around it, and an element repeats another one of its list.
-            var path = error.Type is FieldErrorType.Required or FieldErrorType.Duplicate ? error.Path.Parent : error.Path;
-            if (path?.Find(document) is not { } place) return false;
-            return known.TryGetValue(place, out var isOld) ? isOld : known[place] = IsOld(path, document, old);
-        }
+        // An element that repeats another one is an error of its list.
+        return [.. errors.Where(e => !unchanged.Contains(e.Type == FieldErrorType.Duplicate ? e.Path.Parent ?? e.Path : e.Path))];
     }
 
     /// <summary>Checks the status of a built-in kind, for kinds whose status is as strict as their spec.</summary>
     public static IReadOnlyList<FieldError> ValidateStatus(JsonObject document, SchemaNode schema) =>
         Validate(document["status"], schema.Find("status")!.Node, FieldPath.Of("status"));
-
-    private static bool IsOld(FieldPath? path, JsonObject document, JsonObject old) =>
-        path?.Find(old) is { } before && JsonNode.DeepEquals(path.Find(document), before);
 
     /// <summary>Checks a value and everything below it.</summary>
     /// <param name="budget">Null gives the value a budget of its own.</param>
@@ -67,7 +57,7 @@ public static class SchemaValidator
             return;
         }
 
-        if (value is null) return;
+        if (value is null && !schema.IsStructural) return;
 
         if (schema.Rules is { } rules) ValueChecks.Check(value, rules, path, errors);
         if (schema.Restrictions is { } more && value is JsonObject) CheckValue(value, more, path, errors);
@@ -97,7 +87,8 @@ public static class SchemaValidator
     private static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
     {
         var value = obj[field.Name];
-        if (value is null && !(field.Node.IsNullable && obj.ContainsKey(field.Name)))
+        var mayBeNull = field.Node is { IsNullable: true } or { IsStructural: true, Type: SchemaType.Any }; // as in the parts of anyOf
+        if (value is null && !(mayBeNull && obj.ContainsKey(field.Name)))
         {
             if (field.Required && (field.Zero != Zero.Null || field.Node.Type != SchemaType.List))
                 errors.Add(FieldError.Required(path.Child(field.Name)));

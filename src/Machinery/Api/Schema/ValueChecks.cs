@@ -36,8 +36,8 @@ internal static class ValueChecks
                 break;
         }
 
-        if (rules.Enum is { } allowed) CheckEnum(value, allowed, path, errors);
-        if (rules.AllOf.Count + rules.AnyOf.Count + rules.OneOf.Count > 0 || rules.Not is not null)
+        if (rules.Enum is { } allowed) CheckEnum(value, allowed, rules.TypedEnum, path, errors);
+        if (value is not null && (rules.AllOf.Count + rules.AnyOf.Count + rules.OneOf.Count > 0 || rules.Not is not null))
             CheckCombinations(value, rules, path, errors);
     }
 
@@ -53,6 +53,12 @@ internal static class ValueChecks
         }
     }
 
+    /// <summary>The same for elements of a keyed list that have the same keys.</summary>
+    public static string IdentityOf(JsonObject element, SchemaNode list) => TextOf(KeysOf(element, list));
+
+    public static (bool IsText, string Text) EnumKey(JsonNode? value) =>
+        value is JsonValue scalar && scalar.TryGetValue<string>(out var text) ? (true, text) : (false, TextOf(value));
+
     /// <summary>The same for equal values, in whatever order their members are.</summary>
     private static string TextOf(JsonNode? value) => value switch
     {
@@ -65,13 +71,12 @@ internal static class ValueChecks
     private static JsonObject KeysOf(JsonObject element, SchemaNode schema) =>
         new(schema.ListKeys.Select(key => KeyValuePair.Create(key, element[key]?.DeepClone())));
 
-    private static void CheckEnum(JsonNode? value, IReadOnlyList<string> allowed, FieldPath path, SchemaErrors errors)
+    private static void CheckEnum(JsonNode? value, IReadOnlyList<string> allowed, IReadOnlyList<(bool, string)>? typed, FieldPath path,
+        SchemaErrors errors)
     {
-        var plain = value is JsonValue v && v.TryGetValue<string>(out var found) ? found : null;
-        var text = plain ?? value?.ToJsonString() ?? "null";
-        var steps = plain is null ? StepsToWrite + (text.Length / 2) : text.Length / CharactersPerStep;
-        if (!errors.Spend(steps + (allowed.Count / 4)) || allowed.Contains(text)) return;
-
+        var (isText, text) = EnumKey(value);
+        var steps = isText ? text.Length / CharactersPerStep : StepsToWrite + (text.Length / 2);
+        if (!errors.Spend(steps + (allowed.Count / 4)) || (typed?.Contains((isText, text)) ?? allowed.Contains(text))) return;
         // The message quotes every value.
         if (errors.Spend(allowed.Sum(a => 2L + (a.Length / CharactersPerStep)))) errors.Add(FieldError.NotSupported(path, value, allowed));
     }
@@ -102,17 +107,28 @@ internal static class ValueChecks
     private static void CheckNumber(JsonValue value, ValueRules rules, FieldPath path, SchemaErrors errors)
     {
         if (!errors.Spend(StepsToWrite)) return;
-        var exact = ValueTypes.Number(value);
-        var number = exact ?? (value.ToJsonString()[0] == '-' ? decimal.MinValue : decimal.MaxValue);
-        if (rules.Minimum is { } least && (rules.ExclusiveMinimum ? number <= least : number < least))
+        var text = value.ToJsonString();
+        if (rules.Minimum is { } least && Compare(text, least) < (rules.ExclusiveMinimum ? 1 : 0))
             Add(errors, path, value, $"should be greater than {(rules.ExclusiveMinimum ? "" : "or equal to ")}{Text(least)}");
-        if (rules.Maximum is { } most && (rules.ExclusiveMaximum ? number >= most : number > most))
+        if (rules.Maximum is { } most && Compare(text, most) > (rules.ExclusiveMaximum ? -1 : 0))
             Add(errors, path, value, $"should be less than {(rules.ExclusiveMaximum ? "" : "or equal to ")}{Text(most)}");
-        if (rules.MultipleOf is { } factor && factor != 0 && exact % factor is { } rest && rest != 0)
-            Add(errors, path, value, $"should be a multiple of {Text(factor)}");
+        if (rules.MultipleOf is { } factor && factor != 0 && !IsMultiple(value, factor))
+            Add(errors, path, value, $"should be a multiple of {Text((double)factor)}");
     }
 
-    private static string Text(decimal number) => number.ToString("0.############################", CultureInfo.InvariantCulture);
+    /// <summary>Large integers that differ can be the same as doubles.</summary>
+    private static int Compare(string number, double bound) =>
+        double.Parse(number, CultureInfo.InvariantCulture).CompareTo(bound) is not 0 and var order ? order
+        : long.TryParse(number, CultureInfo.InvariantCulture, out var whole) ? ((Int128)whole).CompareTo((Int128)bound)
+        : 0;
+
+    /// <summary>False for a number that is too large or too small to tell.</summary>
+    private static bool IsMultiple(JsonValue value, decimal factor) =>
+        ValueTypes.Number(value) is { } exact && (exact == 0 ? value.ToJsonString() == "0" : exact % factor == 0);
+
+    private static string Text(double number) => double.IsInteger(number) && Math.Abs(number) < long.MaxValue
+        ? ((long)number).ToString(CultureInfo.InvariantCulture)
+        : number.ToString(CultureInfo.InvariantCulture).Replace('E', 'e');
 
     private static void CheckCount(int count, long? least, long? most, string what, FieldPath path, SchemaErrors errors)
     {

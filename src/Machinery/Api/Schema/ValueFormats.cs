@@ -2,41 +2,84 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>
 /// The formats of strings that schemas of custom resources can demand. Formats that are not known here are not checked, as in Kubernetes.
 /// </summary>
-internal static class ValueFormats
+internal static partial class ValueFormats
 {
+    private const string Atom = @"[^\s\x00-\x1f\x7f""(),.:;<>@\[\\\]]+";
+
     private static readonly Regex Duration = new(@"^([+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|ms|s|m|h))+\z|^0\z",
         RegexOptions.NonBacktracking);
     private static readonly Regex Mac = new(@"^([0-9A-Fa-f]{2}[:-]){5}[0-9A-Fa-f]{2}\z", RegexOptions.NonBacktracking);
-    private static readonly Regex Email = new(@"^[^@\s<>]+@[^@\s<>]+\z", RegexOptions.NonBacktracking);
+    private static readonly Regex Email =
+        new(@"^A(\.A)*@A(\.A)*\z".Replace("A", Atom, StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex HostName =
         new(@"^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)*[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.?\z",
             RegexOptions.NonBacktracking);
     private static readonly Regex Color = new(@"^#?([0-9A-Fa-f]{3}|[0-9A-Fa-f]{6})\z", RegexOptions.NonBacktracking);
 
+    /// <summary>The parsers of .NET accept more than those of clients do, so the form of the text is checked as well.</summary>
     public static bool Fits(string text, string format) => format switch
     {
-        "date-time" or "datetime" =>
-            text.Length >= 20 && text[10] is 'T' or 't' && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
+        "date-time" or "datetime" => Rfc3339().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
         "duration" => Duration.IsMatch(text),
-        "byte" => Base64.IsValid(text),
+        "byte" => Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
         "ipv4" => IPAddress.TryParse(text, out var v4) && v4.ToString() == text && !text.Contains(':', StringComparison.Ordinal),
         "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),
         "cidr" => IsNetwork(text),
-        "uuid" or "uuid3" or "uuid4" or "uuid5" => Guid.TryParseExact(text, "D", out _) && (format.Length == 4 || text[14] == format[4]),
+        "uuid" or "uuid3" or "uuid4" or "uuid5" => Uuid().IsMatch(text) && (format.Length == 4 || text[14] == format[4])
+            && (format is "uuid" or "uuid3" || "89abAB".Contains(text[19], StringComparison.Ordinal)),
         "mac" => Mac.IsMatch(text),
         "email" => Email.IsMatch(text),
-        "hostname" => text.Length <= 255 && HostName.IsMatch(text),
-        "uri" => text.StartsWith('/') || Uri.TryCreate(text, UriKind.Absolute, out _),
+        "hostname" => text.Length <= 255 && HostName.IsMatch(text) && !EndsWithNumber(text),
+        "uri" => UriStart().IsMatch(text) && !text.Any(char.IsControl) && (text[0] == '/' || Uri.TryCreate(text, UriKind.Absolute, out _)),
         "hexcolor" => Color.IsMatch(text),
+        "rgbcolor" => Rgb().IsMatch(text),
+        "bsonobjectid" => text.Length == 24 && text.All(char.IsAsciiHexDigit),
+        "ssn" => Ssn().IsMatch(text),
+        "isbn" or "isbn10" or "isbn13" => IsIsbn(text.Where(c => c is not ('-' or ' ')).ToArray(), format),
+        "creditcard" => IsCardNumber(text.Where(char.IsAsciiDigit).Reverse().ToArray()),
+        "k8s-short-name" => NameRules.Dns1123Label(text) is null,
+        "k8s-long-name" => NameRules.Dns1123Subdomain(text) is null,
         _ => true,
     };
+
+    [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})\z")]
+    private static partial Regex Rfc3339();
+
+    [GeneratedRegex(@"^[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}\z")]
+    private static partial Regex Uuid();
+
+    [GeneratedRegex("^(/|[A-Za-z][A-Za-z0-9+.-]*:)")]
+    private static partial Regex UriStart();
+
+    [GeneratedRegex(@"^rgb\(( *(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9]) *(,|\)\z)){3}(?<=\))")]
+    private static partial Regex Rgb();
+
+    [GeneratedRegex(@"^[0-9]{3}[- ]?[0-9]{2}[- ]?[0-9]{4}\z")]
+    private static partial Regex Ssn();
+
+    /// <summary>As an IP address does. No top-level domain is a number.</summary>
+    private static bool EndsWithNumber(string host) => host.TrimEnd('.') is var name
+        && name.LastIndexOf('.') is > 0 and var dot && !name.AsSpan(dot + 1).ContainsAnyExceptInRange('0', '9');
+
+    private static bool IsIsbn(char[] digits, string format) => digits.Length switch
+    {
+        10 => format != "isbn13" && digits[..9].All(char.IsAsciiDigit) && (digits[9] == 'X' || char.IsAsciiDigit(digits[9]))
+            && digits.Select((c, i) => (i + 1) * (c == 'X' ? 10 : c - '0')).Sum() % 11 == 0,
+        13 => format != "isbn10" && digits.All(char.IsAsciiDigit) && digits.Select((c, i) => (c - '0') * (1 + (i % 2 * 2))).Sum() % 10 == 0,
+        _ => false,
+    };
+
+    /// <summary>Luhn's check of the digits, from the last to the first.</summary>
+    private static bool IsCardNumber(char[] digits) =>
+        digits.Length is >= 13 and <= 16 && digits.Select((c, i) => (c - '0') * (1 + (i % 2))).Sum(n => n > 9 ? n - 9 : n) % 10 == 0;
 
     private static bool IsNetwork(string text)
     {

@@ -11,11 +11,14 @@ public sealed record ValueRules
     /// <summary>The closed set of values, in the order of messages: strings as they are, anything else as JSON.</summary>
     public IReadOnlyList<string>? Enum { get; init; }
 
-    public decimal? Minimum { get; init; }
+    /// <summary>The same values in a structural schema, where <c>1</c> is not <c>"1"</c> and the order of members does not count.</summary>
+    internal IReadOnlyList<(bool IsText, string Text)>? TypedEnum { get; init; }
+
+    public double? Minimum { get; init; }
 
     public bool ExclusiveMinimum { get; init; }
 
-    public decimal? Maximum { get; init; }
+    public double? Maximum { get; init; }
 
     public bool ExclusiveMaximum { get; init; }
 

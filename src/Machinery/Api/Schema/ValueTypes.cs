@@ -26,7 +26,9 @@ internal static class ValueTypes
             _ => kind == JsonValueKind.String,
         };
         if (!fits) return (schema.GoName, NameOf(value, kind));
-        if (kind != JsonValueKind.String || schema.Format is not { } format) return null; // the parts of anyOf have no type
+        if (schema.Format is not { } format) return null;
+        if (kind == JsonValueKind.Number) return IsInRange(value, format) ? null : (format, value.ToJsonString());
+        if (kind != JsonValueKind.String) return null; // the parts of anyOf have no type
         var text = value.GetValue<string>();
         return ValueFormats.Fits(text, format) ? null : (format, text);
     }
@@ -40,6 +42,14 @@ internal static class ValueTypes
     /// <summary>The number as it stands in the document; null for numbers that are beyond all bounds.</summary>
     public static decimal? Number(JsonNode value) =>
         decimal.TryParse(value.ToJsonString(), NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    /// <summary>A client that decodes a list into such a type fails on the whole list if one value does not fit.</summary>
+    private static bool IsInRange(JsonNode number, string format) => format switch
+    {
+        "int32" => Number(number) is >= int.MinValue and <= int.MaxValue,
+        "float" => float.IsFinite(float.Parse(number.ToJsonString(), CultureInfo.InvariantCulture)),
+        _ => true,
+    };
 
     private static bool IsInteger(JsonNode value, JsonValueKind kind) =>
         kind == JsonValueKind.Number && Number(value) is >= long.MinValue and <= long.MaxValue and var number && number % 1 == 0;

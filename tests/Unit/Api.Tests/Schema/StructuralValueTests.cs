@@ -1,0 +1,74 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.Api.Tests.Schema;
+
+/// <summary>Single values against the keywords of a structural schema. Apostrophes stand for quotes.</summary>
+public sealed class StructuralValueTests
+{
+    private const string Keyed = "{'type':'array','x-kubernetes-list-type':'map','x-kubernetes-list-map-keys':['k'],"
+        + "'items':{'type':'object','properties':{'k':{'type':'integer'},'v':{'type':'integer','maximum':3}}}}";
+
+    [Theory]
+    [InlineData("{'type':'number','maximum':0}", "0", "1e-30")]
+    [InlineData("{'type':'number','maximum':1e30}", "1e30", "1e31")]
+    [InlineData("{'type':'number','minimum':0,'exclusiveMinimum':true}", "1e-30", "0")]
+    [InlineData("{'type':'integer','maximum':9007199254740992}", "9007199254740992", "9007199254740993")]
+    [InlineData("{'type':'number','multipleOf':3}", "0", "1e-30")]
+    [InlineData("{'type':'integer','format':'int32'}", "2147483647", "2147483648")]
+    [InlineData("{'type':'number','format':'float'}", "1e38", "1e39")]
+    [InlineData("{'x-kubernetes-int-or-string':true,'enum':[1]}", "1", "'1'")]
+    [InlineData("{'enum':[{'a':1,'b':'<'}]}", "{'b':'<','a':1}", "{'a':1}")]
+    [InlineData("{'type':'string','nullable':true,'enum':['a']}", "'a'", "null")]
+    [InlineData("{'type':'object','nullable':true,'oneOf':[{'required':['a']},{'required':['b']}]}", "null", "{}")]
+    [InlineData("{'not':{'required':['a'],'properties':{'a':{}}}}", "{}", "{'a':null}")]
+    public void Keywords_accept_one_value_and_refuse_another(string schema, string valid, string invalid)
+    {
+        Assert.Empty(SchemaValidator.Validate(Decode(schema, valid), Kind(schema)));
+        Assert.NotEmpty(SchemaValidator.Validate(Decode(schema, invalid), Kind(schema)));
+    }
+
+    [Theory]
+    [InlineData("date-time", "2020-01-01T00:00:00.5+01:00", "2020-01-01T00:00:00+0100")]
+    [InlineData("byte", "YQ==", "Y Q==")]
+    [InlineData("uri", "oci://a.b/c:1", " http://a")]
+    [InlineData("email", "a.b+c@d.e", "a,b@c")]
+    [InlineData("hostname", "1.example", "1.2.3.4")]
+    [InlineData("uuid4", "00000000-0000-4000-8000-000000000000", "00000000-0000-4000-0000-000000000000")]
+    [InlineData("rgbcolor", "rgb(255, 0,9)", "rgb(256,0,9)")]
+    [InlineData("bsonobjectid", "507f1f77bcf86cd799439011", "507f")]
+    [InlineData("ssn", "111-22-3333", "111")]
+    [InlineData("isbn10", "0321751043", "0321751044")]
+    [InlineData("isbn", "978-0321751041", "978-0321751042")]
+    [InlineData("creditcard", "4111 1111 1111 1111", "4111 1111 1111 1112")]
+    [InlineData("k8s-short-name", "a", "a.b")]
+    [InlineData("k8s-long-name", "a.b", "../a")]
+    public void Formats_accept_one_text_and_refuse_another(string format, string valid, string invalid) =>
+        Keywords_accept_one_value_and_refuse_another($"{{'type':'string','format':'{format}'}}", $"'{valid}'", $"'{invalid}'");
+
+    [Theory]
+    [InlineData(Keyed, "[{'k':1,'v':9}]", "[{'k':0},{'k':1,'v':9}]", true)]
+    [InlineData(Keyed, "[{'k':1,'v':9}]", "[{'k':2,'v':9}]", false)]
+    [InlineData(Keyed, "[{'k':1}]", "[{'k':1},{'k':1}]", false)]
+    [InlineData("{'type':'array','items':{'type':'integer','maximum':3}}", "[9]", "[9]", true)]
+    [InlineData("{'type':'array','items':{'type':'integer','maximum':3}}", "[9]", "[9,1]", false)]
+    [InlineData("{'type':'object','additionalProperties':{'type':'integer','maximum':3}}", "[9]", "{'-1':9}", false)]
+    public void An_invalid_value_stays_only_where_it_was(string schema, string old, string now, bool isAccepted) =>
+        Assert.Equal(isAccepted, SchemaValidator.ValidateUpdate(Decode(schema, now), Decode(schema, old), Kind(schema)).Count == 0);
+
+    [Fact]
+    public void A_list_preserves_the_unknown_fields_of_its_elements()
+    {
+        const string Schema = "{'type':'array','x-kubernetes-preserve-unknown-fields':true,"
+            + "'items':{'type':'object','properties':{'o':{'type':'object'}}}}";
+        Assert.Equal("""[{"a":1,"o":{}}]""", Decode(Schema, "[{'a':1,'o':{'a':1}}]")["f"]!.ToJsonString());
+    }
+
+    private static SchemaNode Kind(string schema) => OpenApiSchemaReader.ReadKind(
+        JsonElement.Parse($"{{'properties':{{'f':{schema}}}}}".Replace('\'', '"')), new ApiKindAttribute("example.com", "v1", "A"), "");
+
+    private static JsonObject Decode(string schema, string value) =>
+        StrictDecoder.Decode(Encoding.UTF8.GetBytes($"{{'f':{value}}}".Replace('\'', '"')), Kind(schema)).Object;
+}
