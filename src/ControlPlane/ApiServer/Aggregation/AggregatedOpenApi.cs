@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
-/// <summary>The OpenAPI documents of an aggregated API server. They are read once for each set of endpoints.</summary>
+/// <summary>The OpenAPI documents of an aggregated API server. They are read again when its endpoints or resources change.</summary>
 /// <param name="V3">The document of the group version; null if the server has none.</param>
 /// <param name="Paths">Of version 2, below the group version.</param>
 /// <param name="Definitions">Of version 2.</param>

@@ -5,10 +5,10 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <summary>Asks an aggregated API server what it offers. It is available if it answers in time.</summary>
 internal sealed class AvailabilityCheck(TimeProvider time)
 {
-    private const int MaxBytes = 1024 * 1024;
+    private const int MaxBytes = 4 * 1024 * 1024;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
-    /// <param name="readsOpenApi">Also reads the OpenAPI documents, which are large.</param>
+    /// <param name="readsOpenApi">Reads the OpenAPI documents, which are large, even if the resources are the same as before.</param>
     public async Task<AggregatedApi> RunAsync(AggregatedApi api, bool readsOpenApi, CancellationToken cancellationToken)
     {
         string url = $"{api.Server.Url}/apis/{api.Group}/{api.Version}";
@@ -17,9 +17,10 @@ internal sealed class AvailabilityCheck(TimeProvider time)
         try
         {
             byte[] answer = await ReadAsync(api, url, either.Token);
-            if (readsOpenApi || api.ResourceList.Length == 0)
+            bool isSame = answer.AsSpan().SequenceEqual(api.ResourceList);
+            if (readsOpenApi || !isSame || api.OpenApi == AggregatedOpenApi.None)
                 api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, either.Token) };
-            return answer.AsSpan().SequenceEqual(api.ResourceList)
+            return isSame
                 ? api with { Availability = Availability.Passed }
                 : api with
                 {

@@ -27,7 +27,7 @@ internal sealed class LocalApiServices(IObjectReader reader, IObjectWriter write
             if (services.Find("", name) is null)
                 await CreateAsync(service, cancellationToken);
         foreach (StoredObject stored in services.Items.Range())
-            if (stored.Labels.ContainsKey(Managed) && !wanted.ContainsKey(stored.Name))
+            if (stored.Labels.GetValueOrDefault(Managed) is "true" or "onstart" && !wanted.ContainsKey(stored.Name))
                 await DeleteAsync(stored, cancellationToken);
     }
 

@@ -19,11 +19,12 @@ internal static class ResourceListReader
         {
             using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
             JsonElement root = document.RootElement;
-            if (Text(root, "kind") != "APIResourceList" || Text(root, "groupVersion") != $"{group}/{version}")
+            if (Text(root, "kind") is not ("APIResourceList" or "") || Text(root, "groupVersion") != $"{group}/{version}")
                 throw new JsonException($"the response is not the APIResourceList of {group}/{version}");
-            JsonElement[] entries = [.. Elements(root, "resources")];
-            return entries.Length <= MaxResources
-                ? Rows(entries, group, version)
+            // Metrics adapters have an entry for each metric. Those that are not published here can still be requested.
+            ILookup<bool, JsonElement> byListed = Elements(root, "resources").ToLookup(IsListed);
+            return byListed[true].Count() <= MaxResources
+                ? Rows([.. byListed[true].Concat(byListed[false].Where(HasPlainName)).Take(MaxResources)], group, version)
                 : throw new JsonException($"the server has more than {MaxResources} resources");
         }
         catch (InvalidOperationException e)
@@ -41,7 +42,7 @@ internal static class ResourceListReader
 
     private static ResourceType Row(string name, JsonElement[] entries, string group, string version)
     {
-        if (NameRules.Dns1123Subdomain(name) is { } complaint)
+        if (entries.Any(IsListed) && NameRules.Dns1123Subdomain(name) is { } complaint)
             throw new JsonException($"resource name: {complaint}");
         JsonElement own = entries.FirstOrDefault(e => Text(e, "name") == name);
         bool exists = own.ValueKind == JsonValueKind.Object;
@@ -59,6 +60,14 @@ internal static class ResourceListReader
             Subresources = [.. entries.Where(e => Text(e, "name").Length > name.Length).Select(e => Subresource(e, name, group, version))],
         };
     }
+
+    /// <summary>Controllers send requests for such a resource.</summary>
+    private static bool IsListed(JsonElement entry) =>
+        Elements(entry, "verbs").Any(v => v.GetString() is "list" or "watch" or "deletecollection");
+
+    private static bool HasPlainName(JsonElement entry) => entry.TryGetProperty("name", out JsonElement name)
+        && name.GetString() is { Length: > 0 and <= NameRules.SubdomainMax } text && text[0] is not ('.' or '/')
+        && text.All(c => char.IsAsciiLetterOrDigit(c) || "-_./:|@*".Contains(c, StringComparison.Ordinal));
 
     private static SubresourceType Subresource(JsonElement entry, string resource, string group, string version)
     {

@@ -6,13 +6,14 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Client.Discovery;
 using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 
-/// <summary>Monitors every resource that can be listed, watched and deleted. Discovery is read again when a CustomResourceDefinition has
-/// changed, and every few minutes, to find new resources and drop removed ones.</summary>
+/// <summary>Monitors every resource that can be listed, watched and deleted. Discovery is read again when a CustomResourceDefinition or an
+/// APIService has changed, and every few minutes, to find new resources and drop removed ones.</summary>
 /// <param name="seen">An object exists, in this state.</param>
 /// <param name="gone">The object with this uid was deleted.</param>
 /// <param name="lost">The resource of the object with this uid is no longer served, so its deletion will not be reported.</param>
@@ -25,7 +26,8 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// <summary>A definition changes a few times before its resource is served.</summary>
     private static readonly TimeSpan Settling = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestSync = TimeSpan.FromSeconds(30);
-    private static readonly GroupResource Definitions = BuiltInResources.Of<CustomResourceDefinition>().GroupResource;
+    private static readonly GroupResource[] Definitions =
+        [BuiltInResources.Of<CustomResourceDefinition>().GroupResource, BuiltInResources.Of<APIService>().GroupResource];
     private readonly ApiDiscovery _discovery = new(client);
     private readonly AggregatedGroups _aggregated = new(client);
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -154,7 +156,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
 
     private ResourceMonitor Monitor(ResourceType resource, IEnumerable<string> known, CancellationToken cancellationToken)
     {
-        if (resource.GroupResource != Definitions)
+        if (!Definitions.Contains(resource.GroupResource))
             return new ResourceMonitor(client, resource, _aggregated.LimitsOf(resource.Group), known, seen, Gone, time, log,
                 cancellationToken);
         return new ResourceMonitor(client, resource, null, known, o => Changed(seen, o), uid => Changed(Gone, uid), time, log,
