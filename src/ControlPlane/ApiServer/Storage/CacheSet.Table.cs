@@ -18,6 +18,9 @@ public sealed partial class CacheSet
     private readonly Func<ResourceDescriptor, KindCache> _create;
     private volatile Table _table = new([]);
 
+    /// <summary>How long a retired cache keeps its objects in any case, so that requests do not lose them while they read.</summary>
+    internal TimeSpan ShortestRetirement { get; set; } = TimeSpan.FromSeconds(1);
+
     /// <summary>The caches of all resources that are served.</summary>
     public IReadOnlyCollection<KindCache> All => _table.Current;
 
@@ -40,12 +43,17 @@ public sealed partial class CacheSet
         _unfilled.Writer.TryWrite(true);
     }
 
-    /// <summary>Ends the watches on these resources. Their caches are kept for a while.</summary>
+    /// <summary>Ends the watches on these resources. Their caches are kept for a while, and those that they had replaced are emptied.
+    /// Otherwise each update of a definition would add a copy of all its objects.</summary>
     public void Retire(IReadOnlyCollection<ResourceDescriptor> resources)
     {
         lock (_changes)
         {
-            foreach (KindCache cache in _table.All.Where(c => resources.Contains(c.Resource)))
+            List<KindCache> retiring = [.. _table.All.Where(c => resources.Contains(c.Resource))];
+            foreach (KindCache older in retiring.SelectMany(c => _table.ByFolder[c.Folder]).Distinct())
+                if (older is { IsLoaded: true, RetiredAt: { } since } && _time.GetElapsedTime(since) >= ShortestRetirement)
+                    older.Invalidate(Feed.Revision);
+            foreach (KindCache cache in retiring)
             {
                 cache.RetiredAt ??= _time.GetTimestamp();
                 cache.EndWatchers();

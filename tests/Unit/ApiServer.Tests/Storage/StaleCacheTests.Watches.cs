@@ -11,6 +11,17 @@ namespace MiniKube.ApiServer.Tests.Storage;
 public sealed partial class StaleCacheTests
 {
     [Fact]
+    public void A_resource_that_is_replaced_again_and_again_keeps_one_retired_copy()
+    {
+        var (first, second) = (StoredObjects.ConfigMaps with { Warning = "1" }, StoredObjects.ConfigMaps with { Warning = "2" });
+        _storage.Caches.ShortestRetirement = TimeSpan.Zero;
+        _storage.Served.Change([StoredObjects.ConfigMaps], [first]);
+        Assert.True(Cache.IsLoaded);
+        _storage.Served.Change([first], [second]);
+        Assert.False(Cache.IsLoaded);
+    }
+
+    [Fact]
     public async Task A_watch_does_not_keep_the_objects_that_it_began_with()
     {
         using var hangUp = new CancellationTokenSource();
