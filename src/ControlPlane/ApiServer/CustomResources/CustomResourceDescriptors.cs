@@ -28,15 +28,20 @@ internal static class CustomResourceDescriptors
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
                 clients.For(client));
+        Dictionary<string, ResourceType> types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf))
+            .ToDictionary(t => t.ApiVersion, StringComparer.Ordinal);
         ResourceDescriptor[] unserved = [.. spec.Versions.Where(v => !v.Served).Select(v => Describe(v, []))];
         return [.. spec.Versions.Where(v => v.Served || v.Storage).Select(v => Describe(v, unserved))];
 
-        ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others) =>
-            Of(definition.Metadata!.Name!, TypeOf(definition, version, schemaOf), version, storedVersion, converter, others);
+        ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others)
+        {
+            ResourceType type = types[$"{spec.Group}/{version.Name}"];
+            return Of(definition.Metadata!.Name!, type, version, FormOf(type, types, storedVersion, converter), others);
+        }
     }
 
     private static ResourceDescriptor Of(
-        string definition, ResourceType type, CustomResourceDefinitionVersion version, string storedVersion, WebhookConverter? converter,
+        string definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
         IReadOnlyList<ResourceDescriptor> unserved)
     {
         return new ResourceDescriptor
@@ -48,13 +53,31 @@ internal static class CustomResourceDescriptors
             StatusKeepsMetadata = true,
             UnservedVersions = unserved,
             Warning = version.Deprecated != true ? null : version.DeprecationWarning ?? $"{type.ApiVersion} {type.Kind} is deprecated",
-            StoredAs = converter is null
-                ? new StoredForm($"{type.Group}/{type.Plural}", obj => With(obj, storedVersion), obj => Read(obj, type))
-                : new StoredForm($"{type.Group}/{type.Plural}", obj => obj, obj => IsOf(obj, type) ? Read(obj, type) : obj)
-                {
-                    Converter = converter,
-                },
+            StoredAs = form,
         };
+    }
+
+    /// <summary>An object gets the defaults of the version in which it is stored before it is converted.</summary>
+    private static StoredForm FormOf(
+        ResourceType type, Dictionary<string, ResourceType> types, string storedVersion, WebhookConverter? converter)
+    {
+        string prefix = $"{type.Group}/{type.Plural}";
+        return converter is null
+            ? new StoredForm(prefix, obj => With(obj, storedVersion), ReadWithoutWebhook)
+            : new StoredForm(prefix, obj => obj, obj => VersionOf(obj) is { } own ? Read(obj, own) : obj)
+            {
+                Converter = converter,
+                SchemaOf = version => types.GetValueOrDefault(version)?.Schema,
+            };
+
+        ResourceType? VersionOf(JsonObject obj) => types.GetValueOrDefault((string?)obj["apiVersion"] ?? "");
+
+        JsonObject ReadWithoutWebhook(JsonObject obj)
+        {
+            if (VersionOf(obj) is { } own && !ReferenceEquals(own, type))
+                Defaulter.Apply(obj, own.Schema!);
+            return Read(obj, type);
+        }
     }
 
     private static ResourceType TypeOf(
@@ -106,8 +129,6 @@ internal static class CustomResourceDescriptors
         Defaulter.Apply(obj, type.Schema!);
         return With(obj, type.ApiVersion);
     }
-
-    private static bool IsOf(JsonObject obj, ResourceType type) => (string?)obj["apiVersion"] == type.ApiVersion;
 
     private static JsonObject With(JsonObject obj, string apiVersion)
     {

@@ -13,13 +13,13 @@ internal sealed class DefinitionAcceptance(IObjectWriter writer, TimeProvider ti
     public async ValueTask<bool> RunAsync(ObjectSnapshot definitions, CancellationToken cancellationToken)
     {
         // Names belong to the older definition.
-        List<CustomResourceDefinition> all = [.. KnownDefinition.All(definitions).Select(d => d.Object)
-            .OrderBy(d => d.Metadata!.CreationTimestamp).ThenBy(d => d.Metadata!.Name, StringComparer.Ordinal)];
+        IReadOnlyList<KnownDefinition> all = KnownDefinition.All(definitions);
         var used = new UsedNames();
-        foreach (CustomResourceDefinition definition in all)
-            used.Add(definition);
+        foreach (KnownDefinition definition in all.OrderBy(d => d.Object.Metadata!.CreationTimestamp))
+            used.Add(definition.Object);
         bool isComplete = true;
-        foreach (CustomResourceDefinition definition in all)
+        // In the order of the store, because another server may have seen only the earlier ones, and be accepting their names.
+        foreach (CustomResourceDefinition definition in all.OrderBy(d => d.Stored.ResourceVersion).Select(d => d.Object))
         {
             CustomResourceDefinition decided = used.Decide(definition, time.GetUtcNow());
             if (ReferenceEquals(decided, definition))

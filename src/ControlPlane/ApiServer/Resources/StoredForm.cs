@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -9,6 +10,9 @@ public sealed record StoredForm(string StoragePrefix, Func<JsonObject, JsonObjec
     /// <summary>The conversion webhook, or null if versions are converted without one. With a webhook, the two functions do not convert
     /// objects, and caches keep the stored version. See <c>VersionConversion</c>.</summary>
     public IVersionConverter? Converter { get; init; }
+
+    /// <summary>With a webhook: the schema of an apiVersion, or null if the resource has no such version.</summary>
+    public Func<string, SchemaNode?> SchemaOf { get; init; } = static _ => null;
 }
 
 /// <summary>Converts objects between the versions of their resource.</summary>

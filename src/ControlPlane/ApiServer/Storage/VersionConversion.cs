@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -78,6 +79,12 @@ public static class VersionConversion
             document = (await converter.ConvertAsync([document], to.GroupVersion, cancellationToken))[0];
         return new ApiObject(to.StoredAs?.FromStored(document) ?? document);
     }
+
+    /// <summary>What apply needs for the fields that are owned in other versions; null if all versions have the same fields.</summary>
+    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, CancellationToken cancellationToken) =>
+        resource.StoredAs is { Converter: { } converter } form
+            ? new(form.SchemaOf, async (obj, version) => (await converter.ConvertAsync([obj], version, cancellationToken))[0])
+            : null;
 
     private static bool IsServed(ResourceDescriptor resource, StoredObject obj) =>
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;

@@ -75,23 +75,52 @@ public static class FieldManager
     /// configuration is malformed.</exception>
     public static JsonObject Apply(JsonObject? live, JsonObject config, FieldWrite write, bool force)
     {
+        var (managed, last) = Claim(live, config, write);
+        var merged = DocumentMerger.Merge(live ?? [], config, write.Schema);
+        if (last is not null) Prune(merged, last, managed.UnionOfAll(), write.Schema);
+        Settle(live ?? [], merged, managed, write, force, changedIn: null);
+        return Finish(live, merged, config, managed, write);
+    }
+
+    /// <summary>The same for a resource whose versions name their fields differently. What a manager owns is compared in the version in
+    /// which that manager has written it.</summary>
+    public static async Task<JsonObject> ApplyAsync(JsonObject live, JsonObject config, FieldWrite write, bool force,
+        OtherVersions versions)
+    {
+        var (managed, last) = Claim(live, config, write);
+        var merged = DocumentMerger.Merge(live, config, write.Schema);
+        var owned = managed.Managers.GroupBy(m => versions.Known(m.ApiVersion, write), m => managed[m]!, StringComparer.Ordinal)
+            .ToDictionary(g => g.Key, g => FieldSet.UnionOf([.. g]), StringComparer.Ordinal);
+        var previous = ManagedFields.TryRead(live["metadata"]?["managedFields"])?.Managers.FirstOrDefault(m => m == Applier(write));
+        if (last is not null) merged = await versions.PruneAsync(merged, last, versions.Known(previous?.ApiVersion, write), owned, write);
+        var changedIn = SameDocument(live, merged) ? null : await versions.ChangesAsync(live, merged, owned.Keys, write);
+        Settle(live, merged, managed, write, force, changedIn);
+        return Finish(live, merged, config, managed, write);
+    }
+
+    private static Manager Applier(FieldWrite write) => new(write.Manager, Manager.ApplyOperation, write.ApiVersion, write.Subresource);
+
+    /// <returns>The owners with what the applier wants now, and what it owned before.</returns>
+    private static (ManagedFields Managed, FieldSet? Last) Claim(JsonObject? live, JsonObject config, FieldWrite write)
+    {
         if (config["metadata"]?["managedFields"] is JsonArray { Count: > 0 })
             throw ApiErrors.BadRequest("metadata.managedFields must be nil");
-        var self = new Manager(write.Manager, Manager.ApplyOperation, write.ApiVersion, write.Subresource);
-        var wanted = WithoutReset(SetOf(config, write), write);
-        var before = live is null ? new ManagedFields() : ManagedFields.TryRead(live["metadata"]?["managedFields"]) ?? new ManagedFields();
+        var (self, wanted) = (Applier(write), WithoutReset(SetOf(config, write), write));
         var managed = ManagedFields.TryRead(live?["metadata"]?["managedFields"]) ?? new ManagedFields();
         if (live is not null && managed.IsEmpty) ClaimExisting(live, managed, write);
-
         var last = managed[self];
         managed.Remove(self);
         managed.Put(self, wanted, null);
-        var merged = DocumentMerger.Merge(live ?? [], config, write.Schema);
-        if (last is not null) Prune(merged, last, managed, write.Schema);
-        Settle(live ?? [], merged, managed, self, write, force);
+        return (managed, last);
+    }
+
+    private static JsonObject Finish(JsonObject? live, JsonObject merged, JsonObject config, ManagedFields managed, FieldWrite write)
+    {
+        var (self, before) = (Applier(write), ManagedFields.TryRead(live?["metadata"]?["managedFields"]) ?? new ManagedFields());
         if (write.Manager == ClientSideApply.Manager) ClientSideApply.Record(merged, config);
         if (live is not null && managed.SameAs(before) && SameDocument(live, merged)) return (JsonObject)live.DeepClone();
-        managed.Put(self, wanted, live is not null && SameDocument(live, merged) ? before.TimeOf(self) : Stamp(write));
+        var time = live is not null && SameDocument(live, merged) ? before.TimeOf(self) : Stamp(write);
+        managed.Put(self, managed[self] ?? new FieldSet(), time);
         Store(merged, managed.ToJson());
         return merged;
     }
@@ -127,24 +156,33 @@ public static class FieldManager
     }
 
     // What this applier owned, wants no longer, and nobody else owns either.
-    private static void Prune(JsonObject merged, FieldSet last, ManagedFields managed, SchemaNode schema)
+    private static void Prune(JsonObject merged, FieldSet last, FieldSet owned, SchemaNode schema) =>
+        FieldRemover.Remove(merged, Unowned(last, owned), schema);
+
+    internal static FieldSet Unowned(FieldSet fields, FieldSet? owned)
     {
-        var keep = managed.UnionOfAll().WithNamedParents();
+        var keep = (owned ?? new FieldSet()).WithNamedParents();
         foreach (var root in (ReadOnlySpan<string>)["f:apiVersion", "f:kind", "f:metadata"]) keep.Add(root);
-        FieldRemover.Remove(merged, last.WithNamedParents().Except(keep), schema);
+        return fields.WithNamedParents().Except(keep);
     }
 
-    private static void Settle(JsonObject live, JsonObject merged, ManagedFields managed, Manager self, FieldWrite write, bool force)
+    /// <param name="changedIn">The changes in the versions that name their fields differently.</param>
+    private static void Settle(JsonObject live, JsonObject merged, ManagedFields managed, FieldWrite write, bool force,
+        IReadOnlyDictionary<string, FieldSet>? changedIn)
     {
-        var comparison = DocumentComparison.Of(live, merged, write.Schema);
-        var changed = WithoutReset(comparison.Changed, write);
+        var self = Applier(write);
+        var changed = WithoutReset(DocumentComparison.Of(live, merged, write.Schema).Changed, write);
         var disputed = force || write.Manager != ClientSideApply.Manager
             ? changed
             : changed.Except(ClientSideApply.UnchangedFields(live, write));
-        var conflicts = managed.Managers.Where(m => m != self)
-            .Select(m => (Manager: m, Set: managed[m]!.Intersect(disputed))).Where(c => !c.Set.IsEmpty).ToList();
+        var others = managed.Managers.Where(m => m != self).ToList();
+        var conflicts = others.Select(m => (Manager: m, Set: managed[m]!.Intersect(Converted(m) ?? disputed)))
+            .Where(c => !c.Set.IsEmpty).ToList();
         if (conflicts.Count > 0 && !force) throw ApplyConflicts.Error(conflicts);
-        managed.ForOthers(self, set => set.Except(changed));
+        foreach (var other in others) managed.Put(other, managed[other]!.Except(Converted(other) ?? changed), null);
+
+        FieldSet? Converted(Manager manager) =>
+            changedIn?.GetValueOrDefault(manager.ApiVersion) is { } set ? WithoutReset(set, write) : null;
     }
 
     private static bool SameDocument(JsonObject live, JsonObject merged) => SameExcept("metadata", live, merged)

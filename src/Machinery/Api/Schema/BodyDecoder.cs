@@ -28,12 +28,14 @@ public static class BodyDecoder
 
     /// <summary>The same for a document in memory, as a patch leaves it.</summary>
     /// <exception cref="StatusException">400, as for a body.</exception>
-    public static JsonObject Decode(JsonObject patched, SchemaNode schema, FieldValidation validation, Action<string>? warn = null)
+    /// <param name="stored">The extent of the object before the patch, if that may be beyond the limits.</param>
+    public static JsonObject Decode(JsonObject patched, SchemaNode schema, FieldValidation validation, Action<string>? warn = null,
+        JsonExtent? stored = null)
     {
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
         try
         {
-            return Finish(StrictDecoder.Decode(patched, schema), kind, validation, warn);
+            return Finish(StrictDecoder.Decode(patched, schema, stored), kind, validation, warn);
         }
         catch (DecodeException e)
         {

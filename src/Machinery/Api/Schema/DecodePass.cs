@@ -11,12 +11,12 @@ internal ref struct DecodePass
     private readonly DecodePath _path = new();
     private List<string>? _problems;
     private Utf8JsonReader _reader;
-    private int _left = ApiLimits.ObjectValues;
+    private int _left;
 
-    public DecodePass(ReadOnlySpan<byte> utf8, SchemaNode root)
+    public DecodePass(ReadOnlySpan<byte> utf8, SchemaNode root, JsonExtent most)
     {
-        _root = root;
-        _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = ApiLimits.ObjectDepth });
+        (_root, _left) = (root, most.Values);
+        _reader = new Utf8JsonReader(utf8, new JsonReaderOptions { MaxDepth = most.Depth });
     }
 
     public Decoded Run()
@@ -104,6 +104,7 @@ internal ref struct DecodePass
         if (result.ContainsKey(name)) Report("duplicate field", name);
         _reader.Read();
         _path.Enter(name, isField: true);
+        JsonTree.Count(ref _left);
         result[name] = ReadAny();
         _path.Leave();
     }
@@ -158,6 +159,7 @@ internal ref struct DecodePass
     private JsonNode? ReadAny()
     {
         var repeated = new List<string>();
+        _left++; // the caller has counted the value itself
         var value = JsonTree.Read(ref _reader, repeated, ref _left);
         foreach (var name in repeated) Report("duplicate field", name);
         return value;

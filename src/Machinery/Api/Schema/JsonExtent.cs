@@ -9,14 +9,22 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <param name="Depth">How many objects and lists nest in it; 0 for a scalar.</param>
 public readonly record struct JsonExtent(long Bytes, int Depth)
 {
+    private const int AddedByServer = 5;
+
     /// <summary>The number of items of the longest list in it.</summary>
     public int LongestList { get; private init; }
 
     /// <summary>The objects, lists and scalars in it, and the value itself.</summary>
     public int Values { get; private init; } = 1;
 
-    /// <summary>Whether an object of this extent can be decoded, which every patch and update has to do.</summary>
-    public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues;
+    /// <summary>Whether an object of this extent can be decoded, which every patch and update has to do, also once the server has added its
+    /// resourceVersion and marked it for deletion.</summary>
+    public bool IsDecodable => Depth <= ApiLimits.ObjectDepth && Values <= ApiLimits.ObjectValues - AddedByServer;
+
+    /// <summary>The limits of depth and values for an update. Conversions and new defaults can take a stored object beyond the usual ones,
+    /// and it must still be able to lose its finalizers.</summary>
+    public static JsonExtent MostAfter(JsonExtent? stored) =>
+        new(0, Math.Max(ApiLimits.ObjectDepth, stored?.Depth ?? 0)) { Values = Math.Max(ApiLimits.ObjectValues, stored?.Values ?? 0) };
 
     public static JsonExtent Of(JsonNode? node)
     {

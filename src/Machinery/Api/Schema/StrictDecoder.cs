@@ -11,10 +11,10 @@ public static class StrictDecoder
     internal const int MaxProblems = 100;
 
     /// <exception cref="DecodeException">The body is not JSON or does not fit the schema.</exception>
-    public static Decoded Decode(ReadOnlySpan<byte> utf8, SchemaNode schema)
+    public static Decoded Decode(ReadOnlySpan<byte> utf8, SchemaNode schema, JsonExtent? stored = null)
     {
         if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
-        var pass = new DecodePass(utf8, schema);
+        var pass = new DecodePass(utf8, schema, JsonExtent.MostAfter(stored));
         try
         {
             return pass.Run();
@@ -32,7 +32,7 @@ public static class StrictDecoder
 
     /// <summary>The same for a document in memory, as a patch leaves it.</summary>
     /// <exception cref="DecodeException">It does not fit the schema.</exception>
-    public static Decoded Decode(JsonObject document, SchemaNode schema)
+    public static Decoded Decode(JsonObject document, SchemaNode schema, JsonExtent? stored = null)
     {
         var buffer = new System.Buffers.ArrayBufferWriter<byte>(4096);
         using (var writer = new Utf8JsonWriter(buffer,
@@ -41,6 +41,6 @@ public static class StrictDecoder
             document.WriteTo(writer);
         }
 
-        return Decode(buffer.WrittenSpan, schema);
+        return Decode(buffer.WrittenSpan, schema, stored);
     }
 }

@@ -6,13 +6,16 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
+using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
@@ -73,7 +76,7 @@ public sealed class CustomObjectTests
 
     [Fact]
     public void Zero_has_one_spelling_so_that_it_is_one_key_of_a_list() =>
-        Assert.Equal("[0,0]", Machinery.Api.Schema.JsonTree.Parse("[-0,-0.0]"u8)!.ToJsonString());
+        Assert.Equal("[0,0]", JsonTree.Parse("[-0,-0.0]"u8)!.ToJsonString());
 
     [Fact]
     public void A_rule_for_a_version_that_is_no_longer_served_still_matches()
@@ -83,6 +86,32 @@ public sealed class CustomObjectTests
         var write = new AdmissionAttributes { Context = Context(things), Operation = AdmissionOperation.Update };
         Assert.Equal("v0", RequestMatch.Version([rule], otherVersions: true, new ResourceMap([things]), write)?.Version);
     }
+
+    [Fact]
+    public void An_object_that_is_accepted_can_be_patched_once_it_is_marked_for_deletion()
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"integer"}}}""");
+        ApiObject With(int values) => Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat(0, values - 6))}]");
+        Assert.Throws<StatusException>(() => DocumentRules.Default(things, With(ApiLimits.ObjectValues - 4)));
+        DocumentRules.Default(things, With(ApiLimits.ObjectValues - 5));
+        BodyDecoder.Decode(With(ApiLimits.ObjectValues).Document, things.Schema, FieldValidation.Strict);
+    }
+
+    [Fact]
+    public void An_object_beyond_the_limits_can_be_changed_but_not_grow()
+    {
+        var things = Describe("""{"spec":{"x-kubernetes-preserve-unknown-fields":true}}""");
+        var old = Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth)}");
+        var patched = BodyDecoder.Decode(old.Document, things.Schema, FieldValidation.Strict, stored: JsonExtent.Of(old.Document));
+        DocumentRules.Default(things, new ApiObject(patched), old);
+        Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}"), old));
+    }
+
+    [Theory]
+    [InlineData("{}", 2)]
+    [InlineData("""{"spec":{"replicas":0}}""", 0)]
+    public void An_apply_changes_the_scale_only_if_it_has_replicas(string config, int expected) => Assert.Equal(expected,
+        ScaleSubresource.Applied(new(Requests.Json("""{"spec":{"replicas":2}}""")), new(Requests.Json(config))).As<Scale>().Spec!.Replicas);
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 

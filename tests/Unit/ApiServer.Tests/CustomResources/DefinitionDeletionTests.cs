@@ -37,6 +37,10 @@ public sealed class DefinitionDeletionTests : IDisposable
     }
 
     [Fact]
+    public async Task The_schema_can_be_changed_during_the_deletion() =>
+        Assert.NotSame(await ServeAsync("peers", 2, "alive"), await ServeAsync("peers", 3, "alive"));
+
+    [Fact]
     public async Task Objects_that_cannot_be_deleted_do_not_stop_the_deletion_of_other_definitions()
     {
         _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
@@ -70,6 +74,21 @@ public sealed class DefinitionDeletionTests : IDisposable
             await Task.Delay(1, limit.Token);
         }
         timeout.SetResult();
+    }
+
+    /// <summary>Another server may have seen only the first one.</summary>
+    [Fact]
+    public async Task A_kind_belongs_to_the_definition_that_was_stored_first()
+    {
+        foreach (string plural in (string[])["b", "a"])
+            await _objects.CreateAsync(null, _objects.Resource(Group, Definitions), new ApiObject(Requests.Json($$$"""
+                {"metadata":{"name":"{{{plural}}}.example.com"},"spec":{"group":"example.com","versions":[{"name":"v1","storage":true}],
+                 "names":{"plural":"{{{plural}}}","kind":"Thing"} } }
+                """)), default);
+
+        await new DefinitionAcceptance(_objects, TimeProvider.System).RunAsync(await SnapshotAsync(), default);
+
+        Assert.Equal(["", "Thing"], KnownDefinition.All(await SnapshotAsync()).Select(d => d.Object.Status!.AcceptedNames!.Kind));
     }
 
     /// <returns>The resource of the definition.</returns>

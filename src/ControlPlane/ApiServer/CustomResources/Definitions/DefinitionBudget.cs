@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Patterns;
 using MiniKube.Machinery.Api.Schema;
@@ -15,6 +16,9 @@ internal sealed class DefinitionBudget
 
     /// <summary>For filling in and validating defaults.</summary>
     public SchemaBudget Defaults { get; } = new();
+
+    /// <summary>Evaluates the validation rules for all defaults, at the cost that one object may have.</summary>
+    public RuleEvaluation RulesOfDefaults { get; } = new();
 
     /// <summary>Those of <c>pattern</c> and of validation rules.</summary>
     public PatternSet Patterns { get; } = new();

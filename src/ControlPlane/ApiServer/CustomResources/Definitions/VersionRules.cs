@@ -55,7 +55,8 @@ internal static class VersionRules
         JsonElement document = JsonSerializer.SerializeToElement(schema, ApiJson.TypeInfo<JSONSchemaProps>());
         SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "", budget.Patterns);
         DefaultRules.Check(node, path, budget.Defaults, errors);
-        RuleTree.Build(node, path, errors, budget.Patterns);
+        if (RuleTree.Build(node, path, errors, budget.Patterns) is { } rules && errors.Count == before)
+            errors.AddRange(budget.RulesOfDefaults.CheckDefaults(rules, path));
     }
 
     private static void CheckWarning(CustomResourceDefinitionVersion version, FieldPath path, FieldErrors errors)

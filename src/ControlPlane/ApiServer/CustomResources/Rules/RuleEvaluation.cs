@@ -19,16 +19,34 @@ internal sealed class RuleEvaluation
     private readonly List<FieldError> _errors = [];
     private long _budget = CelLimits.CostOfObject;
 
-    private RuleEvaluation()
-    {
-    }
-
     /// <param name="old">Null for a new object.</param>
     public static IReadOnlyList<FieldError> Check(RuleTree tree, JsonObject obj, JsonObject? old)
     {
         var evaluation = new RuleEvaluation();
         evaluation.Check(tree, obj, old, FieldPath.Root);
         return evaluation._errors;
+    }
+
+    /// <summary>A default that breaks a rule would make every object without its own value invalid.</summary>
+    /// <param name="path">Of the schema in its definition.</param>
+    public IReadOnlyList<FieldError> CheckDefaults(RuleTree tree, FieldPath path)
+    {
+        int before = _errors.Count;
+        Visit(tree, path);
+        return _errors[before..];
+
+        void Visit(RuleTree around, FieldPath at)
+        {
+            foreach (var (name, field) in around.Fields)
+            {
+                JsonNode? value = around.Schema.Find(name)?.Default?.DeepClone();
+                Defaulter.Apply(value, field.Schema);
+                Check(field, value, null, at.Child("properties").Key(name).Child("default"));
+                Visit(field, at.Child("properties").Key(name));
+            }
+            if (around.Element is { } element)
+                Visit(element, at.Child(around.Schema.Type == SchemaType.List ? "items" : "additionalProperties"));
+        }
     }
 
     private void Check(RuleTree tree, JsonNode? value, JsonNode? old, FieldPath path)

@@ -56,18 +56,23 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         if (type == PatchMediaTypes.ApplyYaml)
         {
             var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
-            return _ => config;
+            return scale => Applied(scale, config);
         }
         PatchBody patch = PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);
         return scale =>
             new ApiObject(BodyDecoder.Decode(patch.Apply(scale.Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }
 
+    /// <summary>A configuration without replicas leaves them as they are. In a PUT their absence means none.</summary>
+    internal static ApiObject Applied(ApiObject scale, ApiObject config) => config.Document["spec"]?["replicas"] is not null
+        ? config
+        : ApiObject.Of(config.As<Scale>() with { Spec = scale.As<Scale>().Spec });
+
     private static ApiObject Scaled(ApiRequest request, ApiObject obj, ScalePaths paths, Func<ApiObject, ApiObject> change)
     {
         ApiObject scale = change(ApiObject.Of(ScaleView.Of(obj, paths)));
-        string wanted = scale.Metadata.ResourceVersion;
-        if (wanted.Length > 0 && wanted != obj.Metadata.ResourceVersion)
+        var (version, uid) = (scale.Metadata.ResourceVersion, scale.Metadata.Uid);
+        if ((version.Length > 0 && version != obj.Metadata.ResourceVersion) || (uid.Length > 0 && uid != obj.Metadata.Uid))
             throw ApiErrors.Conflict(request.ResourceName, request.Context.Name);
         ScaleView.Write(scale.As<Scale>(), obj, paths);
         return obj;

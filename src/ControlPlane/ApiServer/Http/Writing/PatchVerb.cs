@@ -2,7 +2,9 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
@@ -43,7 +45,10 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private static ApiObject Patched(ApiRequest request, PatchBody patch, SchemaNode schema, FieldValidation validation, ApiObject old)
     {
         string before = old.Metadata.ResourceVersion;
-        var patched = new ApiObject(BodyDecoder.Decode(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning));
+        bool mayExceedLimits = request.Resource.StoredAs?.Converter is not null || old.Json.Length > 2 * ApiLimits.ObjectValues;
+        JsonExtent? stored = mayExceedLimits ? JsonExtent.Of(old.Document) : null;
+        var patched = new ApiObject(
+            BodyDecoder.Decode(patch.Apply(old.Edit(), schema), schema, validation, request.Context.AddWarning, stored));
         ObjectBody.RequireName(request, patched);
         ObjectBody.CheckIdentity(request, patched, named: true);
         if (patched.Metadata.ResourceVersion.Length == 0)
@@ -65,13 +70,16 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
             KeepsVersion = true,
             ManagesFields = true,
             MayCreate = request.Context.Subresource.Length == 0,
-            Change = old => ValueTask.FromResult(Applied(old, config.Document, write, query.Force == true, wanted)),
+            Change = old => AppliedAsync(request, old, config.Document, write, query.Force == true, wanted),
         };
     }
 
-    private static ApiObject Applied(ApiObject? old, JsonObject config, FieldWrite write, bool force, string wanted)
+    private static async ValueTask<ApiObject> AppliedAsync(ApiRequest request, ApiObject? old, JsonObject config, FieldWrite write,
+        bool force, string wanted)
     {
-        var merged = new ApiObject(FieldManager.Apply(old?.Document, config, write, force));
+        var merged = new ApiObject(old is not null && request.Resource.OtherVersions(request.Aborted) is { } versions
+            ? await FieldManager.ApplyAsync(old.Document, config, write, force, versions)
+            : FieldManager.Apply(old?.Document, config, write, force));
         if (old is not null && wanted.Length == 0)
             merged.Metadata.ResourceVersion = old.Metadata.ResourceVersion;
         return merged;

@@ -43,15 +43,16 @@ public static class DocumentRules
 
     /// <summary>Also refuses what is too large, because admission and allocation work on an object before it is validated.</summary>
     /// <exception cref="StatusException">413, 422.</exception>
-    public static void Default(ResourceDescriptor resource, ApiObject obj)
+    /// <param name="old">Null for a new object. An update is not too large if it is no larger than this.</param>
+    public static void Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
         if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         JsonExtent extent = JsonExtent.Of(obj.Document);
-        if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes)
+        if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
-        if (!extent.IsDecodable)
+        if (!extent.IsDecodable && HasGrown())
             throw ApiErrors.RequestEntityTooLarge(
                 $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
         if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural)
@@ -63,6 +64,9 @@ public static class DocumentRules
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
             Normalize(resource, obj);
+
+        bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
+            && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,

@@ -28,7 +28,7 @@ public sealed partial class ObjectRegistry
         DocumentRules.Normalize(c.Resource, old);
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
-        DocumentRules.Default(c.Resource, obj);
+        DocumentRules.Default(c.Resource, obj, old);
         DocumentRules.RemoveRepeatedOwners(c, obj);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
@@ -158,7 +158,7 @@ public sealed partial class ObjectRegistry
         int changes = obj.Changes;
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
         if (obj.Changes != changes)
-            DocumentRules.Default(c.Resource, obj);
+            DocumentRules.Default(c.Resource, obj, old);
         HoldForConversion(c, obj);
     }
 }
