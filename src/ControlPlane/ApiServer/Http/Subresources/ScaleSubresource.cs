@@ -64,7 +64,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
     }
 
     /// <summary>A configuration without replicas leaves them as they are. In a PUT their absence means none.</summary>
-    internal static ApiObject Applied(ApiObject scale, ApiObject config) => config.Document["spec"]?["replicas"] is not null
+    internal static ApiObject Applied(ApiObject scale, ApiObject config) => config.As<Scale>().Spec?.Replicas is not null
         ? config
         : ApiObject.Of(config.As<Scale>() with { Spec = scale.As<Scale>().Spec });
 
