@@ -54,6 +54,21 @@ public sealed class CustomObjectTests
         Assert.True(ConversionReviews.Accept(converted, original, "example.com/v1").ContainsKey("c"));
     }
 
+    [Theory]
+    [InlineData("""{"a":null,"unknown":[1]}""", true)]
+    [InlineData("""{"a":null,"unknown":[2]}""", false)]
+    [InlineData("""{"a":null,"other":[1]}""", false)]
+    [InlineData("""{"a":1,"unknown":[1]}""", false)]
+    public void Rules_compare_members_that_they_cannot_see(string spec, bool isSame)
+    {
+        var c = Context(Describe("""
+            {"spec":{"type":"object","x-kubernetes-preserve-unknown-fields":true,"properties":{"a":{"type":"integer","nullable":true}},
+             "x-kubernetes-validations":[{"rule":"self == oldSelf"}]}}
+            """));
+        var errors = c.Resource.Strategy.ValidateUpdate(c, Thing($"\"spec\":{spec}"), Thing(""" "spec":{"unknown":[1],"a":null} """));
+        Assert.Equal(isSame, !errors.Any());
+    }
+
     [Fact]
     public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
     {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Schema;
 
@@ -12,8 +13,10 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
 
     public override int Count => members.Count;
 
+    private JsonObject Members => members;
+
     public override IEnumerable<CelValue> Keys =>
-        members.Select(m => (CelValue)(_hasFields ? FieldNames.Escape(m.Key) ?? m.Key : m.Key));
+        members.Where(m => !IsHidden(m)).Select(m => (CelValue)(_hasFields ? FieldNames.Escape(m.Key) ?? m.Key : m.Key));
 
     public override bool TryGet(in CelValue key, out CelValue value)
     {
@@ -37,4 +40,22 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
         value = CelDocument.Of(node, field.Node);
         return true;
     }
+
+    /// <summary>Members that expressions cannot see are compared too, so <c>self == oldSelf</c> protects them.</summary>
+    internal override bool IsEqualTo(CelMap other, CelBudget? budget)
+    {
+        if (!base.IsEqualTo(other, budget)) return false;
+        if (!_hasFields) return true;
+        foreach (var (name, node) in members.Where(IsHidden))
+        {
+            budget?.Work(name.Length + JsonExtent.Of(node).Bytes);
+            if (other is not DocumentMap { Members: var others } || !others.TryGetPropertyValue(name, out var theirs)) return false;
+            if (!JsonNode.DeepEquals(node, theirs)) return false;
+        }
+
+        return true;
+    }
+
+    private bool IsHidden(KeyValuePair<string, JsonNode?> member) =>
+        _hasFields && (member.Value is null || schema!.Find(member.Key) is null);
 }

@@ -15,7 +15,7 @@ public abstract class CelMap
     /// <summary>The value of a string key.</summary>
     public virtual bool TryGetField(string name, out CelValue value) => TryGet(name, out value);
 
-    internal bool IsEqualTo(CelMap other, CelBudget? budget)
+    internal virtual bool IsEqualTo(CelMap other, CelBudget? budget)
     {
         if (Count != other.Count) return false;
         foreach (var key in Keys)
