@@ -8,6 +8,8 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// <summary>Admits requests: finds the flow schema of each, and waits until its priority level has seats for it.</summary>
 public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dispatcher, TimeProvider time)
 {
+    private const int SeatsOfLargeRequest = 4;
+
     /// <summary>Returns when the request may be served. Its seats are in use until the result is disposed.</summary>
     /// <param name="extraWork">Work that the request causes after its response, such as events for watches.</param>
     /// <exception cref="StatusException">429.</exception>
@@ -27,7 +29,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         }
         series.Dispatched.Increment();
         series.Executing.Increment();
-        return new AdmittedRequest(seat, series);
+        return new AdmittedRequest(seat, series, isLarge: seat is not null && seats >= SeatsOfLargeRequest);
     }
 
     private static CompiledSchema Find(IReadOnlyList<CompiledSchema> schemas, in FlowRequest request)
@@ -65,9 +67,15 @@ public sealed class AdmittedRequest : IDisposable
     private static readonly TimeSpan SeatsWhileWaiting = TimeSpan.FromSeconds(1);
 
     private readonly Seat? _seat;
+    private readonly bool _isLarge;
     private FlowSeries? _series;
 
-    internal AdmittedRequest(Seat? seat, FlowSeries series) => (_seat, _series) = (seat, series);
+    internal AdmittedRequest(Seat? seat, FlowSeries series, bool isLarge = false)
+    {
+        (_seat, _series, _isLarge) = (seat, series, isLarge);
+        if (isLarge)
+            SpareThreads.Add(1);
+    }
 
     /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
     /// responds would occupy all seats of its clients, such as the controller manager.</summary>
@@ -84,6 +92,8 @@ public sealed class AdmittedRequest : IDisposable
         if (Interlocked.Exchange(ref _series, null) is not { } series)
             return;
         _seat?.Dispose();
+        if (_isLarge)
+            SpareThreads.Add(-1);
         series.Executing.Add(-1);
     }
 }

@@ -11,7 +11,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 public sealed class RequestCosts(CacheSet caches)
 {
     private const int ObjectsPerSeat = 100;
-    private const int BytesPerSeat = 64 * 1024;
+    private const int BytesPerSeat = 16 * 1024;
     private const int MostSeats = 10;
 
     /// <summary>The time that a seat is in use to send one event to ten watches.</summary>
@@ -23,11 +23,11 @@ public sealed class RequestCosts(CacheSet caches)
         if (MayExpand(request.ContentType, body))
             return MostSeats;
         if (c.Resource.Virtual is not null)
-            return 1;
+            return SeatsOfObject(body.Length);
         bool lists = c.Verb is "list" or "deletecollection"
             || (c.Verb == "watch" && ListQuery.Text(request.Query, "resourceVersion") is "" or "0");
         if (!lists)
-            return c.Name.Length == 0 ? 1 : SeatsOfObject(caches.For(c.Resource).SizeOf(c.Namespace, c.Name));
+            return SeatsOfObject(Math.Max(body.Length, c.Name.Length == 0 ? 0 : caches.For(c.Resource).SizeOf(c.Namespace, c.Name)));
         if (c.Verb == "deletecollection")
             return MostSeats; // it works on several objects at a time
         int count = caches.For(c.Resource).Count;

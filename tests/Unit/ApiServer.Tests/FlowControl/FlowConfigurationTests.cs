@@ -57,8 +57,8 @@ public sealed class FlowConfigurationTests
 
     [Theory]
     [InlineData(0, 1)]
-    [InlineData(60_000, 1)]
-    [InlineData(200_000, 4)]
+    [InlineData(15_000, 1)]
+    [InlineData(60_000, 4)]
     [InlineData(1_500_000, 10)]
     public void A_request_for_a_large_object_needs_more_seats(int bytes, int seats) =>
         Assert.Equal(seats, RequestCosts.SeatsOfObject(bytes));
@@ -91,6 +91,25 @@ public sealed class FlowConfigurationTests
         Assert.DoesNotContain(waiting, w => w.IsCompleted);
         answer.SetResult();
         await Task.WhenAll(waiting);
+    }
+
+    [Fact]
+    public async Task A_large_request_adds_a_thread_while_it_is_served()
+    {
+        var seats = new SeatDispatcher(TimeProvider.System);
+        var gate = new FlowGate(Configuration(seats), seats, TimeProvider.System);
+        var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "create", "", "configmaps", "a", "");
+        int before = Threads();
+
+        using (await gate.EnterAsync(new DefaultHttpContext(), request, seats: 1)) Assert.Equal(before, Threads());
+        using (await gate.EnterAsync(new DefaultHttpContext(), request, seats: 4)) Assert.Equal(before + 1, Threads());
+        Assert.Equal(before, Threads());
+
+        static int Threads()
+        {
+            ThreadPool.GetMinThreads(out int workers, out _);
+            return workers;
+        }
     }
 
     private static IReadOnlyList<CompiledSchema> Defaults() => Configuration(new SeatDispatcher(TimeProvider.System)).Current();
