@@ -44,6 +44,7 @@ public sealed class DocumentTests
     [InlineData("self.spec.ratio == 2.0 && type(self.spec.port) == int && type(oldSelf.spec.port) == string")]
     [InlineData("!has(self.spec.empty) && has(self.spec.name) && !has(oldSelf.spec.name)")]
     [InlineData("self.spec.app__dash__name == 'a' && self.spec.__namespace__ == 'ns'")]
+    [InlineData("self.spec.namespace == 'ns' && has(self.spec.namespace) && !oldSelf.spec.?namespace.hasValue()")]
     [InlineData("self.spec.labels['a.b/c'] == '1' && 'a.b/c' in self.spec.labels && self.spec.labels.all(k, k.size() == 5)")]
     [InlineData("self.metadata.name == 'x' && self.spec.set == oldSelf.spec.set && self.spec.map == oldSelf.spec.map")]
     [InlineData("self.spec.set + ['c', 'a'] == ['a', 'b', 'c'] && (self.spec.map + oldSelf.spec.map).map(e, e.k) == ['a', 'b']")]

@@ -29,6 +29,9 @@ public static class FieldNames
         return name;
     }
 
+    /// <summary>Whether an expression can write the name in this way. A reserved word need not be escaped after a dot.</summary>
+    public static bool IsSpelling(string field, string name) => Escape(name) == field || (field == name && Reserved.Contains(name));
+
     /// <summary>The name in JSON.</summary>
     public static string Unescape(string name)
     {

@@ -64,7 +64,7 @@ public static class SchemaTypes
     private static CelType? FieldType(SchemaNode schema, string field, string name)
     {
         var original = FieldNames.Unescape(field);
-        if (FieldNames.Escape(original) != field || schema.Find(original) is not { } found) return null;
+        if (!FieldNames.IsSpelling(field, original) || schema.Find(original) is not { } found) return null;
 
         // Of the metadata of a custom resource, rules see only the fields that cannot change.
         return schema.IsStructural && original == "metadata" && !found.Node.IsStructural ? Metadata : TypeOf(found.Node, $"{name}.{field}");
