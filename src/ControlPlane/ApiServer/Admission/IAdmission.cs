@@ -50,6 +50,9 @@ public sealed class AdmissionAttributes
     /// <summary>Whether the mutating plugins have to run again. Null if no webhook or policy may change the object.</summary>
     internal Reinvocation? Reinvocation { get; set; }
 
+    /// <summary>What <see cref="ObjectChange.Present"/> has taken out of the object until the mutating plugins are done.</summary>
+    internal ObjectMetadata? Withheld { get; set; }
+
     /// <summary>
     /// Whether the write is to this resource (<c>pods</c>) of the group, and to the resource itself unless a subresource is given.
     /// </summary>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
@@ -11,8 +12,32 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 internal static class ObjectChange
 {
     /// <summary>What the server sets. A webhook may replace an object as a whole and leave these out.</summary>
-    private static readonly string[] SystemMetadata = ["uid", "resourceVersion", "generation", "creationTimestamp", "deletionTimestamp",
-        "deletionGracePeriodSeconds"];
+    private static readonly string[] SystemMetadata = ["namespace", "uid", "resourceVersion", "generation", "creationTimestamp",
+        "deletionTimestamp", "deletionGracePeriodSeconds"];
+
+    private static readonly string[] SetOnCreation = ["uid", "generation", "creationTimestamp"];
+
+    /// <summary>Gives the object the metadata that webhooks and policies see in Kubernetes: the managedFields that include this write,
+    /// and, while a new object is mutated, nothing that says it exists. Many webhooks recognize a new object by that.</summary>
+    public static void Present(AdmissionAttributes a)
+    {
+        if (a.Object is not { } obj) return;
+        DocumentRules.SetPendingOwners(obj);
+        if (a is not { Operation: AdmissionOperation.Create, Reinvocation: not null, Withheld: null }) return;
+        a.Withheld = new ApiObject(new JsonObject()).Metadata;
+        foreach (var member in SetOnCreation)
+        {
+            a.Withheld.CopyFrom(obj.Metadata, member);
+            obj.Metadata.Remove(member);
+        }
+    }
+
+    /// <summary>To be called after the mutating plugins.</summary>
+    public static void Restore(AdmissionAttributes a)
+    {
+        if (a.Withheld is null) return;
+        foreach (var member in SetOnCreation) a.Object!.Metadata.CopyFrom(a.Withheld, member);
+    }
 
     /// <param name="version">The version of the objects, if it is not that of the request.</param>
     /// <returns>Whether the object has changed.</returns>
@@ -36,7 +61,8 @@ internal static class ObjectChange
     {
         if (now.Name != was.Name && !mayRename)
             throw ApiErrors.BadRequest($"metadata.name must not change from \"{was.Name}\" to \"{now.Name}\"");
-        if (now.Namespace != was.Namespace)
+        // As in Kubernetes, the namespace may be left out, and is dropped from an object that has none.
+        if (now.Namespace.Length > 0 && was.Namespace.Length > 0 && now.Namespace != was.Namespace)
             throw ApiErrors.BadRequest($"metadata.namespace must not change from \"{was.Namespace}\" to \"{now.Namespace}\"");
         foreach (var member in SystemMetadata) now.CopyFrom(was, member);
     }

@@ -45,6 +45,10 @@ public sealed partial class ApiObject : ITypedObject
         }
     }
 
+    /// <summary>The managedFields that the object is to be stored with. They are large, so they are put into it as late as
+    /// possible.</summary>
+    public JsonArray? PendingOwners { get; set; }
+
     public ObjectMetadata Metadata => field ??= new ObjectMetadata(this);
 
     public static ApiObject Of<T>(T record)

@@ -40,6 +40,11 @@ public sealed record ScalePaths
 /// admission; may throw <c>StatusException</c>.</summary>
 public interface ISubresourceHandler
 {
+    /// <summary>Fills in what the handler would assume, so that validating admission sees it.</summary>
+    void Prepare(RequestContext context, ApiObject body)
+    {
+    }
+
     ValueTask<SubresourceResult> HandleAsync(SubresourceRequest request, CancellationToken cancellationToken);
 }
 

@@ -20,4 +20,14 @@ public sealed class ObjectChangeTests
         Assert.NotNull(write.Object.Document["spec"]!["hard"]);
         Assert.Null(write.Object.Document["status"]?["used"]);
     }
+
+    [Theory]
+    [InlineData("configmaps", """{"metadata":{"name":"a","namespace":"default"}}""", """{"metadata":{"name":"a"}}""", "default")]
+    [InlineData("nodes", """{"metadata":{"name":"a"}}""", """{"metadata":{"name":"a","namespace":"default"}}""", "")]
+    public void A_missing_or_needless_namespace_is_corrected(string resource, string before, string after, string expected)
+    {
+        var write = Requests.Write(new InMemoryObjects(), resource, before);
+        ObjectChange.Set(write, new ApiObject(Requests.Json(after)), write.Resource.Schema);
+        Assert.Equal(expected, write.Object!.Metadata.Namespace);
+    }
 }

@@ -62,7 +62,7 @@ internal static class AdmissionRequest
         if (a.Operation == AdmissionOperation.Connect) return null;
         var options = a.Operation == AdmissionOperation.Delete && a.Context.DeleteOptions is { } given ? ApiJson.ToDocument(given) : [];
         options["apiVersion"] = "meta.k8s.io/v1";
-        options["kind"] = a.Operation == AdmissionOperation.Update && a.Context.Verb == "patch" ? "PatchOptions" : $"{a.Operation}Options";
+        options["kind"] = $"{a.Operation}Options";
         if (a.DryRun) options["dryRun"] = new JsonArray("All");
         if (a.Context.FieldManager.Length > 0 && a.Operation != AdmissionOperation.Delete) options["fieldManager"] = a.Context.FieldManager;
         return options;

@@ -11,25 +11,35 @@ internal static class PolicyTypeCheck
     /// <summary>As many kinds as are checked for one policy.</summary>
     private const int MostKinds = 10;
 
+    /// <summary>Each error quotes its line, and the warnings are stored with the policy. These limit one message and all of them.</summary>
+    private const int LongestMessage = 4000, LongestWarnings = 100_000;
+
     public static IReadOnlyList<ExpressionWarning> Check(ValidatingAdmissionPolicySpec? spec, IReadOnlyList<ResourceDescriptor> served)
     {
         if (spec is null) return [];
         var parameters = served.FirstOrDefault(r => r.Kind == spec.ParamKind?.Kind && r.GroupVersion == spec.ParamKind?.ApiVersion);
         var warnings = new Dictionary<string, List<string>>(StringComparer.Ordinal);
         var rules = spec.MatchConstraints?.ResourceRules ?? [];
+        var left = LongestWarnings;
         foreach (var resource in served.Where(r => rules.Any(rule => Names(rule, r))).Take(MostKinds))
         {
             var policy = new CompiledPolicy(spec, isStored: false, SchemaTypes.TypeOf(resource.Schema, resource.Kind),
                 parameters is null ? null : SchemaTypes.TypeOf(parameters.Schema, parameters.Kind));
             foreach (var expression in policy.All.Where(e => e.Error is not null))
             {
+                var text = $"{resource.GroupVersion}, Kind={resource.Kind}: {Shorten(expression.Error!)}\n";
+                if ((left -= text.Length) < 0) break;
                 if (!warnings.TryGetValue(expression.Field, out var texts)) warnings[expression.Field] = texts = [];
-                texts.Add($"{resource.GroupVersion}, Kind={resource.Kind}: {expression.Error}\n");
+                texts.Add(text);
             }
         }
 
         return [.. warnings.Select(w => new ExpressionWarning { FieldRef = w.Key, Warning = string.Join('\n', w.Value) })];
     }
+
+    private static string Shorten(string message) => message.Length <= LongestMessage
+        ? message
+        : $"{message[..(char.IsLowSurrogate(message[LongestMessage]) ? LongestMessage - 1 : LongestMessage)]}...";
 
     /// <summary>Rules with wildcards name no kind.</summary>
     private static bool Names(NamedRuleWithOperations rule, ResourceDescriptor resource) =>

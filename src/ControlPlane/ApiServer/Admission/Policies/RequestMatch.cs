@@ -31,10 +31,12 @@ internal static class RequestMatch
         return otherVersions ? rules.SelectMany(r => served.OtherVersions(a.Resource).Where(v => Matches(r, v, a))).FirstOrDefault() : null;
     }
 
-    /// <summary>The request with its objects in another version.</summary>
+    /// <summary>The request as a webhook or a policy sees it, with its objects in the given version.</summary>
     public static async ValueTask<AdmissionAttributes> InVersionAsync(AdmissionAttributes a, ResourceDescriptor resource,
-        CancellationToken cancellationToken) =>
-        resource.Equals(a.Resource) || !a.HasWholeObject ? a : new AdmissionAttributes
+        CancellationToken cancellationToken)
+    {
+        ObjectChange.Present(a);
+        return resource.Equals(a.Resource) || !a.HasWholeObject ? a : new AdmissionAttributes
         {
             Context = a.Context,
             Operation = a.Operation,
@@ -43,6 +45,7 @@ internal static class RequestMatch
                 ? null
                 : await VersionConversion.ConvertAsync(a.OldObject, a.Resource, resource, cancellationToken),
         };
+    }
 
     /// <summary>Whether the object matches, before or after the change.</summary>
     public static bool IsSelected(Selector selector, AdmissionAttributes a) =>

@@ -15,6 +15,13 @@ public sealed class TokenRequestHandler : ISubresourceHandler
 {
     private static readonly GroupResource Accounts = new("", "serviceaccounts");
 
+    public void Prepare(RequestContext context, ApiObject body)
+    {
+        var asked = body.As<TokenRequest>();
+        if (asked.Spec?.Audiences is not { Count: > 0 } && context.Services.GetService<TokenIssuer>() is { } issuer)
+            body.Set(asked with { Spec = (asked.Spec ?? new TokenRequestSpec()) with { Audiences = issuer.DefaultAudiences } });
+    }
+
     public async ValueTask<SubresourceResult> HandleAsync(SubresourceRequest request, CancellationToken cancellationToken)
     {
         var context = request.Context;

@@ -21,6 +21,7 @@ public sealed class AdmissionGate(IReadOnlyList<IMutatingAdmission> mutating, IR
                     await plugin.AdmitAsync(attributes, cancellationToken);
         }
         while (attributes.Reinvocation?.TryBegin() == true);
+        ObjectChange.Restore(attributes);
     }
 
     public async ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,

@@ -24,6 +24,7 @@ public sealed class HandledSubresource(IAdmissionGate admission)
         if (admitted is not null)
         {
             await admission.MutateAsync(request.Context, operation, admitted, null, request.Aborted);
+            subresource.Handler!.Prepare(request.Context, admitted);
             await admission.ValidateAsync(request.Context, operation, admitted, null, request.Aborted);
         }
         SubresourceResult result = await subresource.Handler!.HandleAsync(

@@ -78,6 +78,14 @@ public static class DocumentRules
             FieldManager.Store(obj.Edit(), []);
     }
 
+    /// <summary>Sets the managedFields to <see cref="ApiObject.PendingOwners"/>, unless that has been done.</summary>
+    public static void SetPendingOwners(ApiObject obj)
+    {
+        if (obj.PendingOwners is { } entries)
+            SetManagedFields(obj, entries);
+        obj.PendingOwners = null;
+    }
+
     /// <summary>Restores the zero values of an object, some of which are lost when it is written from its record.</summary>
     public static void Normalize(ResourceDescriptor resource, ApiObject obj)
     {

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -18,7 +17,7 @@ public sealed partial class ObjectRegistry
         DocumentRules.Initialize(c, obj);
         DocumentRules.Default(c.Resource, obj);
         DocumentRules.RemoveRepeatedOwners(c, obj);
-        JsonArray? owners = managesFields ? null : Fields.Owners(c, obj, null);
+        obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         bool generated = SettleName(c, obj.Metadata);
         IAllocation? allocation = await c.Resource.Strategy.BeginCreateAsync(c, obj, cancellationToken);
@@ -30,8 +29,7 @@ public sealed partial class ObjectRegistry
             DocumentRules.ValidateCreate(c, obj);
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
-            if (owners is not null)
-                DocumentRules.SetManagedFields(obj, owners);
+            DocumentRules.SetPendingOwners(obj);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -33,7 +32,7 @@ public sealed partial class ObjectRegistry
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
-        JsonArray? owners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
+        obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
         await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
         IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;
@@ -45,8 +44,9 @@ public sealed partial class ObjectRegistry
             DocumentRules.ValidateUpdate(c, obj, old);
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
-            if (tracks) // the writer of another subresource owns only what the strategy has kept of its change
-                DocumentRules.SetManagedFields(obj, owners ?? Fields.Owners(c, obj, old));
+            DocumentRules.SetPendingOwners(obj);
+            if (tracks && !ownsAsSent) // the writer of another subresource owns only what the strategy has kept of its change
+                DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));
             else if (request.ManagesFields && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
             written = null; // unknown until the store responds
