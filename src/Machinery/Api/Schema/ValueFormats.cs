@@ -28,7 +28,7 @@ internal static partial class ValueFormats
     {
         "date-time" or "datetime" => Rfc3339().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
-        "duration" => Duration.IsMatch(text),
+        "duration" => Duration.IsMatch(text) || WordDuration.TryParse(text, out _),
         "byte" => Base64.IsValid(text) && !text.AsSpan().ContainsAny(" \t\r\n"),
         "ipv4" => IPAddress.TryParse(text, out var v4) && v4.ToString() == text && !text.Contains(':', StringComparison.Ordinal),
         "ipv6" => text.Contains(':', StringComparison.Ordinal) && !text.AsSpan().ContainsAny('%', '[') && IPAddress.TryParse(text, out _),

@@ -55,6 +55,22 @@ public sealed class DocumentTests
         Assert.Equal("true", compilation.Program!.Evaluate(Inputs).Value.ToString());
     }
 
+    [Theory]
+    [InlineData("30d", "720h")]
+    [InlineData("22 ns", "22ns")]
+    [InlineData("1 week 2 Days 3h", "219h")]
+    [InlineData("1 year", null)]
+    [InlineData("-1d", null)]
+    [InlineData("9999999999999999999w", null)]
+    public void A_duration_in_an_object_can_have_days_and_words(string text, string? expected)
+    {
+        var document = new JsonObject { ["spec"] = new JsonObject { ["name"] = "n", ["every"] = text } };
+        var self = CelDocument.Of(document, Schema);
+        var program = Environment.Compile($"self.spec.every == duration('{expected ?? "0"}')").Program!;
+        Assert.Equal(expected is not null, SchemaValidator.Validate(document, Schema).Count == 0);
+        Assert.Equal(expected is not null, program.Evaluate([self, self]).Value.IsTrue);
+    }
+
     [Fact]
     public void A_long_text_with_a_format_is_parsed_once()
     {

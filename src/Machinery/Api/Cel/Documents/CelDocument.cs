@@ -110,7 +110,7 @@ public static class CelDocument
                     ? day
                     : CelValue.Fail($"Invalid date formatted string {text}");
             case "duration":
-                return CelDuration.TryParse(text, out var nanoseconds)
+                return CelDuration.TryParse(text, out var nanoseconds) || WordDuration.TryParse(text, out nanoseconds)
                     ? CelValue.FromDuration(nanoseconds)
                     : CelValue.Fail($"Invalid duration {text}");
             case "byte":
