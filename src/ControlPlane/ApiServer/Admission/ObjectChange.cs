@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -45,6 +46,8 @@ internal static class ObjectChange
     public static bool Set(AdmissionAttributes a, ApiObject changed, SchemaNode schema, ResourceDescriptor? version = null)
     {
         KeepIdentity(changed.Metadata, a.Object!.Metadata, mayRename: a.Context is { Verb: "create", Subresource: "" });
+        if (FieldManager.HasBrokenEntries(changed.Document, a.Object.Document))
+            changed.Metadata.CopyFrom(a.Object.Metadata, "managedFields");
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
         if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();

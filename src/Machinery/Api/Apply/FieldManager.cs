@@ -62,6 +62,10 @@ public static class FieldManager
         if (entries.Count > 0) meta["managedFields"] = entries;
     }
 
+    /// <summary>Whether a change has put <c>managedFields</c> into a document that cannot be read.</summary>
+    public static bool HasBrokenEntries(JsonObject changed, JsonObject before) => changed["metadata"]?["managedFields"] is { } entries
+        && !JsonNode.DeepEquals(entries, before["metadata"]?["managedFields"]) && ManagedFields.TryRead(entries) is null;
+
     /// <summary>Whether the documents differ in nothing but the times of their <c>managedFields</c>.</summary>
     public static bool DiffersOnlyInTimes(JsonObject live, JsonObject applied) => SameDocument(live, applied)
         && ManagedFields.TryRead(live["metadata"]?["managedFields"]) is { } before

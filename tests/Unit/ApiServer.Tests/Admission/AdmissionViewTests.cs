@@ -81,8 +81,10 @@ public sealed class AdmissionViewTests
         Policy("validating", $$""" "validations":[{"expression":"!({{condition}})","message":"refused"}] """);
 
     private void Policy(string kind, string rules) => _objects
-        .With(Group, $"{kind}admissionpolicies", $$$"""{"metadata":{"name":"p"},"spec":{"matchConstraints":{{{Everything}}},{{{rules}}} }}""")
-        .With(Group, $"{kind}admissionpolicybindings", """{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Deny"]}}""");
+        .With(Group, $"{kind}admissionpolicies",
+            $$$"""{"metadata":{"name":"p"},"spec":{"matchConstraints":{{{Everything}}},{{{rules}}} }}""")
+        .With(Group, $"{kind}admissionpolicybindings",
+            """{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Deny"]}}""");
 
     private AdmissionGate Gate() => new(
         [new MutatingPolicies(_objects, new RbacAuthorizer(_objects), () => Served)],

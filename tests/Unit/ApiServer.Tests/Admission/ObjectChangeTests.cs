@@ -21,6 +21,15 @@ public sealed class ObjectChangeTests
         Assert.Null(write.Object.Document["status"]?["used"]);
     }
 
+    [Fact]
+    public void Managed_fields_that_cannot_be_read_are_not_taken()
+    {
+        var write = Requests.Write(new InMemoryObjects(), "configmaps", """{"metadata":{"name":"a"}}""");
+        var changed = new ApiObject(Requests.Json("""{"metadata":{"name":"a","managedFields":[{"manager":"x"}]}}"""));
+        ObjectChange.Set(write, changed, write.Resource.Schema);
+        Assert.False(write.Object!.Metadata.Has("managedFields"));
+    }
+
     [Theory]
     [InlineData("configmaps", """{"metadata":{"name":"a","namespace":"default"}}""", """{"metadata":{"name":"a"}}""", "default")]
     [InlineData("nodes", """{"metadata":{"name":"a"}}""", """{"metadata":{"name":"a","namespace":"default"}}""", "")]
