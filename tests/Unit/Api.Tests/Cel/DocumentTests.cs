@@ -44,6 +44,7 @@ public sealed class DocumentTests
     [InlineData("self.spec.ratio == 2.0 && type(self.spec.port) == int && type(oldSelf.spec.port) == string")]
     [InlineData("!has(self.spec.empty) && has(self.spec.name) && !has(oldSelf.spec.name)")]
     [InlineData("self.spec.app__dash__name == 'a' && self.spec.__namespace__ == 'ns'")]
+    [InlineData("self.spec.namespace == 'ns' && has(self.spec.namespace) && !oldSelf.spec.?namespace.hasValue()")]
     [InlineData("self.spec.labels['a.b/c'] == '1' && 'a.b/c' in self.spec.labels && self.spec.labels.all(k, k.size() == 5)")]
     [InlineData("self.metadata.name == 'x' && self.spec.set == oldSelf.spec.set && self.spec.map == oldSelf.spec.map")]
     [InlineData("self.spec.set + ['c', 'a'] == ['a', 'b', 'c'] && (self.spec.map + oldSelf.spec.map).map(e, e.k) == ['a', 'b']")]
@@ -52,6 +53,22 @@ public sealed class DocumentTests
         var compilation = Environment.Compile(expression);
         Assert.Equal("", compilation.Message);
         Assert.Equal("true", compilation.Program!.Evaluate(Inputs).Value.ToString());
+    }
+
+    [Theory]
+    [InlineData("30d", "720h")]
+    [InlineData("22 ns", "22ns")]
+    [InlineData("1 week 2 Days 3h", "219h")]
+    [InlineData("1 year", null)]
+    [InlineData("-1d", null)]
+    [InlineData("9999999999999999999w", null)]
+    public void A_duration_in_an_object_can_have_days_and_words(string text, string? expected)
+    {
+        var document = new JsonObject { ["spec"] = new JsonObject { ["name"] = "n", ["every"] = text } };
+        var self = CelDocument.Of(document, Schema);
+        var program = Environment.Compile($"self.spec.every == duration('{expected ?? "0"}')").Program!;
+        Assert.Equal(expected is not null, SchemaValidator.Validate(document, Schema).Count == 0);
+        Assert.Equal(expected is not null, program.Evaluate([self, self]).Value.IsTrue);
     }
 
     [Fact]

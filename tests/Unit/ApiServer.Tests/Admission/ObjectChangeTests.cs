@@ -20,4 +20,23 @@ public sealed class ObjectChangeTests
         Assert.NotNull(write.Object.Document["spec"]!["hard"]);
         Assert.Null(write.Object.Document["status"]?["used"]);
     }
+
+    [Fact]
+    public void Managed_fields_that_cannot_be_read_are_not_taken()
+    {
+        var write = Requests.Write(new InMemoryObjects(), "configmaps", """{"metadata":{"name":"a"}}""");
+        var changed = new ApiObject(Requests.Json("""{"metadata":{"name":"a","managedFields":[{"manager":"x"}]}}"""));
+        ObjectChange.Set(write, changed, write.Resource.Schema);
+        Assert.False(write.Object!.Metadata.Has("managedFields"));
+    }
+
+    [Theory]
+    [InlineData("configmaps", """{"metadata":{"name":"a","namespace":"default"}}""", """{"metadata":{"name":"a"}}""", "default")]
+    [InlineData("nodes", """{"metadata":{"name":"a"}}""", """{"metadata":{"name":"a","namespace":"default"}}""", "")]
+    public void A_missing_or_needless_namespace_is_corrected(string resource, string before, string after, string expected)
+    {
+        var write = Requests.Write(new InMemoryObjects(), resource, before);
+        ObjectChange.Set(write, new ApiObject(Requests.Json(after)), write.Resource.Schema);
+        Assert.Equal(expected, write.Object!.Metadata.Namespace);
+    }
 }
