@@ -88,6 +88,13 @@ public sealed class CustomResourceTests : IAsyncLifetime
         Answer first = await _server.GetAsync($"{Tabs}/a");
         Assert.Equal(("example.com/v1", """{"replicas":1,"zone":"a"}"""),
             ((string)first.Body["apiVersion"]!, first.Body["spec"]!.ToJsonString()));
+
+        // An update that changes nothing migrates the object to the new storage version, once.
+        Answer migrated = await _other.SendAsync(HttpMethod.Put, $"{Tabs}/a", first.Body);
+        Answer again = await _other.SendAsync(HttpMethod.Put, $"{Tabs}/a", migrated.Body);
+        Assert.Equal((200, 200), (migrated.Code, again.Code));
+        Assert.NotEqual((string?)first.Body["metadata"]!["resourceVersion"], (string?)migrated.Body["metadata"]!["resourceVersion"]);
+        Assert.Equal((string?)migrated.Body["metadata"]!["resourceVersion"], (string?)again.Body["metadata"]!["resourceVersion"]);
     }
 
     /// <summary>Defines the kind on the other server and waits until it is established there.</summary>

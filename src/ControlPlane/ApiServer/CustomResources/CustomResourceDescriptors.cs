@@ -63,9 +63,10 @@ internal static class CustomResourceDescriptors
     {
         string prefix = $"{type.Group}/{type.Plural}";
         return converter is null
-            ? new StoredForm(prefix, obj => With(obj, storedVersion), ReadWithoutWebhook)
+            ? new StoredForm(prefix, obj => With(obj, storedVersion), ReadWithoutWebhook) { Version = storedVersion }
             : new StoredForm(prefix, obj => obj, obj => VersionOf(obj) is { } own ? Read(obj, own) : obj)
             {
+                Version = storedVersion,
                 Converter = converter,
                 SchemaOf = version => types.GetValueOrDefault(version)?.Schema,
             };

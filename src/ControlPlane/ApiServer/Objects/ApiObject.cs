@@ -26,6 +26,10 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>The number of changes so far.</summary>
     public int Changes { get; private set; }
 
+    /// <summary>The store has the object in an earlier version, or encrypted with an earlier key. Then an update that changes nothing is
+    /// written too, which is how objects are migrated and keys are rotated.</summary>
+    public bool NeedsRewrite { get; set; }
+
     /// <summary>Callers must not modify the document; <see cref="Edit"/> returns one that they may modify.</summary>
     public JsonObject Document => _document ??= _json is null ? ToDocument(_record!) : ObjectCodec.Parse(_json);
 

@@ -11,6 +11,9 @@ public sealed record StoredForm(string StoragePrefix, Func<JsonObject, JsonObjec
     /// objects, and caches keep the stored version. See <c>VersionConversion</c>.</summary>
     public IVersionConverter? Converter { get; init; }
 
+    /// <summary>The apiVersion in which objects are written, if it can change while they are stored.</summary>
+    public string? Version { get; init; }
+
     /// <summary>With a webhook: the schema of an apiVersion, or null if the resource has no such version.</summary>
     public Func<string, SchemaNode?> SchemaOf { get; init; } = static _ => null;
 }

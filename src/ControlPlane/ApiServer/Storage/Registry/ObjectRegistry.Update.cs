@@ -139,7 +139,7 @@ public sealed partial class ObjectRegistry
         CancellationToken cancellationToken)
     {
         var result = new UpdateResult(obj, false);
-        if (c.DryRun || (obj.HasSameContent(old) && !await HasOldKeyAsync(c.Resource, old.Metadata, cancellationToken)))
+        if (c.DryRun || (obj.HasSameContent(old) && !old.NeedsRewrite))
             return Attempt<UpdateResult>.Unwritten(result);
         ObjectMetadata metadata = obj.Metadata;
         bool finished = metadata.IsBeingDeleted && metadata.DeletionGracePeriodSeconds is null or 0

@@ -22,10 +22,15 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     public FieldTracking Fields { get; } = new(time);
 
     /// <summary>The object as the store has it now, or null.</summary>
-    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
-        await ReadAsync(resource, ns, name, cancellationToken) is var (plain, revision)
-            ? await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken)
-            : null;
+    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken)
+    {
+        if (await ReadAsync(resource, ns, name, cancellationToken) is not var (plain, revision))
+            return null;
+        ApiObject obj = await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
+        obj.NeedsRewrite = (caches.Encryption.Covers(resource) && plain.Key != caches.Encryption.CurrentKey(resource))
+            || (resource.StoredAs?.Version is { } version && JsonMember.Text(plain.Value.Span, "apiVersion"u8) != version);
+        return obj;
+    }
 
     private async ValueTask<(Plaintext Plain, long Revision)?> ReadAsync(ResourceDescriptor resource, string ns, string name,
         CancellationToken cancellationToken)
@@ -48,14 +53,6 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
             throw UnreadableObjects.Error(value!);
         }
     }
-
-    /// <summary>Whether the object is stored with another key than the current one. Then an update that changes nothing is written too,
-    /// which is how keys are rotated.</summary>
-    private async ValueTask<bool> HasOldKeyAsync(ResourceDescriptor resource, ObjectMetadata metadata,
-        CancellationToken cancellationToken) =>
-        caches.Encryption.Covers(resource)
-        && await ReadAsync(resource, metadata.Namespace, metadata.Name, cancellationToken) is var (plain, _)
-        && plain.Key != caches.Encryption.CurrentKey(resource);
 
     /// <summary>
     /// Writes the object if the store has it at the expected revision (0: not at all). A written object has its new resourceVersion. Once
@@ -105,7 +102,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
 
     /// <summary>Repeats a write until it is decided. The first attempt starts from the cached object: it is nearly always current, and the
     /// transaction detects when it is not. An attempt that ends without a transaction (nothing to change, a dry run, a refusal) is repeated
-    /// on the store's own object if that is another one.</summary>
+    /// on the store's own object if that is another one, or has to be rewritten.</summary>
     /// <param name="attempt">Gets the old object, or null if there is none.</param>
     private async Task<T> DecideAsync<T>(RequestContext c, string ns, string name, Func<ApiObject?, Task<Attempt<T>>> attempt,
         CancellationToken cancellationToken)
@@ -135,7 +132,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
             if (!isStores && stored?.Metadata.Revision == old?.Metadata.Revision)
             {
                 refusal?.Throw();
-                if (unwritten is { } answer)
+                if (unwritten is { } answer && stored?.NeedsRewrite != true)
                     return answer;
             }
             (old, isStores) = (stored, true);
