@@ -5,19 +5,32 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>Removes what a schema does not know from a document in memory, without checking types.</summary>
 public static class Pruner
 {
-    /// <summary>How many members were removed.</summary>
+    /// <summary>How many unknown members were removed. Members that are null but not nullable are removed too, as in a request.</summary>
     public static int Prune(JsonNode? node, SchemaNode schema) => (node, schema.Type) switch
     {
         (JsonObject obj, SchemaType.Object) => PruneObject(obj, schema),
-        (JsonObject map, SchemaType.Map) => schema.Element!.IsContainer ? map.Sum(p => Prune(p.Value, schema.Element)) : 0,
+        (JsonObject map, SchemaType.Map) => PruneMap(map, schema.Element!),
         (JsonArray list, SchemaType.List) => schema.Element!.IsContainer ? list.Sum(e => Prune(e, schema.Element)) : 0,
         _ => 0,
     };
 
+    private static int PruneMap(JsonObject map, SchemaNode element)
+    {
+        if (RefusesNull(element)) map.RemoveAll(static (_, value) => value is null);
+        return element.IsContainer ? map.Sum(p => Prune(p.Value, element)) : 0;
+    }
+
+    private static bool RefusesNull(SchemaNode schema) => schema is { IsStructural: true, IsNullable: false };
+
     private static int PruneObject(JsonObject obj, SchemaNode schema)
     {
-        var count = obj.Count;
-        if (!schema.PreservesUnknown) obj.RemoveAll((name, _) => schema.Find(name) is null);
-        return count - obj.Count + obj.Sum(m => schema.Find(m.Key) is { } field ? Prune(m.Value, field.Node) : 0);
+        var unknown = 0;
+        obj.RemoveAll((name, value) =>
+        {
+            if (schema.Find(name) is { } known) return value is null && RefusesNull(known.Node);
+            if (!schema.PreservesUnknown) unknown++;
+            return !schema.PreservesUnknown;
+        });
+        return unknown + obj.Sum(m => schema.Find(m.Key) is { } field ? Prune(m.Value, field.Node) : 0);
     }
 }

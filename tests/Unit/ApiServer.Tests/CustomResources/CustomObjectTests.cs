@@ -70,6 +70,17 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
+    public void Nulls_that_are_not_nullable_are_removed_from_what_is_read()
+    {
+        var things = Describe("""
+            {"a":{"type":"string"},"b":{"type":"string","nullable":true},"c":{"type":"integer","default":1},
+             "d":{"type":"object","additionalProperties":{"type":"string"}}}
+            """);
+        var read = things.StoredAs!.FromStored(Thing(""" "a":null,"b":null,"c":null,"d":{"e":null} """).Document);
+        Assert.Equal(Thing(""" "b":null,"d":{},"c":1 """).Document.ToJsonString(), read.ToJsonString());
+    }
+
+    [Fact]
     public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
     {
         var c = Context(Describe("""{"status":{"type":"integer","x-kubernetes-validations":[{"rule":"self > oldSelf"}]}}"""));
