@@ -121,8 +121,7 @@ public sealed class OpenApiSchemaReader
         if (Flag(schema, "x-kubernetes-int-or-string")) return SchemaType.IntOrString;
         return Text(schema, "type") switch
         {
-            "object" => Member(schema, "additionalProperties") is { ValueKind: JsonValueKind.Object or JsonValueKind.True }
-                && Member(schema, "properties") is null
+            "object" => Member(schema, "additionalProperties") is not null && Member(schema, "properties") is null
                 ? SchemaType.Map
                 : SchemaType.Object,
             "array" => SchemaType.List,
@@ -197,7 +196,7 @@ public sealed class OpenApiSchemaReader
             MaxItems = Count(schema, "maxItems"),
             UniqueItems = Flag(schema, "uniqueItems"),
             MinProperties = Count(schema, "minProperties"),
-            MaxProperties = Count(schema, "maxProperties"),
+            MaxProperties = Member(schema, "additionalProperties")?.ValueKind == JsonValueKind.False ? 0 : Count(schema, "maxProperties"),
             AllOf = Schemas(schema, "allOf"),
             AnyOf = Schemas(schema, "anyOf"),
             OneOf = Schemas(schema, "oneOf"),

@@ -10,12 +10,12 @@ internal sealed class NestedSchemaRules(DefinitionBudget budget, FieldErrors err
     private readonly SchemaKeywords _keywords = new(budget, errors);
 
     /// <param name="schema">Its allOf, anyOf, oneOf and not are checked.</param>
-    /// <param name="around">The structural schema of the same value.</param>
-    public void CheckAll(JSONSchemaProps schema, JSONSchemaProps around, FieldPath path, FieldPath aroundPath)
+    /// <param name="around">The structural schema of the same value, which has to describe all members that they name. Kubernetes
+    /// demands that only at the root, so it is null elsewhere.</param>
+    public void CheckAll(JSONSchemaProps schema, JSONSchemaProps? around, FieldPath path, FieldPath aroundPath)
     {
-        bool isIntOrString = around.IntOrString == true && IsIntOrString(schema.AnyOf);
         CheckEach(schema.AllOf, "allOf");
-        if (!isIntOrString)
+        if (!IsIntOrString(schema.AnyOf))
             CheckEach(schema.AnyOf, "anyOf");
         CheckEach(schema.OneOf, "oneOf");
         if (schema.Not is { } not)
@@ -28,7 +28,7 @@ internal sealed class NestedSchemaRules(DefinitionBudget budget, FieldErrors err
         }
     }
 
-    private void Check(JSONSchemaProps part, JSONSchemaProps around, FieldPath path, FieldPath aroundPath)
+    private void Check(JSONSchemaProps part, JSONSchemaProps? around, FieldPath path, FieldPath aroundPath)
     {
         _keywords.Check(part, path);
         CheckStructure(part, path);
@@ -36,17 +36,18 @@ internal sealed class NestedSchemaRules(DefinitionBudget budget, FieldErrors err
         {
             FieldPath at = path.Child("properties").Key(name);
             FieldPath expected = aroundPath.Child("properties").Key(name);
+            JSONSchemaProps? described = around?.Properties?.GetValueOrDefault(name) ?? around?.AdditionalProperties?.Schema;
             if (name == "metadata")
                 errors.Forbidden(at, "must not be specified in a nested context");
-            else if ((around.Properties?.GetValueOrDefault(name) ?? around.AdditionalProperties?.Schema) is { } described)
+            else if (around is null || described is not null)
                 Check(property, described, at, expected);
             else
                 errors.Required(expected, $"because it is defined in {at}");
         }
         if (part.Items?.Schema is { } items)
         {
-            if (around.Items?.Schema is { } described)
-                Check(items, described, path.Child("items"), aroundPath.Child("items"));
+            if (around is null or { Items.Schema: not null })
+                Check(items, around?.Items?.Schema, path.Child("items"), aroundPath.Child("items"));
             else
                 errors.Required(aroundPath.Child("items"), $"because it is defined in {path.Child("items")}");
         }

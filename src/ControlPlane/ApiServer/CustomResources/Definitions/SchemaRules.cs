@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -50,7 +51,7 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
         CheckEmbedded(schema, path);
         if (place == Place.Root || schema.EmbeddedResource == true)
             CheckObjectMembers(schema, path, place);
-        _nested.CheckAll(schema, schema, path, path);
+        _nested.CheckAll(schema, place == Place.Root ? schema : null, path, path);
     }
 
     private void CheckBelow(JSONSchemaProps schema, FieldPath path, Place place)
@@ -72,8 +73,8 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
             errors.Forbidden(at, "additionalProperties and properties are mutual exclusive");
         else if (additional.Schema is { } values)
             Check(values, at, Place.Field);
-        else if (!additional.IsTrue)
-            errors.Forbidden(at, "additionalProperties cannot be set to false");
+        else if (additional.Value.ValueKind is not (JsonValueKind.True or JsonValueKind.False))
+            errors.Forbidden(at, "must be a boolean or a schema");
     }
 
     private void CheckType(JSONSchemaProps schema, FieldPath path, Place place)
@@ -93,10 +94,6 @@ internal sealed class SchemaRules(DefinitionBudget budget, FieldErrors errors)
                 Place.Item => "must not be empty for specified array items",
                 _ => "must not be empty for specified object fields",
             });
-        }
-        else if (schema.IntOrString == true)
-        {
-            errors.Invalid(type, schema.Type, "must be empty if x-kubernetes-int-or-string is true");
         }
         else if (place == Place.Root && schema.Type != "object")
         {

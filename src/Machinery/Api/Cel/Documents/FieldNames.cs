@@ -19,6 +19,8 @@ public static class FieldNames
         "package", "namespace", "return", "var", "void", "while",
     ];
 
+    internal static bool IsReserved(string name) => Reserved.Contains(name);
+
     /// <summary>Null for names that expressions cannot use.</summary>
     public static string? Escape(string name)
     {

@@ -16,8 +16,7 @@ public static class SchemaTypes
     private const int Depth = 16;
 
     private static readonly CelType Number = CelType.Int.WithMaxSize(0);
-    private static readonly CelType Metadata = CelType.Object("metadata",
-        field => field is "name" or "generateName" ? CelType.String.WithMaxSize(ApiLimits.BodyBytes - 2) : null).WithMaxSize(0);
+    private static readonly CelType AnyText = CelType.String.WithMaxSize(ApiLimits.BodyBytes - 2);
 
     /// <summary>Null where the schema leaves open what there is. Expressions cannot look at such values.</summary>
     /// <param name="name">The name of the type in messages. Those of the fields follow from it.</param>
@@ -32,18 +31,18 @@ public static class SchemaTypes
             case SchemaType.Number:
                 return CelType.Double.WithMaxSize(0);
             case SchemaType.IntOrString:
-                return CelType.Dyn.WithMaxSize(ApiLimits.BodyBytes - 2);
+                return CelType.Dyn.WithMaxSize(schema.Rules?.MaxLength * BytesPerCodePoint ?? ApiLimits.BodyBytes - 2);
             case SchemaType.List:
                 return schema.Element is { } element && TypeOf(element, name + ".@idx") is { } elementType
                     ? CelType.List(elementType).WithMaxSize(
                         schema.Rules?.MaxItems ?? (ApiLimits.BodyBytes - 2) / (SmallestJson(element, 0) + 1))
                     : null;
-            case SchemaType.Map:
+            case SchemaType.Map when schema.Element != SchemaNode.Open:
                 return schema.Element is { } value && TypeOf(value, name + ".@elem") is { } valueType
                     ? CelType.Map(CelType.String.WithMaxSize(0), valueType).WithMaxSize(
                         schema.Rules?.MaxProperties ?? (ApiLimits.BodyBytes - 2) / (SmallestJson(value, 0) + 6))
                     : null;
-            case SchemaType.Object:
+            case SchemaType.Object or SchemaType.Map: // with "additionalProperties: true", an object whose members cannot be seen
                 return ObjectType(schema, name);
             case SchemaType.Any:
                 return null;
@@ -63,12 +62,18 @@ public static class SchemaTypes
 
     private static CelType? FieldType(SchemaNode schema, string field, string name)
     {
+        // A reserved word, such as namespace, need not be escaped after a dot.
         var original = FieldNames.Unescape(field);
-        if (FieldNames.Escape(original) != field || schema.Find(original) is not { } found) return null;
+        if ((FieldNames.Escape(original) != field && !FieldNames.IsReserved(field)) || schema.Find(original) is not { } found) return null;
+        if (!schema.IsStructural || found.Node.IsStructural) return TypeOf(found.Node, $"{name}.{field}");
 
-        // Of the metadata of a custom resource, rules see only the fields that cannot change.
-        return schema.IsStructural && original == "metadata" && !found.Node.IsStructural ? Metadata : TypeOf(found.Node, $"{name}.{field}");
+        // Of apiVersion, kind and metadata, rules see what the schema declares, and the names in any case.
+        var declared = schema.Restrictions?.Find(original)?.Node ?? SchemaNode.Open;
+        return original == "metadata" ? MetadataType(declared, $"{name}.{field}") : TypeOf(declared, name) ?? TypeOf(found.Node, name);
     }
+
+    private static CelType MetadataType(SchemaNode declared, string name) => CelType.Object("metadata", field =>
+        FieldType(declared, field, name) ?? (field is "name" or "generateName" ? AnyText : null)).WithMaxSize(0);
 
     private static CelType TextType(SchemaNode schema)
     {
