@@ -2,11 +2,13 @@ using System.Net;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
-/// <summary>Asks an aggregated API server what it offers. It is available if it answers in time.</summary>
+/// <summary>Asks an aggregated API server what it offers. It is available if it answers one of five requests in time.</summary>
 internal sealed class AvailabilityCheck(TimeProvider time)
 {
     private const int MaxBytes = 4 * 1024 * 1024;
+    private const int Attempts = 5;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(750);
 
     /// <param name="readsOpenApi">Reads the OpenAPI documents, which are large, even if the resources are the same as before.</param>
     public async Task<AggregatedApi> RunAsync(AggregatedApi api, bool readsOpenApi, CancellationToken cancellationToken)
@@ -16,7 +18,7 @@ internal sealed class AvailabilityCheck(TimeProvider time)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
         {
-            byte[] answer = await ReadAsync(api, url, either.Token);
+            byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
             bool isSame = answer.AsSpan().SequenceEqual(api.ResourceList);
             if (readsOpenApi || !isSame || api.OpenApi == AggregatedOpenApi.None)
                 api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, either.Token) };
@@ -38,6 +40,26 @@ internal sealed class AvailabilityCheck(TimeProvider time)
                 Availability = Availability.No("FailedDiscoveryCheck", $"failing or missing response from {url}: {reason}"),
             };
         }
+    }
+
+    /// <summary>The next request is sent when this one has failed or is slow. The first answer counts.</summary>
+    private async Task<byte[]> ReadAnyAsync(AggregatedApi api, string url, int attempts, CancellationToken cancellationToken)
+    {
+        using var rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task slow = Task.Delay(Stagger, time, rest.Token);
+        Task<byte[]> first = ReadAsync(api, url, rest.Token);
+        await Task.WhenAny(first, slow);
+        Task<byte[]>[] requests = first.IsCompletedSuccessfully || attempts == 1
+            ? [first]
+            : [first, ReadAnyAsync(api, url, attempts - 1, rest.Token)];
+        await foreach (Task<byte[]> request in Task.WhenEach(requests))
+        {
+            if (!request.IsCompletedSuccessfully)
+                continue;
+            await rest.CancelAsync();
+            return await request;
+        }
+        return await first;
     }
 
     private static async Task<byte[]> ReadAsync(AggregatedApi api, string url, CancellationToken cancellationToken)

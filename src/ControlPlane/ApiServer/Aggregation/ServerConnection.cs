@@ -16,7 +16,9 @@ public sealed class ServerConnection
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Func<IPAddress, bool> _allows;
+    private readonly Func<SslClientAuthenticationOptions> _tls;
     private volatile IReadOnlyList<DnsEndPoint> _endpoints = [];
+    private volatile HttpMessageInvoker _invoker;
 
     /// <param name="identity">This server's client certificate; null for none.</param>
     /// <param name="allows">The addresses that connections are allowed to.</param>
@@ -24,28 +26,42 @@ public sealed class ServerConnection
     {
         _allows = allows;
         Url = $"https://{spec.Service!.Name}.{spec.Service.Namespace}.svc:{spec.Service.Port}";
-        Invoker = new HttpMessageInvoker(new SocketsHttpHandler
-        {
-            UseProxy = false,
-            UseCookies = false,
-            AllowAutoRedirect = false,
-            ActivityHeadersPropagator = null,
-            ConnectTimeout = ConnectTimeout,
-            PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
-            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
-            ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
-            PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
-            SslOptions = Tls(spec, identity),
-        }.WithLimitedHandshakes());
+        _tls = () => Tls(spec, identity);
+        _invoker = CreateInvoker();
     }
 
     /// <summary>Scheme, host and port. The host is only the name that the certificate must have.</summary>
     public string Url { get; }
 
-    public HttpMessageInvoker Invoker { get; }
+    public HttpMessageInvoker Invoker => _invoker;
 
-    public IReadOnlyList<DnsEndPoint> Endpoints { get => _endpoints; set => _endpoints = value; }
+    /// <summary>When an endpoint is removed, new requests get new connections: it may hang, or its node may be gone.</summary>
+    public IReadOnlyList<DnsEndPoint> Endpoints
+    {
+        get => _endpoints;
+        set
+        {
+            bool hasLostOne = _endpoints.Except(value).Any();
+            _endpoints = value;
+            if (hasLostOne)
+                _invoker = CreateInvoker();
+        }
+    }
+
+    private HttpMessageInvoker CreateInvoker() => new(new SocketsHttpHandler
+    {
+        UseProxy = false,
+        UseCookies = false,
+        AllowAutoRedirect = false,
+        ActivityHeadersPropagator = null,
+        ConnectTimeout = ConnectTimeout,
+        PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
+        PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
+        RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,
+        ConnectCallback = (_, cancellation) => ConnectAsync(cancellation),
+        PlaintextStreamFilter = static (context, _) => ValueTask.FromResult<Stream>(new IdentityLines(context.PlaintextStream)),
+        SslOptions = _tls(),
+    }.WithLimitedHandshakes());
 
     /// <summary>Tries the endpoints in random order.</summary>
     private async ValueTask<Stream> ConnectAsync(CancellationToken cancellationToken)

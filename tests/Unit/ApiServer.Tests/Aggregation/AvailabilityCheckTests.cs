@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
@@ -8,25 +9,81 @@ using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ApiServer.Tests.Aggregation;
 
-public sealed class AvailabilityCheckTests
+public sealed class AvailabilityCheckTests : IDisposable
 {
+    private const string Resources = """{"groupVersion":"example.com/v1"}""";
+
+    private readonly FakeTimeProvider _time = new();
+    private readonly X509Certificate2 _certificate;
+
+    public AvailabilityCheckTests()
+    {
+        using var authority = CertificateAuthority.Create("test-ca");
+        _certificate = authority.Issue(new CertificateSpec { CommonName = "api", Usage = CertificateUsage.Server }).ToX509();
+    }
+
+    public void Dispose() => _certificate.Dispose();
+
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(5, false)]
+    public async Task A_server_is_available_if_it_answers_one_of_five_requests(int failures, bool isAvailable)
+    {
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+        {
+            http.Response.StatusCode = Interlocked.Decrement(ref failures) >= 0 ? 429 : 200;
+            return http.Response.WriteAsync(Resources);
+        }, _certificate);
+        Assert.Equal(isAvailable, (await CheckAsync(Api(backend))).Availability.IsAvailable);
+    }
+
+    [Fact]
+    public async Task A_request_that_hangs_is_followed_by_another()
+    {
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+            arrived.TrySetResult() ? Task.Delay(Timeout.Infinite, http.RequestAborted) : http.Response.WriteAsync(Resources), _certificate);
+        Task<AggregatedApi> check = CheckAsync(Api(backend));
+        await arrived.Task;
+        _time.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal(Availability.Passed, (await check).Availability);
+    }
+
+    [Fact]
+    public async Task An_endpoint_that_has_been_removed_gets_no_more_requests()
+    {
+        int requests = 0;
+        await using LoopbackServer next = await LoopbackServer.StartAsync(http => http.Response.WriteAsync(Resources), _certificate);
+        await using LoopbackServer old = await LoopbackServer.StartAsync(http =>
+        {
+            Interlocked.Increment(ref requests);
+            return http.Response.WriteAsync(Resources);
+        }, _certificate);
+        AggregatedApi api = await CheckAsync(Api(old));
+        int before = requests;
+        api.Server.Endpoints = Api(next).Server.Endpoints;
+        Assert.Equal((Availability.Passed, before), ((await CheckAsync(api)).Availability, requests));
+    }
+
     [Fact]
     public async Task OpenAPI_documents_that_were_missing_are_requested_again()
     {
-        using var authority = CertificateAuthority.Create("test-ca");
-        using var certificate = authority.Issue(new CertificateSpec { CommonName = "api", Usage = CertificateUsage.Server }).ToX509();
         string openApi = "{}";
-        await using LoopbackServer backend = await LoopbackServer.StartAsync(http => http.Response.WriteAsync(
-            http.Request.Path.StartsWithSegments("/openapi") ? openApi : """{"groupVersion":"example.com/v1"}"""), certificate);
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(
+            http => http.Response.WriteAsync(http.Request.Path.StartsWithSegments("/openapi") ? openApi : Resources), _certificate);
+        AggregatedApi api = await CheckAsync(Api(backend));
+        Assert.Equal((Availability.Passed, null), (api.Availability, api.OpenApi.V3));
+        openApi = """{"openapi":"3.0.0"}""";
+        Assert.NotNull((await CheckAsync(api)).OpenApi.V3);
+    }
+
+    private Task<AggregatedApi> CheckAsync(AggregatedApi api) => new AvailabilityCheck(_time).RunAsync(api, readsOpenApi: false, default);
+
+    private static AggregatedApi Api(LoopbackServer backend)
+    {
         var service = new ApiServiceReference { Namespace = "default", Name = "api", Port = 443 };
         var spec = new APIServiceSpec { Group = "example.com", Version = "v1", Service = service, InsecureSkipTLSVerify = true };
         DnsEndPoint endpoint = new(backend.Address.Host, backend.Address.Port);
-        var server = new ServerConnection(spec, null, _ => true) { Endpoints = [endpoint] };
-        var check = new AvailabilityCheck(new FakeTimeProvider());
-
-        AggregatedApi api = await check.RunAsync(new AggregatedApi("", "v1.example.com", spec, server), readsOpenApi: true, default);
-        Assert.Equal((Availability.Passed, null), (api.Availability, api.OpenApi.V3));
-        openApi = """{"openapi":"3.0.0"}""";
-        Assert.NotNull((await check.RunAsync(api, readsOpenApi: false, default)).OpenApi.V3);
+        return new AggregatedApi("", "v1.example.com", spec, new ServerConnection(spec, null, _ => true) { Endpoints = [endpoint] });
     }
 }
