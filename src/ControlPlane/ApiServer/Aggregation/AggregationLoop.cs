@@ -77,9 +77,16 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             apis.Current = [.. remote.Select(Unchecked)];
         _isStarted = true;
         IReadOnlyList<AggregatedApi> before = apis.Current;
-        AggregatedApi[] now = await Task.WhenAll(remote.Select(s =>
-            UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices), all, cancellationToken)));
-        if (!now.SequenceEqual(before))
+        Task<AggregatedApi>[] checks =
+            [.. remote.Select(s => UpdateAsync(s, ServiceLocation.Of(s.Spec!.Service!, services, slices), all, cancellationToken))];
+        // Each result counts at once, so that a server that hangs does not hold up the others.
+        await foreach (Task<AggregatedApi> check in Task.WhenEach(checks))
+        {
+            if (check.IsCompletedSuccessfully && await check is var api && !before.Contains(api))
+                apis.Current = [.. apis.Current.Where(a => a.Name != api.Name), api];
+        }
+        AggregatedApi[] now = await Task.WhenAll(checks);
+        if (!now.SequenceEqual(apis.Current))
             apis.Current = now;
         // Only what was found just now: API servers with different results would overwrite each other's without a pause.
         for (int i = 0; i < now.Length; i++)

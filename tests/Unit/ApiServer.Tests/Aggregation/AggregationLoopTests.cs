@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
@@ -19,16 +21,7 @@ public sealed class AggregationLoopTests
     [Fact]
     public async Task Results_of_other_API_servers_are_kept_until_the_next_check()
     {
-        _objects.With("apiregistration.k8s.io", "apiservices", new APIService
-        {
-            Metadata = new ObjectMeta { Name = Name, Uid = "1" },
-            Spec = new APIServiceSpec
-            {
-                Group = "example.com",
-                Version = "v1",
-                Service = new ApiServiceReference { Namespace = "default", Name = "api", Port = 443 },
-            },
-        });
+        Register("example.com", "api", 443);
         var loop = new AggregationLoop(new AggregatedApis(), null!, _objects, _objects, null, _ => true, _time, NullLogger.Instance);
 
         await loop.SyncAsync(all: false, default);
@@ -42,6 +35,36 @@ public sealed class AggregationLoopTests
         await loop.SyncAsync(all: true, default);
         Assert.Equal("ServiceNotFound", await ReasonAsync());
     }
+
+    [Fact]
+    public async Task A_server_that_hangs_does_not_hold_up_the_results_of_others()
+    {
+        using var silent = new TcpListener(IPAddress.Loopback, 0);
+        silent.Start();
+        _objects.With("", "services",
+            """{"metadata":{"namespace":"default","name":"silent"},"spec":{"type":"ExternalName","externalName":"127.0.0.1"}}""");
+        Register("a.example.com", "silent", ((IPEndPoint)silent.LocalEndpoint).Port);
+        Register("example.com", "api", 443);
+        var apis = new AggregatedApis();
+        var loop = new AggregationLoop(apis, null!, _objects, _objects, null, _ => true, _time, NullLogger.Instance);
+
+        Task sync = loop.SyncAsync(all: false, default);
+        Assert.Equal("ServiceNotFound", apis.Find("example.com", "v1")!.Availability.Reason);
+        _time.Advance(TimeSpan.FromMinutes(1));
+        await sync;
+        Assert.Equal(["FailedDiscoveryCheck", "ServiceNotFound"], apis.Current.Select(a => a.Availability.Reason));
+    }
+
+    private void Register(string group, string service, int port) => _objects.With("apiregistration.k8s.io", "apiservices", new APIService
+    {
+        Metadata = new ObjectMeta { Name = $"v1.{group}", Uid = group },
+        Spec = new APIServiceSpec
+        {
+            Group = group,
+            Version = "v1",
+            Service = new ApiServiceReference { Namespace = "default", Name = service, Port = port },
+        },
+    });
 
     private async Task<string?> ReasonAsync() =>
         (await _objects.FindAsync(APIServiceResource.Descriptor, "", Name, default))!.As<APIService>().Status!.Conditions!.Single().Reason;

@@ -9,6 +9,14 @@ internal static class ConversionRules
 {
     public const string Webhook = "Webhook";
 
+    /// <summary>Manifests often have a placeholder for the authority, which is injected later. It must not come back.</summary>
+    public static void CheckChange(CustomResourceConversion? now, CustomResourceConversion? was, FieldPath path, FieldErrors errors)
+    {
+        FieldPath bundle = path.Child("webhook").Child("clientConfig").Child("caBundle");
+        if (!WebhookClientRules.IsBrokenBundle(was?.Webhook?.ClientConfig?.CaBundle))
+            WebhookClientRules.CheckBundle(now?.Webhook?.ClientConfig?.CaBundle, bundle, errors);
+    }
+
     public static void Check(CustomResourceConversion? conversion, FieldPath path, FieldErrors errors)
     {
         FieldPath webhook = path.Child("webhook");

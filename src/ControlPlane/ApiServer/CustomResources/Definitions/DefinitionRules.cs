@@ -48,6 +48,7 @@ internal static class DefinitionRules
         {
             errors.Same(Spec.Child("scope"), now.Scope, was.Scope);
             errors.Same(Names.Child("kind"), now.Names?.Kind, was.Names?.Kind);
+            ConversionRules.CheckChange(now.Conversion, was.Conversion, Spec.Child("conversion"), errors);
         }
         errors.Same(Spec.Child("group"), now.Group, was.Group);
         errors.Same(Names.Child("plural"), now.Names?.Plural, was.Names?.Plural);

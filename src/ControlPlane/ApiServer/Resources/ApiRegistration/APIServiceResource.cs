@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -85,22 +82,6 @@ public sealed class APIServiceStrategy : TypedStrategy<APIService>
             return;
         if (spec.InsecureSkipTLSVerify == true)
             errors.Invalid(Spec.Child("insecureSkipTLSVerify"), true, "may not be true if caBundle is present");
-        if (!IsBundle(bundle))
-            errors.Invalid(Spec.Child("caBundle"), $"{bundle.Length} bytes",
-                "unable to load root certificates: unable to parse bytes as PEM block");
-    }
-
-    private static bool IsBundle(byte[] pem)
-    {
-        try
-        {
-            var certificates = new X509Certificate2Collection();
-            certificates.ImportFromPem(Encoding.UTF8.GetString(pem));
-            return certificates.Count > 0;
-        }
-        catch (CryptographicException)
-        {
-            return false;
-        }
+        WebhookClientRules.CheckBundle(bundle, Spec.Child("caBundle"), errors);
     }
 }

@@ -1,3 +1,6 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
@@ -20,6 +23,29 @@ internal static class WebhookClientRules
             CheckUrl(url, path.Child("url"), errors);
         else
             CheckService(config.Service!, path.Child("service"), errors);
+    }
+
+    public static void CheckBundle(byte[]? pem, FieldPath path, FieldErrors errors)
+    {
+        if (IsBrokenBundle(pem))
+            errors.Invalid(path, $"{pem!.Length} bytes", "unable to load root certificates: unable to parse bytes as PEM block");
+    }
+
+    /// <summary>An empty bundle stands for the authorities of the machine.</summary>
+    public static bool IsBrokenBundle(byte[]? pem)
+    {
+        if (pem is not { Length: > 0 })
+            return false;
+        try
+        {
+            var certificates = new X509Certificate2Collection();
+            certificates.ImportFromPem(Encoding.UTF8.GetString(pem));
+            return certificates.Count == 0;
+        }
+        catch (CryptographicException)
+        {
+            return true;
+        }
     }
 
     public static void CheckReviewVersions(IReadOnlyList<string> versions, FieldPath path, FieldErrors errors)
