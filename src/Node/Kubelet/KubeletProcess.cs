@@ -135,7 +135,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         var ids = new RuntimeIdIndex();
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), _parts.Time);
         var starter = new ContainerStarter(
-            runtime, _images, new UserFiles(new ContainerdSnapshots(_parts.Channel, time), _parts.Paths),
+            runtime, _images, new ImageCheck(new ContainerdSnapshots(_parts.Channel, time), _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()),
             new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _parts.Log);
         return new PodServices

@@ -134,6 +134,15 @@ public sealed class HostileVolumeTests : IDisposable
     }
 
     [Fact]
+    public void The_annotations_of_a_checkpoint_cannot_name_the_termination_message()
+    {
+        Make("node/keys/ca.key", "secret");
+        var file = new Dictionary<string, string> { [RuntimeLabels.TerminationMessageFile] = Path.Combine(_folder, "node/keys/ca.key") };
+        Assert.Equal("", TerminationMessage.Read(new Cri.ContainerStatus { Annotations = { file } }));
+        Assert.Equal("secret", TerminationMessage.Read(new Cri.ContainerStatus { Labels = { file } }));
+    }
+
+    [Fact]
     public void The_end_of_an_endless_log_is_the_message_of_a_failed_container()
     {
         Make("pod/main/0.log",
@@ -144,11 +153,8 @@ public sealed class HostileVolumeTests : IDisposable
         {
             ExitCode = 1,
             LogPath = Path.Combine(_folder, "pod/main/0.log"),
-            Annotations =
-            {
-                [RuntimeLabels.TerminationMessagePolicy] = "FallbackToLogsOnError",
-                [RuntimeLabels.TerminationMessageFile] = "/dev/zero",
-            },
+            Labels = { [RuntimeLabels.TerminationMessageFile] = "/dev/zero" },
+            Annotations = { [RuntimeLabels.TerminationMessagePolicy] = "FallbackToLogsOnError" },
         };
         Assert.EndsWith("noise\ndied of it", TerminationMessage.Read(status), StringComparison.Ordinal);
     }

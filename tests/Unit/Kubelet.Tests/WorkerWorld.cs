@@ -211,7 +211,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new UserFiles(ImageFiles, paths), new EnvironmentBuilder(this), this,
+            Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids, NullLogger.Instance),
             Starts = starts,
             Handlers = new RuntimeHandlers(new StoredObjects()),

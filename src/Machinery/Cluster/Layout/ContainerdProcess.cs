@@ -57,6 +57,8 @@ public static class ContainerdProcess
               sandbox_image = "{Images.PauseImage.Name}"
               netns_mounts_under_state_dir = true
               restrict_oom_score_adj = true
+              # Any image can claim to be a checkpoint. Versions without this option ignore it.
+              enable_criu = false
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
               [plugins."io.containerd.grpc.v1.cri".cni]

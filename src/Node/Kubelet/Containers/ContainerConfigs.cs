@@ -119,10 +119,11 @@ public static class ContainerConfigs
         config.Labels[RuntimeLabels.PodNamespace] = pod.Namespace;
         config.Labels[RuntimeLabels.PodUid] = pod.Uid;
         config.Labels[RuntimeLabels.ContainerName] = container.Name;
+        // Not an annotation: containerd replaces those with what the image says if it is a checkpoint.
+        config.Labels[RuntimeLabels.TerminationMessageFile] = inputs.TerminationMessageFile;
         config.Annotations[RuntimeLabels.ContainerHash] = ContainerHash.Text(container);
         config.Annotations[RuntimeLabels.RestartCount] = inputs.RestartCount.ToString(CultureInfo.InvariantCulture);
         config.Annotations[RuntimeLabels.TerminationMessagePolicy] = container.TerminationMessagePolicy ?? "File";
-        config.Annotations[RuntimeLabels.TerminationMessageFile] = inputs.TerminationMessageFile;
         config.Annotations[RuntimeLabels.Resources] = Resources(container.Resources ?? new());
         if (pod.Spec?.TerminationGracePeriodSeconds is { } grace)
             config.Annotations[RuntimeLabels.GracePeriod] = grace.ToString(CultureInfo.InvariantCulture);

@@ -33,7 +33,7 @@ public interface IServiceSource
 
 /// <summary>Starts one container: image, environment, mounts, create, start, postStart hook.</summary>
 public sealed class ContainerStarter(
-    IContainerRuntime runtime, ImagePuller images, UserFiles userFiles, EnvironmentBuilder environments, IServiceSource services,
+    IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
     EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids, ILogger log)
 {
@@ -67,7 +67,7 @@ public sealed class ContainerStarter(
     {
         try
         {
-            if (await userFiles.ProblemAsync(context.Pod.Uid, image.Reference, cancellationToken) is { } problem)
+            if (await imageCheck.ProblemAsync(context.Pod.Uid, image.Reference, cancellationToken) is { } problem)
                 throw new ContainerConfigException(problem);
             var environment = await EnvironmentAsync(context, container, cancellationToken);
             var values = environment.ToDictionary(p => p.Key, p => p.Value, StringComparer.Ordinal);

@@ -15,7 +15,7 @@ public static class TerminationMessage
 
     public static string Read(Cri.ContainerStatus status)
     {
-        var message = ReadFile(status.Annotations.GetValueOrDefault(RuntimeLabels.TerminationMessageFile));
+        var message = ReadFile(status.Labels.GetValueOrDefault(RuntimeLabels.TerminationMessageFile));
         var wantsLog = status.Annotations.GetValueOrDefault(RuntimeLabels.TerminationMessagePolicy) == "FallbackToLogsOnError";
         if (message.Length == 0 && wantsLog && status.ExitCode != 0) message = ReadLog(status.LogPath);
         return message.Length > 0 ? message : status.Message;

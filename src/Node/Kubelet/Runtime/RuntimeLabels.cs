@@ -8,11 +8,11 @@ public static class RuntimeLabels
     public const string PodNamespace = "io.kubernetes.pod.namespace";
     public const string PodUid = "io.kubernetes.pod.uid";
     public const string ContainerName = "io.kubernetes.container.name";
+    public const string TerminationMessageFile = "io.kubernetes.container.terminationMessageFile";
 
     public const string ContainerHash = "io.kubernetes.container.hash";
     public const string RestartCount = "io.kubernetes.container.restartCount";
     public const string TerminationMessagePolicy = "io.kubernetes.container.terminationMessagePolicy";
-    public const string TerminationMessageFile = "io.kubernetes.container.terminationMessageFile";
     public const string Resources = "io.kubernetes.container.resources";
     public const string GracePeriod = "io.kubernetes.pod.terminationGracePeriod";
     public const string ConfigSource = "kubernetes.io/config.source";

@@ -5,12 +5,16 @@ using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
 namespace MiniKube.Node.Kubelet.Images;
 
-/// <summary>To create a container, containerd reads /etc/passwd and /etc/group of its image into memory without checking them. With
-/// a device or a huge file, a pod could use up the memory of the node. Each image is checked before its first use. Thread-safe.</summary>
-public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
+/// <summary>To create a container, containerd reads files of its image without checking them. With a device or a huge file as /etc/passwd
+/// or /etc/group, a pod could use up the memory of the node. From a checkpoint, it takes the annotations of the container and the name of
+/// another image. Each image is checked before its first use. Thread-safe.</summary>
+public sealed class ImageCheck(IImageContents contents, KubeletPaths paths)
 {
     public const int MaxBytes = 4 * 1024 * 1024;
     private const int MaxLinks = 16;
+
+    /// <summary>The first file that containerd 2.1 and later read from an image whose manifest says that it is a checkpoint.</summary>
+    private const string CheckpointFile = "/spec.dump";
 
     /// <summary>The maximum length, in characters. A path that exceeded the kernel's limit would appear not to exist.</summary>
     private const int LongestPath = 512;
@@ -32,7 +36,7 @@ public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or VolumeException)
         {
-            return e.InnerException is NotSupportedException ? null : $"failed to check the users and groups of the image: {e.Message}";
+            return e.InnerException is NotSupportedException ? null : $"failed to check the image: {e.Message}";
         }
     }
 
@@ -43,6 +47,8 @@ public sealed class UserFiles(IImageContents contents, KubeletPaths paths)
         {
             Directory.CreateDirectory(folder);
             await contents.MountAsync(key, image, folder, cancellationToken);
+            if (Path.Exists(folder + CheckpointFile))
+                throw new IOException($"it contains {CheckpointFile}, and checkpoints of containers cannot be restored");
             var etc = Follow(folder, "/etc", links: 1);
             foreach (var name in new[] { "passwd", "group" })
             {

@@ -2,16 +2,16 @@ using MiniKube.Node.Kubelet.Images;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class UserFilesTests : IDisposable
+public sealed class ImageCheckTests : IDisposable
 {
     private const string Irregular = "must be a regular file";
     private const string Indirect = "does not lead directly to its target";
 
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
     private readonly FakeImageContents _contents = new();
-    private readonly UserFiles _files;
+    private readonly ImageCheck _files;
 
-    public UserFilesTests() => _files = new UserFiles(_contents, new KubeletPaths(_folder, _folder));
+    public ImageCheckTests() => _files = new ImageCheck(_contents, new KubeletPaths(_folder, _folder));
 
     public void Dispose() => VolumeFolders.Remove(_folder);
 
@@ -36,7 +36,9 @@ public sealed class UserFilesTests : IDisposable
     [InlineData("mkdir etc; ln -s /x/../y etc/group", Indirect)]
     [InlineData("mkdir etc; ln -s /y x; ln -s /x/f etc/group", Indirect)]
     [InlineData(@"mkdir etc; mkfifo $'\377'; ln -s /$'\377' etc/group", Indirect)]
-    public async Task An_image_that_containerd_could_read_without_end_is_refused(string script, string problem)
+    [InlineData("echo {} >spec.dump", "checkpoints")]
+    [InlineData("ln -s /missing spec.dump", "checkpoints")]
+    public async Task An_image_that_containerd_cannot_read_safely_is_refused(string script, string problem)
     {
         _contents.Script = script;
         Assert.Contains(problem, await _files.ProblemAsync("a", "image", default), StringComparison.Ordinal);
