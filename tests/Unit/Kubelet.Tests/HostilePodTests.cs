@@ -249,4 +249,16 @@ public sealed class HostilePodTests : IAsyncDisposable
         await _world.Images.EnsureAsync(pod, new Container { Image = "web:1", ImagePullPolicy = "Always" }, new(), default);
         Assert.Single(_world.Events, e => e.Contains("FailedToRetrieveImagePullSecret", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("/")]
+    [InlineData("//")]
+    [InlineData("/bin/..")]
+    [InlineData("/\0data")]
+    public void A_volume_cannot_replace_the_root_of_a_container(string path)
+    {
+        var inputs = new ContainerInputs { Pod = Pod(), Container = Container("main"), ImageRef = "i", Environment = [] };
+        Assert.Throws<ContainerConfigException>(
+            () => ContainerConfigs.Build(inputs with { Mounts = [new Cri.Mount { ContainerPath = path }] }));
+    }
 }

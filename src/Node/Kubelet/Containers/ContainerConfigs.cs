@@ -47,7 +47,7 @@ public static class ContainerConfigs
 {
     public const string DefaultTerminationMessagePath = "/dev/termination-log";
 
-    /// <exception cref="ContainerConfigException">The settings contradict each other.</exception>
+    /// <exception cref="ContainerConfigException">The settings contradict each other, or a mount path is not allowed.</exception>
     public static Cri.ContainerConfig Build(ContainerInputs inputs)
     {
         var (pod, container) = (inputs.Pod, inputs.Container);
@@ -75,7 +75,7 @@ public static class ContainerConfigs
         config.Command.AddRange(Expand(container.Command, env));
         config.Args.AddRange(Expand(container.Args, env));
         config.Envs.AddRange(inputs.Environment.Select(p => new Cri.KeyValue { Key = p.Key, Value = ByteString.CopyFromUtf8(p.Value) }));
-        config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(mount, inputs.Users)));
+        config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(Checked(mount), inputs.Users)));
         config.Devices.AddRange(inputs.Devices);
         Label(config, inputs);
         return config;
@@ -84,6 +84,13 @@ public static class ContainerConfigs
     /// <summary>Below the pod's log folder.</summary>
     public static string LogPath(string container, int restartCount) =>
         $"{container}/{restartCount.ToString(CultureInfo.InvariantCulture)}.log";
+
+    /// <summary>Recent versions of crun take a volume at / for the root of the container. If its <c>dev</c> is a link, they create devices
+    /// at the target on the node. They read a path only up to a zero.</summary>
+    private static Cri.Mount Checked(Cri.Mount mount) =>
+        mount.ContainerPath.Contains('\0') || Path.GetFullPath(mount.ContainerPath, "/") == "/"
+            ? throw new ContainerConfigException("a mount path must not be / or contain a zero byte")
+            : mount;
 
     /// <summary>With these mappings, a file has the same owner in the container as on the node, so volumes need no change of ownership.
     /// </summary>
