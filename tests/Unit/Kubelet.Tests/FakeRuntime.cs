@@ -23,7 +23,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     public string? ExecError { get; set; }
 
     /// <summary>The answer to every attempt to stop a container, instead of stopping it.</summary>
-    public Func<Task>? Stopping { get; set; }
+    /// <summary>Gets the grace period. Its result, unless it is null, replaces that of the call.</summary>
+    public Func<TimeSpan, Task?>? Stopping { get; set; }
 
     /// <summary>Pulls from the registry <c>silent.example</c> wait for this.</summary>
     public TaskCompletionSource<string> SilentPull { get; } = new();
@@ -175,7 +176,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
         Do($"resize {NameOf(id)} {resources.CpuShares} {resources.MemoryLimitInBytes}", () => true);
 
     public Task StopContainerAsync(string id, TimeSpan grace, CancellationToken cancellationToken) =>
-        Stopping?.Invoke() ?? Do($"stop {NameOf(id)} {grace.TotalSeconds:0}", () =>
+        Stopping?.Invoke(grace) ?? Do($"stop {NameOf(id)} {grace.TotalSeconds:0}", () =>
         {
             var status = _containers.Single(c => c.Status.Id == id).Status;
             if (status.State == Cri.ContainerState.ContainerRunning)

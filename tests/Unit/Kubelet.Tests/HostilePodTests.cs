@@ -261,4 +261,17 @@ public sealed class HostilePodTests : IAsyncDisposable
         Assert.Throws<ContainerConfigException>(
             () => ContainerConfigs.Build(inputs with { Mounts = [new Cri.Mount { ContainerPath = path }] }));
     }
+
+    [Fact]
+    public async Task A_container_whose_image_has_an_invalid_stop_signal_is_killed()
+    {
+        var pod = Pod(Container("main"));
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.Phase == "Running");
+        _world.Runtime.Stopping = grace =>
+            grace > TimeSpan.Zero ? Task.FromException(new RuntimeException("Unknown", "failed to parse stop signal")) : null;
+        _world.Worker.Update(new PodTarget(pod, Removed: true));
+        await _world.Ended;
+        Assert.Contains("stop main 0", _world.Runtime.Calls);
+    }
 }

@@ -195,9 +195,9 @@ public sealed class PodWorkerTests : IAsyncDisposable
         _world.Start(pod);
         await _world.SeeAsync(s => s.Phase == "Running");
         var hadCgroup = new List<bool>();
-        _world.Runtime.Stopping = () =>
+        _world.Runtime.Stopping = grace =>
         {
-            hadCgroup.Add(_world.Cgroups.Count > 0);
+            if (grace > TimeSpan.Zero) hadCgroup.Add(_world.Cgroups.Count > 0);
             if (hadCgroup.Count == 2) _world.Time.Advance(150);
             return Task.FromException(new RuntimeException("Unknown", "failed to kill container"));
         };

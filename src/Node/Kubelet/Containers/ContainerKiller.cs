@@ -23,7 +23,21 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
             remaining -= time.GetElapsedTime(started);
         }
         var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));
-        await runtime.StopContainerAsync(record.Id, remaining > least ? remaining : least, cancellationToken);
+        await StopAsync(runtime, record.Id, remaining > least ? remaining : least, cancellationToken);
+    }
+
+    /// <summary>Kills the container at once if the runtime cannot ask it to stop. An image can cause that with an invalid stop signal.
+    /// </summary>
+    public static async Task StopAsync(IContainerRuntime runtime, string id, TimeSpan grace, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await runtime.StopContainerAsync(id, grace, cancellationToken);
+        }
+        catch (RuntimeException e) when (e.Code == "Unknown" && grace > TimeSpan.Zero)
+        {
+            await runtime.StopContainerAsync(id, TimeSpan.Zero, cancellationToken);
+        }
     }
 
     /// <summary>Ends all containers of a pod: main ones together, then sidecars from the last to the first; then its sandboxes.</summary>

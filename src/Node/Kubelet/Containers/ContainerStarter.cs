@@ -181,7 +181,7 @@ public sealed class ContainerStarter(
         if (problem is null) return;
         events.Event(context.Pod, "Warning", "FailedPostStartHook", "PostStartHook failed");
         events.Event(context.Pod, "Normal", "Killing", "FailedPostStartHook");
-        await runtime.StopContainerAsync(id, TimeSpan.FromSeconds(PodTarget.MinimumGrace), cancellationToken);
+        await ContainerKiller.StopAsync(runtime, id, TimeSpan.FromSeconds(PodTarget.MinimumGrace), cancellationToken);
         throw new StartException("PostStartHookError", $"PostStartHook failed: {problem}");
     }
 }
