@@ -153,12 +153,13 @@ internal sealed class LocalProvisioner
     {
         if (!volume.IsReservedFor(claim) || claim.Status is not { Phase: "Bound" } status) return;
         var size = new Dictionary<string, Quantity> { ["storage"] = claim.RequestedStorage };
-        if (volume.StorageCapacity < claim.RequestedStorage)
-            await _client.Resource<PersistentVolume>().UpdateAsync(
-                volume with { Spec = volume.Spec! with { Capacity = size } }, cancellationToken);
-        if (status.Capacity?.GetValueOrDefault("storage") is { Text: not null } known && known >= claim.RequestedStorage) return;
+        // The claim comes first. Until its status has the new capacity, its owner can lower the request again, and quotas count that.
         var grown = new PersistentVolumeClaim { Status = new PersistentVolumeClaimStatus { Capacity = size } };
-        await PatchAsync(claim, "status", ApiJson.ToDocument(grown), cancellationToken);
+        if (status.Capacity?.GetValueOrDefault("storage") is not { Text: not null } known || known < claim.RequestedStorage)
+            await PatchAsync(claim, "status", ApiJson.ToDocument(grown), cancellationToken);
+        if (volume.StorageCapacity >= claim.RequestedStorage) return;
+        await _client.Resource<PersistentVolume>().UpdateAsync(
+            volume with { Spec = volume.Spec! with { Capacity = size } }, cancellationToken);
         _events.Event(claim, "Normal", "VolumeResizeSuccessful", $"Resized volume {volume.Name} to {claim.RequestedStorage}");
     }
 

@@ -71,6 +71,10 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
             && _api.All("persistentvolumeclaims").Any(c => (string?)c["status"]?["capacity"]?["storage"] == "2Gi"), "a larger volume");
         Assert.True(File.Exists(file));
 
+        // Otherwise the request could be lowered again after the volume has grown.
+        Assert.Contains("/persistentvolumeclaims/data/status", _api.Writes.First(IsGrowth), StringComparison.Ordinal);
+        static bool IsGrowth(string write) => write.Contains("""capacity":{"storage":"2Gi""", StringComparison.Ordinal);
+
         await SetPhaseAsync(name, "Released");
         await _api.UntilAsync(() => Volume(name) is null, "the deletion of the volume");
         Assert.False(Directory.Exists(Path.GetDirectoryName(file)));
