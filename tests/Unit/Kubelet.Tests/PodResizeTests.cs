@@ -45,6 +45,26 @@ public sealed class PodResizeTests
         Assert.Contains("""{"$patch":"delete","type":"PodResizePending"}""", patch);
     }
 
+    [Fact]
+    public async Task The_status_has_the_old_limit_of_a_pod_until_the_kernel_accepts_the_new_one()
+    {
+        static Pod Limited(string memory) => Pod() with
+        {
+            Spec = Pod(Container("main")).Spec! with
+            {
+                Resources = new ResourceRequirements { Limits = new Dictionary<string, Quantity> { ["memory"] = new(memory) } },
+            },
+        };
+        await using var world = new WorkerWorld { MemoryInUse = 100 << 20 };
+        world.Start(Limited("150Mi"));
+        await world.SeeAsync(s => s.Phase == "Running");
+        world.Worker.Update(new PodTarget(Limited("10Mi")));
+        var refused = await world.SeeAsync(s => s.Conditions!.Any(c => c is { Type: "PodResizeInProgress", Reason: "Error" }));
+        Assert.Equal("150Mi", refused.Resources!.Limits!["memory"].Text);
+        world.MemoryInUse = 0;
+        await world.SeeLaterAsync((s, _) => s.Resources!.Limits!["memory"].Text == "10Mi");
+    }
+
     private static Pod Requesting(string cpu) => Pod(Container("main") with
     {
         Resources = new ResourceRequirements { Requests = new Dictionary<string, Quantity> { ["cpu"] = new(cpu) } },

@@ -30,6 +30,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public List<string> Cgroups { get; } = [];
 
+    public long MemoryInUse { get; set; }
+
     public bool ObjectsAway { get; set; }
 
     public ProbeVerdict Verdict { get; set; } = ProbeVerdict.Success;
@@ -121,12 +123,13 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public IReadOnlyCollection<Service> List() => [];
 
-    public void Ensure(string path, CgroupLimits limits)
+    public bool Ensure(string path, CgroupLimits limits)
     {
         lock (_gate)
         {
             if (!Cgroups.Contains(path)) Cgroups.Add(path);
         }
+        return !(limits.MemoryBytes < MemoryInUse);
     }
 
     public bool Remove(string path)

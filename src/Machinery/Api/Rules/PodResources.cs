@@ -34,7 +34,9 @@ public static class PodResources
     {
         if (pod.Spec is not { } spec) return None;
         var sum = Sum(spec, c => Combine(RequestsOf(pod, c), defaults, static (requested, _) => requested));
-        return Combine(Replace(sum, spec.Resources?.Requests), withOverhead ? Valid(spec.Overhead) : None, static (a, b) => a + b);
+        var requests = Replace(sum, spec.Resources?.Requests);
+        if (MayBeResized(pod)) requests = Combine(requests, Replace(sum, Reported(pod.Status!.Resources?.Requests, None)), Max);
+        return Combine(requests, withOverhead ? Valid(spec.Overhead) : None, static (a, b) => a + b);
     }
 
     /// <summary>The limits of a pod. A resource has no limit if one of the long-running containers has none for it.</summary>
@@ -47,8 +49,22 @@ public static class PodResources
         return OfPod(limited, spec, withOverhead);
     }
 
-    /// <summary>The limits of all containers together, whether or not each of them has one.</summary>
-    public static ResourceList SumOfLimits(PodSpec spec) => OfPod(Sum(spec, LimitsOf), spec, withOverhead: true);
+    /// <summary>The limits of all containers together, whether or not each of them has one. A limit that has been lowered counts only
+    /// when the node has applied it, which a container can prevent by using more.</summary>
+    public static ResourceList SumOfLimits(Pod pod)
+    {
+        if (pod.Spec is not { } spec) return None;
+        var wanted = OfPod(Sum(spec, LimitsOf), spec, withOverhead: true);
+        if (!MayBeResized(pod)) return wanted;
+        var ofContainers = Sum(spec, c => Combine(LimitsOf(c), Reported(StatusOf(pod, c)?.Resources?.Limits, None), Max));
+        var applied = new ResourceRequirements { Limits = Reported(pod.Status!.Resources?.Limits, None) };
+        return Combine(wanted, OfPod(ofContainers, spec with { Resources = applied }, withOverhead: true), Max);
+    }
+
+    private static bool MayBeResized(Pod pod) => pod is { Metadata.Generation: > 1, Status.ContainerStatuses: not null };
+
+    private static ContainerStatus? StatusOf(Pod pod, Container container) =>
+        (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(s => s.Name == container.Name);
 
     public static ResourceList LimitsOf(Container container) => Valid(container.Resources?.Limits);
 
@@ -63,10 +79,7 @@ public static class PodResources
     private static ResourceList RequestsOf(Pod pod, Container container)
     {
         var requests = RequestsOf(container);
-        var status =
-            (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(
-                s => s.Name == container.Name);
-        if (status is null) return requests;
+        if (StatusOf(pod, container) is not { } status) return requests;
         var has = Combine(Reported(status.Resources?.Requests, requests), Reported(status.AllocatedResources, requests), Max);
         var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending")?.Reason == "Infeasible";
         return isInfeasible ? has : Combine(requests, has, Max);

@@ -76,7 +76,7 @@ public static class QuotaUsage
     private static void AddPod(Pod pod, DateTimeOffset now, Dictionary<string, Quantity> usage)
     {
         // A pod that has ended uses no more than its record.
-        if (pod.IsTerminal || IsOverdue(pod, now) || pod.Spec is not { } spec) return;
+        if (pod.IsTerminal || IsOverdue(pod, now) || pod.Spec is null) return;
         usage["pods"] = One;
         foreach (var (resource, quantity) in PodResources.Requests(pod))
         {
@@ -86,7 +86,7 @@ public static class QuotaUsage
         }
 
         // A container without a limit must not hide the limits of the others.
-        foreach (var (resource, quantity) in PodResources.SumOfLimits(spec)) usage[$"limits.{resource}"] = quantity;
+        foreach (var (resource, quantity) in PodResources.SumOfLimits(pod)) usage[$"limits.{resource}"] = quantity;
     }
 
     /// <summary>Whether the pod should have ended by now. The pods of a lost node must not keep their replacements from being

@@ -30,7 +30,8 @@ public sealed record CgroupUsage(long MemoryBytes, long Tasks, IEnumerable<strin
 public interface IPodCgroups
 {
     /// <summary>Creates the cgroup in every hierarchy and writes the limits. Idempotent.</summary>
-    void Ensure(string path, CgroupLimits limits);
+    /// <returns>False if the kernel has refused the memory limit, because more is in use.</returns>
+    bool Ensure(string path, CgroupLimits limits);
 
     /// <summary>Removes the cgroup and what is left below it, and kills their processes; false until these have ended.</summary>
     bool Remove(string path);
@@ -45,15 +46,19 @@ public interface IPodCgroups
 /// <summary>The cgroup file system, version 1 (one tree per controller) or 2 (one tree), whichever is mounted.</summary>
 public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgroups
 {
+    private const int Busy = 16; // EBUSY
+
     private static readonly string[] QosLevels = ["", "/burstable", "/besteffort"];
 
     private bool Unified => File.Exists(Path.Combine(mountPoint, "cgroup.controllers"));
 
-    public void Ensure(string path, CgroupLimits limits)
+    public bool Ensure(string path, CgroupLimits limits)
     {
         foreach (var tree in Trees()) Directory.CreateDirectory(tree + path);
         if (Unified) WriteUnified(path, limits);
         else WriteLegacy(path, limits);
+        var (memory, file) = Unified ? (mountPoint, "memory.max") : (Controller("memory"), "memory.limit_in_bytes");
+        return limits.MemoryBytes is not { } bytes || Write(memory + path, file, bytes);
     }
 
     public bool Remove(string path)
@@ -142,7 +147,6 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         Write(cpu + path, "cpu.shares", limits.CpuShares);
         Write(cpu + path, "cpu.cfs_period_us", CgroupLimits.CpuPeriodMicroseconds);
         Write(cpu + path, "cpu.cfs_quota_us", limits.CpuQuotaMicroseconds ?? -1);
-        if (limits.MemoryBytes is { } bytes) Write(Controller("memory") + path, "memory.limit_in_bytes", bytes);
         if (limits.Pids is { } pids) Write(Controller("pids") + path, "pids.max", pids);
     }
 
@@ -153,7 +157,6 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         Write(mountPoint + path, "cpu.weight", weight);
         WriteText(mountPoint + path, "cpu.max",
             $"{limits.CpuQuotaMicroseconds?.ToString(CultureInfo.InvariantCulture) ?? "max"} {CgroupLimits.CpuPeriodMicroseconds}");
-        if (limits.MemoryBytes is { } bytes) Write(mountPoint + path, "memory.max", bytes);
         if (limits.Pids is { } pids) Write(mountPoint + path, "pids.max", pids);
     }
 
@@ -170,17 +173,22 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
     private string Controller(params string[] names) =>
         names.Select(n => Path.Combine(mountPoint, n)).FirstOrDefault(Directory.Exists) ?? Path.Combine(mountPoint, names[0]);
 
-    private static void Write(string directory, string file, long value) =>
+    private static bool Write(string directory, string file, long value) =>
         WriteText(directory, file, value.ToString(CultureInfo.InvariantCulture));
 
-    // The kernel may lack a controller. The pod runs without that limit then.
-    private static void WriteText(string directory, string file, string value)
+    /// <summary>The kernel may lack a controller. The pod runs without that limit then.</summary>
+    /// <returns>False if the cgroup uses more than the value.</returns>
+    private static bool WriteText(string directory, string file, string value)
     {
         var target = Path.Combine(directory, file);
         try
         {
             if (File.Exists(target)) File.WriteAllText(target, value);
+            return true;
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException) { }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return e.HResult != Busy;
+        }
     }
 }

@@ -42,7 +42,8 @@ public static class PodConditions
             Make(Scheduled, new Verdict(true)),
         };
         if (inputs.Pending is { } pending) own.Add(Make(ResizePending, new Verdict(true, pending.Reason, pending.Message)));
-        if (!inputs.Terminated && PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any())
+        if (!inputs.Terminated && (PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
+            || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new Verdict(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { Reason: PodFailure.Evicted or PodFailure.Terminated } eviction)
             own.Add(Make("DisruptionTarget", new Verdict(true, ByKubelet, eviction.Message)));

@@ -29,7 +29,7 @@ public static class PodStatusBuilder
             EphemeralContainerStatuses = pod.Spec?.EphemeralContainers is { Count: > 0 } ? ContainerStatuses.OfEphemeral(inputs) : null,
             QosClass = QosClass.Of(pod),
             AllocatedResources = pod.Spec?.Resources?.Requests,
-            Resources = pod.Spec?.Resources,
+            Resources = inputs.AppliedResources,
             ObservedGeneration = pod.Metadata?.Generation,
         };
     }

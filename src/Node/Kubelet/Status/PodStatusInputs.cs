@@ -27,7 +27,10 @@ public sealed record PodStatusInputs
     /// <summary>Set while the node cannot grant the resources that the pod requests.</summary>
     public PendingResize? Pending { get; init; }
 
-    /// <summary>Why a container could not be given the resources that it has been granted.</summary>
+    /// <summary>The resources of the pod as a whole that its cgroup has.</summary>
+    public ResourceRequirements? AppliedResources { get; init; }
+
+    /// <summary>Why the pod or a container could not be given the resources that it has been granted.</summary>
     public string? ResizeProblem { get; init; }
 
     /// <summary>The pod will never run again: containers that have no record count as ended.</summary>

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -42,6 +43,26 @@ public sealed class PodResourcesTests
         Assert.Equal(2000, PodResources.Requests(Resized("1", "2"))["cpu"].MilliValue);
         Assert.Equal(3000, PodResources.Requests(Resized("3", "2"))["cpu"].MilliValue);
         Assert.Equal(2000, PodResources.Requests(Resized("300", "2", "Infeasible"))["cpu"].MilliValue);
+    }
+
+    [Theory]
+    [InlineData(null, "3", null, 3000)]
+    [InlineData(null, "1", null, 1000)]
+    [InlineData("2", "1", "3", 3000)]
+    [InlineData("2", "3", null, 3000)]
+    [InlineData("2", "1", "2", 2000)]
+    public void Lowered_amounts_count_once_the_node_has_applied_them(string? ofPod, string containerHas, string? podHas, long expected)
+    {
+        static ResourceRequirements? Of(string? cpu) =>
+            cpu is null ? null : new() { Limits = Amounts(("cpu", cpu)), Requests = Amounts(("cpu", cpu)) };
+        var pod = new Pod
+        {
+            Metadata = new ObjectMeta { Generation = 2 },
+            Spec = new PodSpec { Resources = Of(ofPod), Containers = [new Container { Name = "c", Resources = Of("1") }] },
+            Status = new PodStatus { Resources = Of(podHas), ContainerStatuses = [new() { Name = "c", Resources = Of(containerHas) }] },
+        };
+        Assert.Equal(expected, PodResources.SumOfLimits(pod)["cpu"].MilliValue);
+        Assert.Equal(expected, PodResources.Requests(pod)["cpu"].MilliValue);
     }
 
     [Fact]

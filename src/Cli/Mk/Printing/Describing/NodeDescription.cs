@@ -111,7 +111,7 @@ internal static class NodeDescription
 
     private static ResourceList Requests(Pod pod) => PodResources.Requests(pod);
 
-    private static ResourceList Limits(Pod pod) => PodResources.SumOfLimits(pod.Spec ?? new PodSpec());
+    private static ResourceList Limits(Pod pod) => PodResources.SumOfLimits(pod);
 
     private static Quantity Amount(ResourceList amounts, string resource) =>
         amounts.TryGetValue(resource, out var amount) ? amount : Quantity.Zero;
