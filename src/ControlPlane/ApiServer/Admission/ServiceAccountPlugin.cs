@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Gives each new pod its service account (<c>default</c> if it names none), the account's pull secrets, and in each container the
 /// token, the cluster's root certificate and the namespace under the path where clients look for them.</summary>
-public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
+public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission, IValidatingAdmission
 {
     public const string PluginName = "ServiceAccount";
     private const string DefaultAccount = "default";
@@ -53,11 +53,11 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
 
     public string Name => PluginName;
 
-    public bool Handles(AdmissionOperation operation) => operation == AdmissionOperation.Create;
+    public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
 
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
-        if (!attributes.Is("", "pods") || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod) return;
+        if (!IsNewPod(attributes) || attributes.Object?.As<Pod>() is not { Spec: { } spec } pod) return;
         if (PodMetadataRules.IsMirror(pod))
         {
             RefuseReferences(attributes, pod);
@@ -65,9 +65,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
         }
 
         var name = new[] { spec.ServiceAccountName, spec.ServiceAccount }.FirstOrDefault(n => !string.IsNullOrEmpty(n)) ?? DefaultAccount;
-        var account = await FindAsync(attributes, name, cancellationToken)
-            ?? throw attributes.Forbidden(
-                $"error looking up service account {attributes.Namespace}/{name}: serviceaccount \"{name}\" not found");
+        var account = await GetAsync(attributes, name, cancellationToken);
         spec = spec with
         {
             ServiceAccountName = name,
@@ -79,6 +77,19 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
         var mounts = spec.AutomountServiceAccountToken ?? account.AutomountServiceAccountToken ?? true;
         attributes.Object.Set(pod with { Spec = mounts ? WithToken(spec) : spec });
     }
+
+    public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
+    {
+        if (!(IsNewPod(attributes) || attributes.Is("", "pods", "ephemeralcontainers"))
+            || attributes.Object?.As<Pod>() is not { Spec: { ServiceAccountName: { Length: > 0 } name } spec } pod
+            || !PodReferences.Of(pod).Any(r => r.Resource == "secrets"))
+            return;
+        if (MountableSecrets.Problem(spec, await GetAsync(attributes, name, cancellationToken)) is { } problem)
+            throw attributes.Forbidden(problem);
+    }
+
+    private static bool IsNewPod(AdmissionAttributes attributes) =>
+        attributes.Operation == AdmissionOperation.Create && attributes.Is("", "pods");
 
     // A mirror pod represents a pod that a node runs by itself; the kubelet would delete it if it were changed here.
     private static void RefuseReferences(AdmissionAttributes attributes, Pod pod)
@@ -119,7 +130,7 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
             : container with { VolumeMounts = [.. container.VolumeMounts ?? [], mount] };
 
     // A controller creates the default account shortly after its namespace: wait for it a little instead of refusing the first pods.
-    private async ValueTask<ServiceAccount?> FindAsync(AdmissionAttributes attributes, string name, CancellationToken cancellationToken)
+    private async ValueTask<ServiceAccount> GetAsync(AdmissionAttributes attributes, string name, CancellationToken cancellationToken)
     {
         var objects = attributes.Context.Objects;
         var descriptor = objects.Resource("", "serviceaccounts");
@@ -132,6 +143,6 @@ public sealed class ServiceAccountPlugin(TimeProvider time) : IMutatingAdmission
             if (attempt > 1) await Task.Delay(Pause, time, cancellationToken);
         }
 
-        return null;
+        throw attributes.Forbidden($"error looking up service account {attributes.Namespace}/{name}: serviceaccount \"{name}\" not found");
     }
 }
