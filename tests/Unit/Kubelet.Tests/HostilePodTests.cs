@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Images;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -273,5 +274,23 @@ public sealed class HostilePodTests : IAsyncDisposable
         _world.Worker.Update(new PodTarget(pod, Removed: true));
         await _world.Ended;
         Assert.Contains("stop main 0", _world.Runtime.Calls);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_image_that_another_pod_is_pulling_can_be_used_only_if_it_was_there_before(bool wasThere)
+    {
+        const string image = "silent.example/private:1";
+        Task EnsureAsync(string policy) =>
+            _world.Images.EnsureAsync(Pod(), new Container { Image = image, ImagePullPolicy = policy }, new(), default);
+        if (wasThere) _world.Runtime.Images.Add(image);
+        var pull = EnsureAsync("Always");
+        _world.Runtime.Images.Add(image);
+        var refusal = await Record.ExceptionAsync(() => EnsureAsync("Never"));
+        Assert.Equal(wasThere ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+        _world.Runtime.SilentPull.SetResult(image);
+        await pull;
+        await EnsureAsync("Never");
     }
 }

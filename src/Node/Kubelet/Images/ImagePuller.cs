@@ -31,7 +31,12 @@ public sealed class ImagePuller(
 {
     private sealed record Failure(DateTimeOffset At, string Message);
 
+    /// <param name="Name">As the runtime lists it.</param>
+    /// <param name="IdBefore">The image that had this name before the pull, if any.</param>
+    private sealed record Pull(string Name, string? IdBefore);
+
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<Pull, bool> _pulls = new(ReferenceEqualityComparer.Instance);
     private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
     private readonly SemaphoreSlim _slots = new(3 * pullsPerNamespace);
 
@@ -43,7 +48,7 @@ public sealed class ImagePuller(
         var name = ImageName.Parse(text) ?? throw Invalid(pod, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         var image = await FindAsync(pod, name, cancellationToken);
-        if (image is not null && policy != "Always"
+        if (image is not null && policy != "Always" && !IsBeingPulled(image)
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
@@ -57,8 +62,22 @@ public sealed class ImagePuller(
             events.Event(pod, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        return await PullAsync(pod, text, name, sandbox, cancellationToken);
+        var pull = new Pull((name.Digest is null ? name : name with { Tag = null }).ToString(), image?.Id);
+        _pulls[pull] = true;
+        try
+        {
+            return await PullAsync(pod, text, name, sandbox, cancellationToken);
+        }
+        finally
+        {
+            _pulls.TryRemove(pull, out _);
+        }
     }
+
+    /// <summary>The runtime shows a new image before its pull has returned, and so before <see cref="ImageAccess"/> knows who may use it.
+    /// </summary>
+    private bool IsBeingPulled(Cri.Image image) => _pulls.Any(
+        p => p.Key.IdBefore != image.Id && (image.RepoTags.Contains(p.Key.Name) || image.RepoDigests.Contains(p.Key.Name)));
 
     private StartException Invalid(Pod pod, string text)
     {
