@@ -32,7 +32,8 @@ internal static class MountableSecrets
     {
         foreach (var variable in env ?? [])
         {
-            if (variable.ValueFrom?.SecretKeyRef is { } key) yield return ($"{container} with envVar {variable.Name} referencing", key.Name);
+            if (variable.ValueFrom?.SecretKeyRef is { } key)
+                yield return ($"{container} with envVar {variable.Name} referencing", key.Name);
         }
         foreach (var source in envFrom ?? [])
         {

@@ -28,7 +28,8 @@ public sealed class MountableSecretsTests
         await ValidateAsync("strict", "own");
         await ValidateAsync("lax", "other");
         var refusal = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync("strict", "other"));
-        Assert.StartsWith($"pods \"p\" is forbidden: {use}=\"other\" is not allowed because service account strict does not reference that ",
+        Assert.StartsWith(
+            $"pods \"p\" is forbidden: {use}=\"other\" is not allowed because service account strict does not reference that ",
             refusal.Message, StringComparison.Ordinal);
 
         Task ValidateAsync(string account, string secret)
