@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Images;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -248,5 +249,48 @@ public sealed class HostilePodTests : IAsyncDisposable
         };
         await _world.Images.EnsureAsync(pod, new Container { Image = "web:1", ImagePullPolicy = "Always" }, new(), default);
         Assert.Single(_world.Events, e => e.Contains("FailedToRetrieveImagePullSecret", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("/")]
+    [InlineData("//")]
+    [InlineData("/bin/..")]
+    [InlineData("/\0data")]
+    public void A_volume_cannot_replace_the_root_of_a_container(string path)
+    {
+        var inputs = new ContainerInputs { Pod = Pod(), Container = Container("main"), ImageRef = "i", Environment = [] };
+        Assert.Throws<ContainerConfigException>(
+            () => ContainerConfigs.Build(inputs with { Mounts = [new Cri.Mount { ContainerPath = path }] }));
+    }
+
+    [Fact]
+    public async Task A_container_whose_image_has_an_invalid_stop_signal_is_killed()
+    {
+        var pod = Pod(Container("main"));
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.Phase == "Running");
+        _world.Runtime.Stopping = grace =>
+            grace > TimeSpan.Zero ? Task.FromException(new RuntimeException("Unknown", "failed to parse stop signal")) : null;
+        _world.Worker.Update(new PodTarget(pod, Removed: true));
+        await _world.Ended;
+        Assert.Contains("stop main 0", _world.Runtime.Calls);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_image_that_another_pod_is_pulling_can_be_used_only_if_it_was_there_before(bool wasThere)
+    {
+        const string image = "silent.example/private:1";
+        Task EnsureAsync(string policy) =>
+            _world.Images.EnsureAsync(Pod(), new Container { Image = image, ImagePullPolicy = policy }, new(), default);
+        if (wasThere) _world.Runtime.Images.Add(image);
+        var pull = EnsureAsync("Always");
+        _world.Runtime.Images.Add(image);
+        var refusal = await Record.ExceptionAsync(() => EnsureAsync("Never"));
+        Assert.Equal(wasThere ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+        _world.Runtime.SilentPull.SetResult(image);
+        await pull;
+        await EnsureAsync("Never");
     }
 }

@@ -30,6 +30,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public List<string> Cgroups { get; } = [];
 
+    public long MemoryInUse { get; set; }
+
     public bool ObjectsAway { get; set; }
 
     public ProbeVerdict Verdict { get; set; } = ProbeVerdict.Success;
@@ -121,12 +123,13 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public IReadOnlyCollection<Service> List() => [];
 
-    public void Ensure(string path, CgroupLimits limits)
+    public bool Ensure(string path, CgroupLimits limits)
     {
         lock (_gate)
         {
             if (!Cgroups.Contains(path)) Cgroups.Add(path);
         }
+        return !(limits.MemoryBytes < MemoryInUse);
     }
 
     public bool Remove(string path)
@@ -211,7 +214,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new UserFiles(ImageFiles, paths), new EnvironmentBuilder(this), this,
+            Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids, NullLogger.Instance),
             Starts = starts,
             Handlers = new RuntimeHandlers(new StoredObjects()),
