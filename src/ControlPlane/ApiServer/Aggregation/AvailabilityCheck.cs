@@ -54,12 +54,12 @@ internal sealed class AvailabilityCheck(TimeProvider time)
             : [first, ReadAnyAsync(api, url, attempts - 1, rest.Token)];
         await foreach (Task<byte[]> request in Task.WhenEach(requests))
         {
-            if (!request.IsCompletedSuccessfully)
-                continue;
-            await rest.CancelAsync();
-            return await request;
+            if (request.IsCompletedSuccessfully)
+                break;
         }
-        return await first;
+        await rest.CancelAsync();
+        await Task.WhenAll((Task[])requests).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await (Array.Find(requests, r => r.IsCompletedSuccessfully) ?? first);
     }
 
     private static async Task<byte[]> ReadAsync(AggregatedApi api, string url, CancellationToken cancellationToken)
