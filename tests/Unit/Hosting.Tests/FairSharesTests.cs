@@ -4,26 +4,37 @@ namespace MiniKube.Hosting.Tests;
 
 public sealed class FairSharesTests
 {
-    private readonly FairShares _shares = new(1000);
+    private readonly FairShares<int> _shares = new(1000);
 
     [Fact]
-    public void Each_holder_gets_a_quarter_of_what_the_others_have_left()
+    public void A_holder_alone_gets_a_fifth_and_releases_a_slot_once()
     {
-        int[] taken = [.. Enumerable.Range(0, 100).Select(holder => TakeAll($"{holder}"))];
-        Assert.Equal([250, 188, 141, 106, 79], taken[..5]);
-        Assert.Equal(22, taken.Count(n => n > 0));
-        Assert.Equal(1000, taken.Sum());
+        var slots = Fill(1);
+        Assert.Equal(200, slots.Count);
+        slots[0].Dispose();
+        slots[0].Dispose();
+        Assert.Single(Fill(1));
     }
 
     [Fact]
-    public void A_slot_is_released_once()
+    public void The_total_is_limited() => Assert.Equal(1000, Enumerable.Range(0, 100).Sum(holder => Fill(holder).Count));
+
+    [Fact]
+    public void Many_greedy_holders_leave_something_for_another()
     {
-        var first = _shares.TryTake("a")!;
-        TakeAll("a");
-        first.Dispose();
-        first.Dispose();
-        Assert.Equal(1, TakeAll("a"));
+        var held = Enumerable.Range(0, 50).Select(Fill).ToList();
+        // Each use ends after a while, and is followed by another.
+        for (var round = 0; round < 50; round++)
+        {
+            for (var holder = 0; holder < held.Count; holder++)
+            {
+                held[holder].ForEach(slot => slot.Dispose());
+                held[holder] = Fill(holder);
+            }
+        }
+
+        Assert.True(Fill(100).Count >= 10);
     }
 
-    private int TakeAll(string holder) => Enumerable.Range(0, 2000).Count(_ => _shares.TryTake(holder) is not null);
+    private List<IDisposable> Fill(int holder) => [.. Enumerable.Range(0, 2000).Select(_ => _shares.TryTake(holder)).OfType<IDisposable>()];
 }

@@ -13,11 +13,11 @@ public sealed class HostileSessionTests
     private readonly FakeRuntime _runtime = new(TimeProvider.System) { SandboxAddress = "127.0.0.1" };
 
     [Fact]
-    public void A_namespace_gets_a_quarter()
+    public void A_namespace_gets_only_its_share()
     {
         var shares = new NamespaceShares(4, "sessions");
         shares.Enter("a");
-        Assert.Equal("too many sessions on this node: namespace \"a\" can use a quarter of what other namespaces leave of 4",
+        Assert.Equal("too many sessions on this node: namespace \"a\" has used its share of the limit of 4",
             Assert.Throws<RequestException>(() => shares.Enter("a")).Message);
         shares.Enter("b");
     }

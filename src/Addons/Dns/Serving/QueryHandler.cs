@@ -2,6 +2,7 @@ using System.Net;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Wire;
+using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -9,7 +10,7 @@ namespace MiniKube.Addons.Dns.Serving;
 /// <param name="records">The snapshot. While there is none, every query fails, so that clients ask another server.</param>
 public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwarder, DnsMetrics metrics, TimeProvider time)
 {
-    private readonly ClientLimit _forwarded = new(Forwarder.MaxConcurrent);
+    private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent);
     private int _rotation;
 
     /// <param name="packet">Must not change any more.</param>
@@ -41,20 +42,10 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     private async Task<byte[]> ForwardAsync(Query query, IPAddress client, CancellationToken cancellationToken)
     {
-        if (!_forwarded.TryEnter(client))
-        {
-            forwarder.Counts.CountRejected();
-            return ResponseWriter.Empty(query, ResponseCode.ServFail);
-        }
-
-        try
-        {
-            return await forwarder.AskAsync(query, cancellationToken);
-        }
-        finally
-        {
-            _forwarded.Leave(client);
-        }
+        using var slot = _forwarded.TryTake(client);
+        if (slot is not null) return await forwarder.AskAsync(query, cancellationToken);
+        forwarder.Counts.CountRejected();
+        return ResponseWriter.Empty(query, ResponseCode.ServFail);
     }
 
     /// <summary>Clients do not follow aliases themselves, so the addresses of the target belong into the answer.</summary>

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -15,7 +16,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     /// <summary>A client that needs longer connects again, so that nobody keeps what others need.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
     private readonly TcpListener _listener = new(address);
-    private readonly ClientLimit _connections = new(MaxConnections);
+    private readonly FairShares<IPAddress> _connections = new(MaxConnections);
 
     /// <exception cref="SocketException">The port is taken.</exception>
     public void Bind() => _listener.Start();
@@ -35,15 +36,8 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
             using (client)
             {
                 var from = ((IPEndPoint)client.Client.RemoteEndPoint!).Address;
-                if (!_connections.TryEnter(from)) return;
-                try
-                {
-                    await ServeAsync(client.GetStream(), from, cancellationToken);
-                }
-                finally
-                {
-                    _connections.Leave(from);
-                }
+                using var slot = _connections.TryTake(from);
+                if (slot is not null) await ServeAsync(client.GetStream(), from, cancellationToken);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException)

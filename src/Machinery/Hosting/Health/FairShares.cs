@@ -1,28 +1,28 @@
 namespace MiniKube.Machinery.Hosting.Health;
 
-/// <summary>Divides a limited number of slots, such as sockets, among holders that do not trust each other. Each can take a quarter of what
-/// the others have left, so a few of them together cannot take all: that takes 22 of them for 1,000 slots. Thread-safe.</summary>
-public sealed class FairShares(int most)
+/// <summary>Divides a limited number of slots, such as sockets, among holders that do not trust each other. Each may hold a quarter of what
+/// is free, which is a fifth of all if it is alone. So a few holders together cannot take everything. Thread-safe.</summary>
+public sealed class FairShares<THolder>(int most) where THolder : notnull
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, int> _held = new(StringComparer.Ordinal);
+    private readonly Dictionary<THolder, int> _held = [];
     private int _total;
 
     /// <summary>Takes a slot, which is free again when the result is disposed.</summary>
     /// <returns>Null if the holder has its share already.</returns>
-    public IDisposable? TryTake(string holder)
+    public IDisposable? TryTake(THolder holder)
     {
         lock (_gate)
         {
             var held = _held.GetValueOrDefault(holder);
-            if (4 * held >= most - (_total - held)) return null;
+            if (4 * held >= most - _total) return null;
             (_held[holder], _total) = (held + 1, _total + 1);
         }
 
         return new Slot(this, holder);
     }
 
-    private void Release(string holder)
+    private void Release(THolder holder)
     {
         lock (_gate)
         {
@@ -31,7 +31,7 @@ public sealed class FairShares(int most)
         }
     }
 
-    private sealed class Slot(FairShares shares, string holder) : IDisposable
+    private sealed class Slot(FairShares<THolder> shares, THolder holder) : IDisposable
     {
         private int _isDisposed;
 

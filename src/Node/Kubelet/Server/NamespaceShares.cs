@@ -8,12 +8,12 @@ namespace MiniKube.Node.Kubelet.Server;
 /// <param name="what">The plural name of what is limited, for error messages.</param>
 public sealed class NamespaceShares(int most, string what)
 {
-    private readonly FairShares _shares = new(most);
+    private readonly FairShares<string> _shares = new(most);
 
     /// <summary>Takes one slot of the namespace's share. Dispose the result to release it.</summary>
     /// <exception cref="RequestException">429.</exception>
     public IDisposable Enter(string ns) => _shares.TryTake(ns) ?? throw new RequestException(429,
-        $"too many {what} on this node: namespace \"{ns}\" can use a quarter of what other namespaces leave of {most}");
+        $"too many {what} on this node: namespace \"{ns}\" has used its share of the limit of {most}");
 
     /// <summary>Applies the limit to a handler. Its route must have the parameter <c>{ns}</c>.</summary>
     public RequestDelegate Limit(RequestDelegate serve) => async http =>

@@ -15,7 +15,7 @@ public sealed class RequestShares
     private const string NodeOfToken = "authentication.kubernetes.io/node-name";
     private readonly Lock _gate = new();
     private readonly Dictionary<string, UserLoad> _users = new(StringComparer.Ordinal);
-    private readonly FairShares _forwarded = new(ApiLimits.ForwardedRequests);
+    private readonly FairShares<string> _forwarded = new(ApiLimits.ForwardedRequests);
 
     /// <summary>The pending requests of one user. Guarded by the gate.</summary>
     internal sealed class UserLoad
