@@ -77,7 +77,7 @@ public static class ApiLimits
     public const int UserStreams = 2000;
 
     /// <summary>The requests of all users that are being forwarded to kubelets, pods and aggregated API servers. Together with the
-    /// connections of clients, they need fewer than the 8192 files that a process can open at least.</summary>
+    /// connections of clients, they stay below the smallest open-file limit, 8192.</summary>
     public const int ForwardedRequests = 3000;
 
     /// <summary>The large events that the watches of one user send at the same time in another form than the cached JSON.</summary>

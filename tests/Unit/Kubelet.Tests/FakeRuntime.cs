@@ -22,7 +22,6 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public string? ExecError { get; set; }
 
-    /// <summary>The answer to every attempt to stop a container, instead of stopping it.</summary>
     /// <summary>Gets the grace period. Its result, unless it is null, replaces that of the call.</summary>
     public Func<TimeSpan, Task?>? Stopping { get; set; }
 

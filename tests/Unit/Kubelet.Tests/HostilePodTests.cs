@@ -263,17 +263,19 @@ public sealed class HostilePodTests : IAsyncDisposable
             () => ContainerConfigs.Build(inputs with { Mounts = [new Cri.Mount { ContainerPath = path }] }));
     }
 
-    [Fact]
-    public async Task A_container_whose_image_has_an_invalid_stop_signal_is_killed()
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(100, true)]
+    public async Task A_container_is_killed_if_its_stop_signal_keeps_failing(int failures, bool isKilled)
     {
         var pod = Pod(Container("main"));
         _world.Start(pod);
         await _world.SeeAsync(s => s.Phase == "Running");
         _world.Runtime.Stopping = grace =>
-            grace > TimeSpan.Zero ? Task.FromException(new RuntimeException("Unknown", "failed to parse stop signal")) : null;
+            grace > TimeSpan.Zero && failures-- > 0 ? Task.FromException(new RuntimeException("Unknown", "invalid argument")) : null;
         _world.Worker.Update(new PodTarget(pod, Removed: true));
         await _world.Ended;
-        Assert.Contains("stop main 0", _world.Runtime.Calls);
+        Assert.Equal(isKilled, _world.Runtime.Calls.Contains("stop main 0"));
     }
 
     [Theory]

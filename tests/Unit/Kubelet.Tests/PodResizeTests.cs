@@ -61,6 +61,11 @@ public sealed class PodResizeTests
         world.Worker.Update(new PodTarget(Limited("10Mi")));
         var refused = await world.SeeAsync(s => s.Conditions!.Any(c => c is { Type: "PodResizeInProgress", Reason: "Error" }));
         Assert.Equal("150Mi", refused.Resources!.Limits!["memory"].Text);
+
+        await using var restarted = new WorkerWorld { MemoryInUse = 100 << 20 };
+        restarted.Start(Limited("10Mi") with { Status = new PodStatus { Resources = refused.Resources } });
+        Assert.Equal("150Mi", (await restarted.SeeAsync(s => s.Phase == "Running")).Resources!.Limits!["memory"].Text);
+
         world.MemoryInUse = 0;
         await world.SeeLaterAsync((s, _) => s.Resources!.Limits!["memory"].Text == "10Mi");
     }

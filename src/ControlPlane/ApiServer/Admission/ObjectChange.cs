@@ -18,8 +18,8 @@ internal static class ObjectChange
 
     private static readonly string[] SetOnCreation = ["uid", "generation", "creationTimestamp"];
 
-    /// <summary>Gives the object the metadata that webhooks and policies see in Kubernetes: the managedFields that include this write,
-    /// and, while a new object is mutated, nothing that says it exists. Many webhooks recognize a new object by that.</summary>
+    /// <summary>Gives the object the metadata that webhooks and policies see in Kubernetes. Its managedFields include this write. A new
+    /// object has no uid, generation or creationTimestamp during mutation; many webhooks recognize it by that.</summary>
     public static void Present(AdmissionAttributes a)
     {
         if (a.Object is not { } obj) return;
@@ -49,7 +49,7 @@ internal static class ObjectChange
         if (FieldManager.HasBrokenEntries(changed.Document, a.Object.Document))
             changed.Metadata.CopyFrom(a.Object.Metadata, "managedFields");
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
-        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed);
+        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.Set(changed.Json);

@@ -62,7 +62,7 @@ public static class FieldManager
         if (entries.Count > 0) meta["managedFields"] = entries;
     }
 
-    /// <summary>Whether a change has put <c>managedFields</c> into a document that cannot be read.</summary>
+    /// <summary>Whether a change has made the <c>managedFields</c> unreadable.</summary>
     public static bool HasBrokenEntries(JsonObject changed, JsonObject before) => changed["metadata"]?["managedFields"] is { } entries
         && !JsonNode.DeepEquals(entries, before["metadata"]?["managedFields"]) && ManagedFields.TryRead(entries) is null;
 

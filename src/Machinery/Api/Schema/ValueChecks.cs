@@ -53,7 +53,7 @@ internal static class ValueChecks
         }
     }
 
-    /// <summary>The same for elements of a keyed list that have the same keys.</summary>
+    /// <summary>Returns the same string for elements of a keyed list that have equal keys.</summary>
     public static string IdentityOf(JsonObject element, SchemaNode list) => TextOf(KeysOf(element, list));
 
     public static (bool IsText, string Text) EnumKey(JsonNode? value) =>

@@ -65,7 +65,7 @@ internal static partial class ValueFormats
     [GeneratedRegex(@"^[0-9]{3}[- ]?[0-9]{2}[- ]?[0-9]{4}\z")]
     private static partial Regex Ssn();
 
-    /// <summary>As an IP address does. No top-level domain is a number.</summary>
+    /// <summary>Whether the last label is numeric, as in an IP address. No top-level domain is.</summary>
     private static bool EndsWithNumber(string host) => host.TrimEnd('.') is var name
         && name.LastIndexOf('.') is > 0 and var dot && !name.AsSpan(dot + 1).ContainsAnyExceptInRange('0', '9');
 

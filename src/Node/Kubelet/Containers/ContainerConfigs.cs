@@ -86,7 +86,7 @@ public static class ContainerConfigs
         $"{container}/{restartCount.ToString(CultureInfo.InvariantCulture)}.log";
 
     /// <summary>Recent versions of crun take a volume at / for the root of the container. If its <c>dev</c> is a link, they create devices
-    /// at the target on the node. They read a path only up to a zero.</summary>
+    /// at the target on the node. They also truncate a path at a zero byte.</summary>
     private static Cri.Mount Checked(Cri.Mount mount) =>
         mount.ContainerPath.Contains('\0') || Path.GetFullPath(mount.ContainerPath, "/") == "/"
             ? throw new ContainerConfigException("a mount path must not be / or contain a zero byte")

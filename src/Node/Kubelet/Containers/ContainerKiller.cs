@@ -26,17 +26,21 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         await StopAsync(runtime, record.Id, remaining > least ? remaining : least, cancellationToken);
     }
 
-    /// <summary>Kills the container at once if the runtime cannot ask it to stop. An image can cause that with an invalid stop signal.
+    /// <summary>Kills the container if the runtime fails twice to ask it to stop. An image can cause that with an invalid stop signal.
     /// </summary>
     public static async Task StopAsync(IContainerRuntime runtime, string id, TimeSpan grace, CancellationToken cancellationToken)
     {
-        try
+        for (var failures = 0; ; failures++)
         {
-            await runtime.StopContainerAsync(id, grace, cancellationToken);
-        }
-        catch (RuntimeException e) when (e.Code == "Unknown" && grace > TimeSpan.Zero)
-        {
-            await runtime.StopContainerAsync(id, TimeSpan.Zero, cancellationToken);
+            try
+            {
+                await runtime.StopContainerAsync(id, failures < 2 ? grace : TimeSpan.Zero, cancellationToken);
+                return;
+            }
+            catch (RuntimeException e) when (e.Code == "Unknown" && failures < 2)
+            {
+                // The runtime has this code for lasting and for transient errors.
+            }
         }
     }
 

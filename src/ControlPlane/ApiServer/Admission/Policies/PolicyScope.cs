@@ -35,7 +35,7 @@ internal sealed class PolicyScope
     /// <summary>How many variables may be under evaluation at once. One that uses itself would never end.</summary>
     private const int VariableDepth = 50;
 
-    /// <summary>Of a question to the authorizer that the request has not asked before.</summary>
+    /// <summary>The cost of an authorization check that the request has not made before.</summary>
     private const int DecisionCost = 25_000;
 
     private readonly CompiledPolicy _policy;

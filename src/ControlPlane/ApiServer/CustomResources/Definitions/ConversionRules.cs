@@ -9,7 +9,7 @@ internal static class ConversionRules
 {
     public const string Webhook = "Webhook";
 
-    /// <summary>Manifests often have a placeholder for the authority, which is injected later. It must not come back.</summary>
+    /// <summary>A valid caBundle cannot be replaced with the placeholder that many manifests have.</summary>
     public static void CheckChange(CustomResourceConversion? now, CustomResourceConversion? was, FieldPath path, FieldErrors errors)
     {
         FieldPath bundle = path.Child("webhook").Child("clientConfig").Child("caBundle");

@@ -95,6 +95,7 @@ public sealed partial class ObjectRegistry
                 throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);
             c.Name = metadata.Name;
+            DocumentRules.Default(c.Resource, obj); // a namespace has its name in a label
         }
     }
 }
