@@ -26,7 +26,8 @@ public static class DocumentRules
     }
 
     /// <summary>Removes owner references that repeat an earlier one exactly.</summary>
-    public static void RemoveRepeatedOwners(RequestContext c, ApiObject obj)
+    /// <param name="when">For the warning.</param>
+    public static void RemoveRepeatedOwners(RequestContext c, ApiObject obj, string when = "")
     {
         if (obj.Document["metadata"]?["ownerReferences"] is not JsonArray { Count: > 1 } owners)
             return;
@@ -34,8 +35,8 @@ public static class DocumentRules
         HashSet<JsonNode?> repeated = [.. owners.Where(owner => !seen.Add(ApiJson.FromDocument<OwnerReference>(owner!)))];
         if (repeated.Count == 0)
             return;
-        c.AddWarning(".metadata.ownerReferences contains duplicate entries; API server dedups owner references in 1.20+, and may reject "
-            + "such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: "
+        c.AddWarning($".metadata.ownerReferences contains duplicate entries{when}; API server dedups owner references in 1.20+, and may "
+            + "reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: "
             + string.Join(", ", repeated.Select(owner => (string?)owner!["uid"])));
         owners.RemoveAll(repeated.Contains);
         obj.Edit();

@@ -33,7 +33,7 @@ public sealed partial class ObjectRegistry
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
         obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
-        await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
+        bool mutated = await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
         IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;
         bool? written = false;
@@ -47,7 +47,7 @@ public sealed partial class ObjectRegistry
             DocumentRules.SetPendingOwners(obj);
             if (tracks && !ownsAsSent) // the writer of another subresource owns only what the strategy has kept of its change
                 DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));
-            else if (request.ManagesFields && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
+            else if ((request.ManagesFields || mutated) && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
             written = null; // unknown until the store responds
             Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
@@ -151,14 +151,20 @@ public sealed partial class ObjectRegistry
     }
 
     /// <summary>Mutating admission. Defaults apply again to what admission has added.</summary>
-    private static async ValueTask MutateAsync(
+    /// <returns>Whether admission has touched the object. It may have undone what the client has changed.</returns>
+    private static async ValueTask<bool> MutateAsync(
         RequestContext c, AdmissionOperation operation, ApiObject obj, ApiObject? old, IAdmissionGate admission,
         CancellationToken cancellationToken)
     {
         int changes = obj.Changes;
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
-        if (obj.Changes != changes)
+        bool mutated = obj.Changes != changes;
+        if (mutated)
+        {
             DocumentRules.Default(c.Resource, obj, old);
+            DocumentRules.RemoveRepeatedOwners(c, obj, " after mutating admission happens");
+        }
         HoldForConversion(c, obj);
+        return mutated;
     }
 }
