@@ -1,9 +1,11 @@
 using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 
@@ -91,6 +93,28 @@ public sealed class MutatingPolicyTests
         Policy(Patch(patch), failurePolicy: "Ignore");
         var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync(new string('x', 100_000)));
         Assert.Contains(why, error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_object_is_not_converted_for_each_parameter()
+    {
+        var write = Requests.Write(_objects, "configmaps", """{"metadata":{"name":"a"}}""");
+        var conversions = 0;
+        var other = write.Resource with { StoredAs = new StoredForm("", stored => stored, Count) };
+        var spec = new MutatingAdmissionPolicySpec();
+        var policy = new BoundPolicy(
+            "p", spec, new CompiledPolicy(spec, isStored: true), "b", new MutatingAdmissionPolicyBindingSpec(), other, null, [], null);
+        var mutation = new PolicyMutation(write, policy, new PolicyAuthorizer(new Nobody(), write.User, default), []);
+
+        for (var i = 0; i < 3; i++) await mutation.ApplyAsync([], default);
+
+        Assert.Equal(1, conversions);
+
+        JsonObject Count(JsonObject served)
+        {
+            conversions++;
+            return served;
+        }
     }
 
     private static string Apply(string expression) =>

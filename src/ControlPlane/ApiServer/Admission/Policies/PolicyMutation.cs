@@ -20,6 +20,10 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     private readonly PolicyBudget _budget = new();
     private bool _mustRefuse;
 
+    /// <summary>The request in the policy's version, until the object changes. Users may be able to create any number of parameters.
+    /// </summary>
+    private Task<AdmissionAttributes?>? _seen;
+
     /// <summary>A mutation has exceeded a limit, or its result is not an object of the kind. A user can cause both, so the failure policy
     /// must not ignore them.</summary>
     public bool MustRefuse => _mustRefuse || _budget.ExceededOwnLimit;
@@ -29,7 +33,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
     public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
     {
         if (_budget.Left <= 0 && errors.Count > 0) return null;
-        if (await policy.ConvertAsync(a, cancellationToken) is not { } seen) return null;
+        if (await (_seen ??= policy.ConvertAsync(a, cancellationToken).AsTask()) is not { } seen) return null;
         var (matches, error) = await PolicyEvaluation.MatchAsync(policy.Compiled, Scope());
         if (error is not null) errors.Add(error);
         if (!matches) return null;
@@ -48,6 +52,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
         }
 
         if (!hasChanged || ReferenceEquals(seen, a)) return hasChanged;
+        _seen = null;
         var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken);
         return ObjectChange.Set(a, converted, a.Resource.Schema);
 
