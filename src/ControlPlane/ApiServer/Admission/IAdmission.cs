@@ -42,6 +42,9 @@ public sealed class AdmissionAttributes
     /// <summary>The name in the path or, if that has none, in the object; empty if neither has one.</summary>
     public string ObjectName => Name.Length > 0 ? Name : Object?.Metadata.Name ?? "";
 
+    /// <summary>The namespace for webhooks and policies. As in Kubernetes, a Namespace is in itself.</summary>
+    public string ObjectNamespace => Resource is { Group: "", Resource: "namespaces" } ? ObjectName : Namespace;
+
     public bool DryRun => Context.DryRun;
 
     /// <summary>Whether the objects are those of the resource, and not the body of a subresource with a kind of its own.</summary>

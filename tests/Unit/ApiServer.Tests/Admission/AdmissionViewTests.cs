@@ -74,6 +74,29 @@ public sealed class AdmissionViewTests
         Assert.Equal("UpdateOptions", (string?)request["options"]!["kind"]);
     }
 
+    [Fact]
+    public async Task A_namespace_is_in_itself_for_parameters_and_permissions()
+    {
+        Policy("validating", """
+            "failurePolicy":"Ignore","paramKind":{"apiVersion":"v1","kind":"ConfigMap"},
+            "validations":[{"expression":"authorizer.requestResource.check('remove').allowed()","message":"refused"}]
+            """);
+        _objects.With(Group, "validatingadmissionpolicybindings",
+                """{"metadata":{"name":"b"},"spec":{"policyName":"p","paramRef":{"name":"keep"},"validationActions":["Deny"]}}""")
+            .With("", "configmaps", """{"metadata":{"name":"keep","namespace":"default"}}""");
+        var write = Requests.Write(_objects, "namespaces", null, old: """{"metadata":{"name":"default"}}""",
+            operation: AdmissionOperation.Delete, ns: "", name: "default");
+        await ExpectRefusalAsync(Gate().ValidateAsync(write.Context, write.Operation, null, write.OldObject, default).AsTask());
+
+        _objects.With("rbac.authorization.k8s.io", "clusterroles",
+                """{"metadata":{"name":"r"},"rules":[{"apiGroups":[""],"resources":["namespaces"],"verbs":["remove"]}]}""")
+            .With("rbac.authorization.k8s.io", "rolebindings", """
+                {"metadata":{"name":"r","namespace":"default"},"roleRef":{"kind":"ClusterRole","name":"r"},
+                 "subjects":[{"kind":"User","name":"alice"}]}
+                """);
+        await Gate().ValidateAsync(write.Context, write.Operation, null, write.OldObject, default);
+    }
+
     private static async Task ExpectRefusalAsync(Task write) =>
         Assert.EndsWith("refused", (await Assert.ThrowsAsync<StatusException>(() => write)).Message, StringComparison.Ordinal);
 

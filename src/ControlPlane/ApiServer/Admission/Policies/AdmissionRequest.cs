@@ -19,7 +19,7 @@ internal static class AdmissionRequest
             ["requestResource"] = Resource(a.Resource),
             ["requestSubResource"] = a.Subresource,
             ["name"] = a.ObjectName,
-            ["namespace"] = a.Resource is { Group: "", Resource: "namespaces" } ? a.ObjectName : a.Namespace,
+            ["namespace"] = a.ObjectNamespace,
             ["operation"] = a.Operation.ToString().ToUpperInvariant(),
             ["userInfo"] = WithoutEmpty(new()
             {

@@ -62,7 +62,7 @@ internal sealed class PolicyScope
                 Group = a.Resource.Group,
                 Resource = a.Resource.Resource,
                 Subresource = a.Subresource,
-                Namespace = a.Namespace,
+                Namespace = a.ObjectNamespace,
                 Name = a.ObjectName,
             }),
             [PolicyEnvironment.Variables] = new LazyVariables(this),
