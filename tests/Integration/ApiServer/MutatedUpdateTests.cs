@@ -20,7 +20,8 @@ public sealed class MutatedUpdateTests
         JsonObject before = await ReplaceAsync("/metadata/managedFields/0/time", "2020-01-01T00:00:00Z");
         await PostAsync($"{Admission}/mutatingadmissionpolicies", """
             {"metadata":{"name":"p"},"spec":{"reinvocationPolicy":"Never",
-             "matchConstraints":{"resourceRules":[{"apiGroups":[""],"apiVersions":["v1"],"operations":["UPDATE"],"resources":["namespaces"]}]},
+             "matchConstraints":{"resourceRules":[
+              {"apiGroups":[""],"apiVersions":["v1"],"operations":["UPDATE"],"resources":["namespaces"]}]},
              "mutations":[
               {"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'add', path: '/metadata/labels/team', value: 'a'}]"}},
               {"patchType":"JSONPatch","jsonPatch":{"expression":
