@@ -161,7 +161,7 @@ public static class FieldManager
 
     // What this applier owned, wants no longer, and nobody else owns either.
     private static void Prune(JsonObject merged, FieldSet last, FieldSet owned, SchemaNode schema) =>
-        FieldRemover.Remove(merged, Unowned(last, owned), schema);
+        FieldRemover.Remove(merged, Unowned(last, owned), schema, owned);
 
     internal static FieldSet Unowned(FieldSet fields, FieldSet? owned)
     {

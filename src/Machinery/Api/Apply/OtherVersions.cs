@@ -23,13 +23,15 @@ public sealed class OtherVersions(Func<string, SchemaNode?> schemaOf, Func<JsonO
         // Both pass through the same conversions, so that what these lose is not taken for removed.
         var unpruned = await CopyAsync(merged, lastVersion);
         var pruned = (JsonObject)unpruned.DeepClone();
-        FieldRemover.Remove(pruned, dropped, schemaOf(lastVersion)!);
+        FieldRemover.Remove(pruned, dropped, schemaOf(lastVersion)!, owned.GetValueOrDefault(lastVersion));
         foreach (var version in owned.Keys.Where(v => v != write.ApiVersion).Append(write.ApiVersion))
         {
             var (whole, schema) = (await CopyAsync(merged, version), schemaOf(version)!);
             var gone = DocumentComparison.Of(await CopyAsync(unpruned, version), await CopyAsync(pruned, version), schema).Removed;
             (unpruned, pruned) = (whole, (JsonObject)whole.DeepClone());
-            FieldRemover.Remove(pruned, gone.Intersect(FieldManager.Unowned(gone, owned.GetValueOrDefault(version))), schema);
+            var unowned = gone.Intersect(FieldManager.Unowned(gone, owned.GetValueOrDefault(version)));
+            // An object that is empty here, but not gone, has an owner in this version or in an earlier one.
+            FieldRemover.Remove(pruned, unowned, schema, kept: gone.WithNamedParents());
         }
 
         return pruned;

@@ -10,7 +10,7 @@ namespace MiniKube.Api.Tests.Apply;
 public sealed class OtherVersionsTests
 {
     private static readonly SchemaNode Schema = OpenApiSchemaReader.ReadKind(
-        JsonElement.Parse("""{"properties":{"spec":{"type":"object","additionalProperties":{"type":"integer"}}}}"""),
+        JsonElement.Parse("""{"properties":{"spec":{"type":"object","x-kubernetes-preserve-unknown-fields":true}}}"""),
         new ApiKindAttribute("", "v1", "A"), "");
 
     private JsonObject _live = Object("v1", "{}");
@@ -40,6 +40,26 @@ public sealed class OtherVersionsTests
         _live = Convert(_live, "v2");
         _live["spec"]!["new"] = 1;
         Assert.Equal("""{"x":1,"new":1}""", await ApplyAsync("a", "v2", """{"x":1}"""));
+    }
+
+    [Theory]
+    [InlineData("v1", "v1")]
+    [InlineData("v1", "v2")]
+    [InlineData("v2", "v1")]
+    public async Task An_object_that_has_an_owner_stays_when_it_becomes_empty(string ofOwner, string ofOther)
+    {
+        await ApplyAsync("owner", ofOwner, """{"on":{}}""");
+        await ApplyAsync("other", ofOther, """{"on":{"a":1},"off":{"a":1}}""");
+        Assert.Equal("""{"x":1,"on":{}}""", await ApplyAsync("other", ofOther, """{"x":1}"""));
+    }
+
+    [Fact]
+    public void An_applier_can_empty_an_object_of_its_own()
+    {
+        var write = new FieldWrite { Schema = Schema, Manager = "a", ApiVersion = "v1", Now = default };
+        _live = FieldManager.Apply(null, Object("v1", """{"on":{"a":1}}"""), write, force: false);
+        _live = FieldManager.Apply(_live, Object("v1", """{"on":{}}"""), write, force: false);
+        Assert.Equal("""{"on":{}}""", _live["spec"]!.ToJsonString());
     }
 
     private async Task<string> ApplyAsync(string manager, string version, string spec, bool force = false)
