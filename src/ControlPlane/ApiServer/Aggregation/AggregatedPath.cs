@@ -14,8 +14,8 @@ internal static partial class AggregatedPath
     /// <summary>The parameters that a request is authorized by. This server ignores their case, but others do not.</summary>
     private static readonly string[] Authorized = ["watch", "fieldSelector", "labelSelector"];
 
-    /// <summary>The target as the client sent it, without empty segments. Another server must not find another resource in it than the one
-    /// that was authorized here.</summary>
+    /// <summary>The target as the client sent it, without repeated slashes. Another server must not find another resource in it than the
+    /// one that was authorized here.</summary>
     /// <exception cref="StatusException">400: a segment contains a slash, or is one or two dots; or the query is ambiguous.
     /// </exception>
     public static string Of(HttpContext http)
@@ -35,7 +35,8 @@ internal static partial class AggregatedPath
             if (Authorized.FirstOrDefault(p => p != name && p.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } meant)
                 throw ApiErrors.BadRequest($"the parameter \"{name}\" must be spelled \"{meant}\"");
         }
-        return $"/{string.Join('/', segments)}{target[path.Length..]}";
+        // Servers with a proxy subresource redirect "proxy" to "proxy/".
+        return $"/{string.Join('/', segments)}{(path.EndsWith('/') ? "/" : "")}{target[path.Length..]}";
     }
 
     [GeneratedRegex(";|%(?![0-9A-Fa-f]{2})")]

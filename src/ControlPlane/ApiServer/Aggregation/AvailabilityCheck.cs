@@ -5,7 +5,9 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <summary>Asks an aggregated API server what it offers. It is available if it answers one of five requests in time.</summary>
 internal sealed class AvailabilityCheck(TimeProvider time)
 {
-    private const int MaxBytes = 4 * 1024 * 1024;
+    /// <summary>Enough for a metrics adapter with 100,000 metrics.</summary>
+    private const int MaxBytes = 16 * 1024 * 1024;
+
     private const int Attempts = 5;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(750);

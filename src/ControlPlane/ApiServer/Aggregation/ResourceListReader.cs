@@ -11,10 +11,14 @@ internal static class ResourceListReader
 {
     private const int MaxResources = 1000;
     private const int MaxNames = 20;
+    private const int MaxTokens = 2_000_000;
 
     /// <exception cref="JsonException">The document is not an APIResourceList, or has more in it than allowed.</exception>
     public static IReadOnlyList<ResourceType> Read(byte[] json, string group, string version)
     {
+        // The memory of a parsed document depends on its tokens, not on its length.
+        if (json.AsSpan().CountAny(",:["u8) > MaxTokens)
+            throw new JsonException($"the response has more than {MaxTokens} values");
         try
         {
             using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);

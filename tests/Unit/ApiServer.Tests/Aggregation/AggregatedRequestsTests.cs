@@ -91,6 +91,7 @@ public sealed class AggregatedRequestsTests : IDisposable
 
     [Theory]
     [InlineData(Root + "/nodes//n1?x=%2F", Root + "/nodes/n1?x=%2F")]
+    [InlineData(Root + "/nodes/n1/proxy/?a=b", Root + "/nodes/n1/proxy/?a=b")]
     [InlineData(Root + "/namespaces/a%2Fpods/b", null)]
     [InlineData(Root + "/nodes/%2e%2e/secrets", null)]
     [InlineData(Root + "/nodes?fieldSelector=a&watch=1", Root + "/nodes?fieldSelector=a&watch=1")]

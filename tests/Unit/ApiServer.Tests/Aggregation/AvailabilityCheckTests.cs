@@ -37,6 +37,17 @@ public sealed class AvailabilityCheckTests : IDisposable
         Assert.Equal(isAvailable, (await CheckAsync(Api(backend))).Availability.IsAvailable);
     }
 
+    [Theory]
+    [InlineData("""{"name":"pods/container_network_receive_packets","kind":"MetricValueList","verbs":["get"]}""", 50_000, true)]
+    [InlineData("{}", 2_000_001, false)]
+    public async Task A_server_can_have_many_metrics_but_not_any_number_of_values(string entry, int count, bool isAvailable)
+    {
+        string list = $$"""{"groupVersion":"example.com/v1","resources":[{{string.Join(',', Enumerable.Repeat(entry, count))}}]}""";
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(
+            http => http.Response.WriteAsync(http.Request.Path.StartsWithSegments("/apis") ? list : "{}"), _certificate);
+        Assert.Equal(isAvailable, (await CheckAsync(Api(backend))).Availability.IsAvailable);
+    }
+
     [Fact]
     public async Task A_request_that_hangs_is_followed_by_another()
     {
