@@ -1,9 +1,12 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 
@@ -88,6 +91,18 @@ public sealed class NodeRestrictionTests
         "0 or 1 audiences")]
     public async Task It_gets_tokens_for_its_own_pods_and_their_audiences(string spec, string? refusal) => await CheckAsync(
         Write(_objects, "serviceaccounts", $$"""{"spec":{{spec}}}""", name: "default", user: Node, subresource: "token"), refusal);
+
+    [Theory]
+    [InlineData("api")]
+    [InlineData("api,other")]
+    public async Task It_gets_tokens_after_the_default_audiences_have_been_set(string audiences)
+    {
+        var context = Context(_objects, "", "serviceaccounts", ns: "default", name: "default", user: Node, subresource: "token",
+            services: s => s.AddSingleton(new TokenIssuer(null!, "issuer", audiences.Split(','), TimeSpan.Zero, TimeProvider.System)));
+        var body = new ApiObject(Json("""{"spec":{"boundObjectRef":{"apiVersion":"v1","kind":"Pod","name":"near","uid":"u"}}}"""));
+        new TokenRequestHandler().Prepare(context, body);
+        await CheckAsync(new AdmissionAttributes { Context = context, Operation = AdmissionOperation.Create, Object = body }, null);
+    }
 
     [Theory]
     [InlineData("pods", "status", """{"spec":{"nodeName":"n2"}}""", """{"spec":{"nodeName":"n2"}}""", "spec.nodeName set to itself")]

@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -27,20 +29,29 @@ internal sealed class PodTokens(AdmissionAttributes a, string node, IAuthorizer 
             throw a.Forbidden(
                 $"the UID in the bound object reference ({bound.Uid}) does not match the UID in record. The object might have been deleted and then recreated");
         if (pod.Spec?.NodeName != node) throw a.Forbidden("node requested token bound to a pod scheduled on a different node");
+        // A request without audiences has been given those of the API server by now.
+        bool isDefault = a.Context.Services.GetService<TokenIssuer>()?.DefaultAudiences.SequenceEqual(spec.Audiences ?? []) == true;
+        if (isDefault && await IsRequestedAsync(pod, "", cancellationToken)) return;
         if (spec.Audiences is { Count: > 1 }) throw a.Forbidden("node may only request 0 or 1 audiences");
         await AudienceAsync(pod, spec.Audiences is [var audience] ? audience : "", cancellationToken);
     }
 
-    private async ValueTask AudienceAsync(Pod pod, string audience, CancellationToken cancellationToken)
+    private async ValueTask<bool> IsRequestedAsync(Pod pod, string audience, CancellationToken cancellationToken)
     {
         foreach (var volume in pod.Spec?.Volumes ?? [])
         {
             if (volume.Projected?.Sources?.Any(s => s.ServiceAccountToken is { } token && (token.Audience ?? "") == audience) == true)
-                return;
+                return true;
             if (await DriverAsync(pod, volume, cancellationToken) is { } driver && await WantsAsync(driver, audience, cancellationToken))
-                return;
+                return true;
         }
 
+        return false;
+    }
+
+    private async ValueTask AudienceAsync(Pod pod, string audience, CancellationToken cancellationToken)
+    {
+        if (await IsRequestedAsync(pod, audience, cancellationToken)) return;
         var question = new AuthorizationAttributes
         {
             User = a.User,
