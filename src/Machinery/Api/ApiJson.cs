@@ -1,43 +1,78 @@
+using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
+using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api;
 
-/// <summary>The one way components read and write typed objects: the source-generated contracts, never reflection.</summary>
+/// <summary>The one way components read and write typed objects. Members that are null are not written.</summary>
 public static class ApiJson
 {
-    // Quotes and other characters stay readable; nothing of ours is embedded in HTML.
-    private static readonly ApiJsonContext Context = new(new JsonSerializerOptions(ApiJsonContext.Default.Options)
-    {
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-        MaxDepth = ApiLimits.ReaderDepth,
-    });
-
     /// <summary>For readers of what a server sends or a store holds; the default follows fewer levels.</summary>
     public static readonly JsonReaderOptions Reading = new() { MaxDepth = ApiLimits.ReaderDepth };
 
     /// <summary>As <see cref="Reading"/>, for documents and nodes.</summary>
     public static readonly JsonDocumentOptions ReadingDocuments = new() { MaxDepth = ApiLimits.ReaderDepth };
 
-    public static JsonSerializerOptions Options => Context.Options;
+    /// <summary>The default options. A node that is created without any asks all its ancestors for theirs, again and again.</summary>
+    public static JsonNodeOptions Nodes => default;
 
-    /// <exception cref="NotSupportedException">The type is not part of the API.</exception>
-    public static JsonTypeInfo<T> TypeInfo<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+    /// <summary>For writing documents. Quotes and other characters stay readable; nothing of ours is embedded in HTML.</summary>
+    public static JsonSerializerOptions Options { get; } =
+        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, MaxDepth = ApiLimits.ReaderDepth };
 
-    public static byte[] Serialize<T>(T value) => JsonSerializer.SerializeToUtf8Bytes(value, TypeInfo<T>());
+    public static byte[] Serialize(object? record)
+    {
+        if (record is null) return [.. "null"u8];
+        using var text = JsonBuffer.Rent();
+        Codec.Of(record.GetType()).Write(text.Writer, record);
+        return text.Written.ToArray();
+    }
 
     /// <exception cref="JsonException">The text is not JSON or does not fit the type.</exception>
-    public static T Deserialize<T>(ReadOnlySpan<byte> utf8) =>
-        JsonSerializer.Deserialize(utf8, TypeInfo<T>()) ?? throw new JsonException($"null is not a {typeof(T).Name}");
+    public static T Deserialize<T>(ReadOnlySpan<byte> utf8) => (T)Deserialize(utf8, typeof(T), null);
 
     /// <summary>A document read as a typed record.</summary>
     /// <exception cref="JsonException">It does not fit the type.</exception>
-    public static T FromDocument<T>(JsonNode document) =>
-        document.Deserialize(TypeInfo<T>()) ?? throw new JsonException($"null is not a {typeof(T).Name}");
+    public static T FromDocument<T>(JsonNode document) => (T)FromDocument(document, typeof(T));
+
+    /// <inheritdoc cref="FromDocument{T}"/>
+    public static object FromDocument(JsonNode document, Type type)
+    {
+        try
+        {
+            return Codec.Of(type).FromNode(document ?? throw new JsonException($"null is not a {type.Name}"));
+        }
+        catch (Exception e) when (Codec.IsMismatch(e))
+        {
+            throw Invalid(type, e);
+        }
+    }
 
     /// <summary>A typed record written as a document of its own.</summary>
-    public static JsonObject ToDocument<T>(T value) =>
-        (JsonObject)JsonSerializer.SerializeToNode(value, TypeInfo<T>())!;
+    public static JsonObject ToDocument(object record) => (JsonObject)Codec.Of(record.GetType()).ToNode(record)!;
+
+    /// <exception cref="JsonException">The element does not fit the type.</exception>
+    public static T FromElement<T>(JsonElement element) => Deserialize<T>(JsonMarshal.GetRawUtf8Value(element));
+
+    public static JsonElement ToElement(object record) => JsonElement.Parse(Serialize(record), ReadingDocuments);
+
+    internal static object Deserialize(ReadOnlySpan<byte> utf8, Type type, ObjectReader? sharing)
+    {
+        try
+        {
+            var reader = new Utf8JsonReader(utf8, Reading);
+            reader.Read();
+            var value = Codec.Of(type).Read(ref reader, sharing);
+            reader.Read(); // fails if anything follows
+            return value;
+        }
+        catch (Exception e) when (Codec.IsMismatch(e))
+        {
+            throw Invalid(type, e);
+        }
+    }
+
+    private static JsonException Invalid(Type type, Exception e) => new($"invalid {type.Name}: {e.Message}", e);
 }

@@ -11,10 +11,10 @@ public static class Statuses
     public static bool Same<T>(T? stored, T wanted)
         where T : class, new() => JsonNode.DeepEquals(Normalized(stored ?? new T()), Normalized(wanted));
 
-    private static JsonObject Normalized<T>(T status)
+    private static JsonObject Normalized(object status)
     {
         var document = ApiJson.ToDocument(status);
-        ZeroValues.Normalize(document, SchemaRegistry.For<T>());
+        ZeroValues.Normalize(document, SchemaRegistry.For(status.GetType()));
         return document;
     }
 }

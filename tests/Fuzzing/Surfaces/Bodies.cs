@@ -22,7 +22,7 @@ internal sealed class Bodies(bool isYaml) : ISurface
         try
         {
             var document = BodyDecoder.Decode(input, isYaml, schema, FieldValidation.Warn, _ => { });
-            document.Deserialize(ApiJson.Options.GetTypeInfo(SchemaRegistry.KindTypes.First(t => SchemaRegistry.For(t) == schema)));
+            ApiJson.FromDocument(document, SchemaRegistry.KindTypes.First(t => SchemaRegistry.For(t) == schema));
             return new("accepted");
         }
         catch (StatusException e) when (e.Code < 500)

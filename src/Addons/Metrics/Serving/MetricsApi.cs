@@ -87,7 +87,7 @@ internal sealed class MetricsApi(UsageStore usage, ObjectNames names, FrontProxy
         where T : class
     {
         if (metrics is null) throw ApiErrors.NotFound(new GroupResource("metrics.k8s.io", resource), name);
-        var document = System.Text.Json.JsonSerializer.SerializeToNode(metrics, ApiJson.TypeInfo<T>())!.AsObject();
+        var document = ApiJson.ToDocument(metrics);
         document["kind"] = typeof(T).Name;
         document["apiVersion"] = NodeMetrics.ApiVersion;
         return System.Text.Encoding.UTF8.GetBytes(document.ToJsonString());

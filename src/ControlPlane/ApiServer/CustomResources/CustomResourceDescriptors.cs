@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
@@ -106,7 +105,7 @@ internal static class CustomResourceDescriptors
             Verbs = version.Served ? ResourceVerbs.All : [],
             Subresources = [.. subresources.OfType<SubresourceType>()],
             LazySchema = new(() => OpenApiSchemaReader.ReadKind(
-                JsonSerializer.SerializeToElement(schemaOf(version.Name), ApiJson.TypeInfo<JSONSchemaProps>()),
+                ApiJson.ToElement(schemaOf(version.Name)),
                 new ApiKindAttribute(group, version.Name, names.Kind), $"{reversed}.{version.Name}.{names.Kind}")),
         };
     }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
@@ -31,12 +30,9 @@ public sealed partial class ApiObject : ITypedObject
     public bool NeedsRewrite { get; set; }
 
     /// <summary>Callers must not modify the document; <see cref="Edit"/> returns one that they may modify.</summary>
-    public JsonObject Document => _document ??= _json is null ? ToDocument(_record!) : ObjectCodec.Parse(_json);
+    public JsonObject Document => _document ??= _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
 
-    public byte[] Json =>
-        _json ??= _document is null
-            ? JsonSerializer.SerializeToUtf8Bytes(_record, ApiJson.Options.GetTypeInfo(_record!.GetType()))
-            : ObjectCodec.ToBytes(_document);
+    public byte[] Json => _json ??= _document is null ? ApiJson.Serialize(_record!) : ObjectCodec.ToBytes(_document);
 
     /// <summary>The kind in the object, or an empty string if it has none.</summary>
     public string Kind
@@ -101,7 +97,4 @@ public sealed partial class ApiObject : ITypedObject
         new() { _json = _json, _record = _record, _document = _json is null ? (JsonObject?)_document?.DeepClone() : null };
 
     public bool HasSameContent(ApiObject other) => JsonNode.DeepEquals(Document, other.Document);
-
-    private static JsonObject ToDocument(object record) =>
-        (JsonObject)JsonSerializer.SerializeToNode(record, ApiJson.Options.GetTypeInfo(record.GetType()))!;
 }

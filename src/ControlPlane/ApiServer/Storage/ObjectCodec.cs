@@ -1,4 +1,3 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
@@ -55,10 +54,9 @@ public static class ObjectCodec
     {
         if (resource.StoredAs is { } form)
             obj = form.ToStored((JsonObject)obj.DeepClone());
-        var buffer = new ArrayBufferWriter<byte>(1024);
-        using (var writer = new Utf8JsonWriter(buffer, JsonText.Compact))
-            WriteWithoutVersion(writer, obj, "metadata");
-        return buffer.WrittenSpan.ToArray();
+        using JsonBuffer text = JsonBuffer.Rent();
+        WriteWithoutVersion(text.Writer, obj, "metadata");
+        return text.Written.ToArray();
     }
 
     /// <summary>The object that a stored value stands for, resourceVersion included.</summary>
@@ -76,15 +74,13 @@ public static class ObjectCodec
         metadata["resourceVersion"] = revision.ToString(CultureInfo.InvariantCulture);
     }
 
-    public static JsonObject Parse(ReadOnlySpan<byte> json) => JsonNode.Parse(json, documentOptions: ApiJson.ReadingDocuments) as JsonObject
+    public static JsonObject Parse(ReadOnlySpan<byte> json) => JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
         ?? throw new JsonException("the stored value is not a JSON object");
 
     public static byte[] ToBytes(JsonObject obj)
     {
-        var buffer = new ArrayBufferWriter<byte>(1024);
-        using (var writer = new Utf8JsonWriter(buffer, JsonText.Compact))
-            obj.WriteTo(writer);
-        return buffer.WrittenSpan.ToArray();
+        using JsonBuffer text = JsonBuffer.Of(obj);
+        return text.Written.ToArray();
     }
 
     /// <summary>Writes the document without the member resourceVersion of <paramref name="versioned"/>.</summary>

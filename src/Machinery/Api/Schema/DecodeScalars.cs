@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
+using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -20,6 +21,11 @@ internal static class DecodeScalars
         reader.ValueSpan.Length <= 3 && reader.TryGetInt32(out var value) && value >= 0
             ? JsonValue.Create(SmallIntegers[value])
             : JsonNode.Parse(ref reader);
+
+    /// <summary>Unlike a node that is created from a number, it can be read as any numeric type.</summary>
+    public static JsonNode? Integer(long value) => value >= 0 && value < SmallIntegers.Length
+        ? JsonValue.Create(SmallIntegers[value])
+        : JsonNode.Parse(value.ToString(CultureInfo.InvariantCulture));
 
     public static JsonNode? Read(ref Utf8JsonReader reader, SchemaType type) => type switch
     {

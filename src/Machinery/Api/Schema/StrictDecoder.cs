@@ -34,13 +34,7 @@ public static class StrictDecoder
     /// <exception cref="DecodeException">It does not fit the schema.</exception>
     public static Decoded Decode(JsonObject document, SchemaNode schema, JsonExtent? stored = null)
     {
-        var buffer = new System.Buffers.ArrayBufferWriter<byte>(4096);
-        using (var writer = new Utf8JsonWriter(buffer,
-            new JsonWriterOptions { SkipValidation = true, MaxDepth = ApiLimits.ReaderDepth * 2 }))
-        {
-            document.WriteTo(writer);
-        }
-
-        return Decode(buffer.WrittenSpan, schema, stored);
+        using var text = JsonBuffer.Of(document);
+        return Decode(text.Written, schema, stored);
     }
 }

@@ -91,8 +91,8 @@ public sealed record PartialObject : IKubeObject
     {
         try
         {
-            var owners = Elements(list).Select(o => o.Deserialize(ApiJson.TypeInfo<OwnerReference>()));
-            return SharedValues.List([.. owners.OfType<OwnerReference>().Select(o => o with { UnknownFields = null })]);
+            var owners = Elements(list).Where(o => o.ValueKind != JsonValueKind.Null).Select(ApiJson.FromElement<OwnerReference>);
+            return SharedValues.List([.. owners.Select(o => o with { UnknownFields = null })]);
         }
         catch (JsonException)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
@@ -11,21 +10,12 @@ internal static class TypedBody
     public static byte[] Serialize<T>(T obj, ResourceType type)
         where T : class, IKubeObject
     {
-        using var document = JsonSerializer.SerializeToDocument(obj, ApiJson.TypeInfo<T>());
-        using var buffer = new MemoryStream();
-        using (var json = new Utf8JsonWriter(buffer))
-        {
-            json.WriteStartObject();
-            json.WriteString("apiVersion", type.ApiVersion);
-            json.WriteString("kind", type.Kind);
-            foreach (var member in document.RootElement.EnumerateObject())
-            {
-                if (member.Name is not ("apiVersion" or "kind")) member.WriteTo(json);
-            }
-
-            json.WriteEndObject();
-        }
-
-        return buffer.ToArray();
+        var document = ApiJson.ToDocument(obj);
+        document.Remove("apiVersion");
+        document.Remove("kind");
+        document.Insert(0, "apiVersion", type.ApiVersion);
+        document.Insert(1, "kind", type.Kind);
+        using var text = JsonBuffer.Of(document);
+        return text.Written.ToArray();
     }
 }

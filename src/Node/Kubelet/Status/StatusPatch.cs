@@ -12,8 +12,8 @@ public static class StatusPatch
     /// <returns>Null when nothing differs.</returns>
     public static byte[]? Between(Pod known, PodStatus wanted)
     {
-        var before = ToNode(known.Status ?? new PodStatus());
-        var after = ToNode(wanted);
+        var before = ApiJson.ToDocument(known.Status ?? new PodStatus());
+        var after = ApiJson.ToDocument(wanted);
         var status = new JsonObject();
         foreach (var (name, value) in after)
         {
@@ -44,12 +44,12 @@ public static class StatusPatch
         var changed = new JsonArray();
         foreach (var condition in after.Where(PodConditions.IsOwn))
         {
-            var node = ToNode(condition);
+            var node = ApiJson.ToDocument(condition);
             var old = before.FirstOrDefault(c => c.Type == condition.Type);
-            if (old is not null && JsonNode.DeepEquals(ToNode(old), node)) continue;
+            if (old is not null && JsonNode.DeepEquals(ApiJson.ToDocument(old), node)) continue;
             foreach (var name in new[] { "reason", "message" })
             {
-                if (old is not null && !node.ContainsKey(name) && ToNode(old).ContainsKey(name)) node[name] = null;
+                if (old is not null && !node.ContainsKey(name) && ApiJson.ToDocument(old).ContainsKey(name)) node[name] = null;
             }
             changed.Add(node);
         }
@@ -57,6 +57,4 @@ public static class StatusPatch
             changed.Add(new JsonObject { ["$patch"] = "delete", ["type"] = type });
         return changed;
     }
-
-    private static JsonObject ToNode<T>(T value) => JsonNode.Parse(ApiJson.Serialize(value))!.AsObject();
 }

@@ -95,7 +95,7 @@ internal sealed class WebhookCaller(ILogger log)
         {
             // As a tree first, which checks size and texts: the record keeps unknown members unread, and they go to the client.
             if (response.Status is { } given && JsonTree.Parse(JsonMarshal.GetRawUtf8Value(given)) is JsonObject checkedStatus)
-                status = checkedStatus.Deserialize(ApiJson.TypeInfo<Status>())!;
+                status = ApiJson.FromDocument<Status>(checkedStatus);
         }
         catch (JsonException)
         {

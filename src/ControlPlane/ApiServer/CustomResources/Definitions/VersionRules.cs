@@ -52,7 +52,7 @@ internal static class VersionRules
         new SchemaRules(budget, errors).CheckRoot(schema, path, hasStatus);
         if (errors.Count > before)
             return;
-        JsonElement document = JsonSerializer.SerializeToElement(schema, ApiJson.TypeInfo<JSONSchemaProps>());
+        JsonElement document = ApiJson.ToElement(schema);
         SchemaNode node = OpenApiSchemaReader.ReadKind(document, AnyKind, "", budget.Patterns);
         DefaultRules.Check(node, path, budget.Defaults, errors);
         if (RuleTree.Build(node, path, errors, budget.Patterns) is { } rules && errors.Count == before)

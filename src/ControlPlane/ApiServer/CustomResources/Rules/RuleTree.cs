@@ -77,7 +77,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
         var rules = new List<CompiledRule>();
         foreach (var (i, element) in list.EnumerateArray().Index())
         {
-            ValidationRule rule = element.Deserialize(ApiJson.TypeInfo<ValidationRule>())!;
+            ValidationRule rule = ApiJson.FromElement<ValidationRule>(element);
             if (compiler.Compile(rule, cardinality, path.Index(i), errors) is not { } compiled)
                 continue;
             if (compiled.ReadsOld && !hasOld)

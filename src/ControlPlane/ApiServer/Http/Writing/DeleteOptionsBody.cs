@@ -32,10 +32,10 @@ public static class DeleteOptionsBody
         try
         {
             if (mediaType == ProtobufBody.MediaType)
-                return ProtobufBody.Decode(body, SchemaRegistry.For<DeleteOptions>()).Deserialize(ApiJson.TypeInfo<DeleteOptions>())!;
+                return ApiJson.FromDocument<DeleteOptions>(ProtobufBody.Decode(body, SchemaRegistry.For<DeleteOptions>()));
             byte[] json = mediaType == "application/yaml" ? YamlDocuments.ToJson(body) : body;
             Decoded decoded = StrictDecoder.Decode(json, SchemaRegistry.For<DeleteOptions>());
-            return decoded.Object.Deserialize(ApiJson.TypeInfo<DeleteOptions>())!;
+            return ApiJson.FromDocument<DeleteOptions>(decoded.Object);
         }
         catch (Exception e) when (e is DecodeException or JsonException)
         {

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -15,6 +14,6 @@ public sealed class EventTable : TablePrinter
     public override void Print(ReadOnlySpan<byte> json, TableCells cells)
     {
         JsonObject core = EventForm.ToCore(ObjectCodec.Parse(json));
-        Core.EventTable.PrintEvent(core.Deserialize(ApiJson.TypeInfo<Event>())!, cells);
+        Core.EventTable.PrintEvent(ApiJson.FromDocument<Event>(core), cells);
     }
 }

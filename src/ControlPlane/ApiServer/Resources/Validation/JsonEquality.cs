@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
@@ -11,16 +10,14 @@ public static class JsonEquality
     public static bool Same<T>(T a, T b)
         where T : class?
     {
-        if (ReferenceEquals(a, b) || (a is not null && b is not null && Bytes(a).AsSpan().SequenceEqual(Bytes(b))))
+        // Most values have not changed at all, which their bytes show at a fraction of the cost.
+        if (ReferenceEquals(a, b) || (a is not null && b is not null && ApiJson.Serialize(a).AsSpan().SequenceEqual(ApiJson.Serialize(b))))
             return true;
         return JsonNode.DeepEquals(Compact(ToNode(a)), Compact(ToNode(b)));
     }
 
     public static JsonNode? ToNode<T>(T value)
-        where T : class? => value is null ? null : JsonSerializer.SerializeToNode(value, ApiJson.Options.GetTypeInfo(value.GetType()));
-
-    /// <summary>Most values have not changed at all, which their bytes show at a fraction of the cost.</summary>
-    private static byte[] Bytes(object value) => JsonSerializer.SerializeToUtf8Bytes(value, ApiJson.Options.GetTypeInfo(value.GetType()));
+        where T : class? => value is null ? null : ApiJson.ToDocument(value);
 
     private static JsonNode? Compact(JsonNode? node)
     {

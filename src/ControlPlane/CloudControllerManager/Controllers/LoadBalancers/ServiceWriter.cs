@@ -86,6 +86,6 @@ internal sealed class ServiceWriter(KubeClient client)
     }
 
     /// <summary>Null, which removes the field, if the list is empty.</summary>
-    private static JsonArray? List<T>(IReadOnlyList<T> items) =>
+    private static JsonArray? List(IReadOnlyList<object> items) =>
         items.Count == 0 ? null : new JsonArray([.. items.Select(i => ApiJson.ToDocument(i))]);
 }

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema;
@@ -44,7 +43,7 @@ public static class TemplateFingerprint
 
     private static string Canonical(PodTemplateSpec template)
     {
-        var node = JsonSerializer.SerializeToNode(template, ApiJson.TypeInfo<PodTemplateSpec>()) as JsonObject ?? [];
+        var node = ApiJson.ToDocument(template);
         if (node["metadata"] is JsonObject metadata)
         {
             (metadata["labels"] as JsonObject)?.Remove(HashLabel);

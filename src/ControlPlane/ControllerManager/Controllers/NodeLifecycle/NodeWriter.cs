@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
@@ -21,7 +20,7 @@ internal sealed class NodeWriter(KubeClient client)
                 new JsonObject
                 {
                     ["conditions"] =
-                    new JsonArray([.. conditions.Select(c => JsonSerializer.SerializeToNode(c, ApiJson.TypeInfo<NodeCondition>()))])
+                    new JsonArray([.. conditions.Select(ApiJson.ToDocument)])
                 },
         };
         return _nodes.PatchAsync(null, node.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
@@ -32,7 +31,7 @@ internal sealed class NodeWriter(KubeClient client)
     {
         JsonNode? list = taints.Count == 0
             ? null
-            : new JsonArray([.. taints.Select(t => JsonSerializer.SerializeToNode(t, ApiJson.TypeInfo<Taint>()))]);
+            : new JsonArray([.. taints.Select(ApiJson.ToDocument)]);
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["uid"] = node.Uid, ["resourceVersion"] = node.ResourceVersion },

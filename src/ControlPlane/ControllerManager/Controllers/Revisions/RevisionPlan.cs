@@ -38,11 +38,11 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     public static PodTemplateSpec? TemplateOf(ControllerRevision revision)
     {
         if (revision.Data is not { ValueKind: JsonValueKind.Object } data || !data.TryGetProperty("spec", out var spec)
-            || !spec.TryGetProperty("template", out var template))
+            || !spec.TryGetProperty("template", out var template) || template.ValueKind == JsonValueKind.Null)
             return null;
-        var read = template.Deserialize(ApiJson.TypeInfo<PodTemplateSpec>());
+        var read = ApiJson.FromElement<PodTemplateSpec>(template);
         // The patch directive is not part of the template.
-        read?.UnknownFields?.Remove("$patch");
+        read.UnknownFields?.Remove("$patch");
         return read;
     }
 
@@ -77,7 +77,7 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     /// byte by byte with what Go writes for the owner's template: sorted keys, and <c>resources</c> even if there are none.</summary>
     private static JsonElement DataOf(PodTemplateSpec template)
     {
-        var text = JsonSerializer.SerializeToNode(template, ApiJson.TypeInfo<PodTemplateSpec>())!.AsObject();
+        var text = ApiJson.ToDocument(template);
         text["$patch"] = "replace";
         foreach (var container in TemplateFingerprint.ContainersOf(text)) container["resources"] ??= new JsonObject();
         using var data =
