@@ -72,7 +72,7 @@ internal sealed class WalReader(TaskScheduler background)
     private byte[] Buffer(int length) =>
         _free.TryPop(out byte[]? buffer) && buffer.Length >= length
             ? buffer
-            : GC.AllocateUninitializedArray<byte>(Math.Max(length, WalRecoveredPayloads.MaxBytes));
+            : GC.AllocateUninitializedArray<byte>(Math.Max(length, Math.Min(2 * length, WalRecoveredPayloads.MaxBytes)));
 
     /// <summary>A group of payloads and the buffer into which it is read, by whichever thread comes first.</summary>
     private sealed class Slot(WalRecoveredPayloads payloads, byte[] buffer)
