@@ -54,6 +54,7 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
             yield return await RateAsync(rate.Name, rate.Clients, rate.Request);
         if (options.Rows.Contains("watch"))
         {
+            for (var clock = Stopwatch.StartNew(); clock.Elapsed < options.WarmUp;) await WatchAsync();
             var (events, cost) = await WatchAsync();
             yield return new($"events to {Watchers} watchers", events.Rate, "/s", cost);
             yield return new("  p99", events.P99, "ms");
@@ -96,9 +97,6 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
 
     [GeneratedRegex("\"continue\":\"([^\"]+)\"")]
     private static partial Regex ContinueToken();
-
-    [GeneratedRegex("\"stamp\":\"([0-9]+)\"")]
-    private static partial Regex Stamp();
 
     /// <summary>No controller creates the service account that pods need.</summary>
     private async Task CreateNamespaceAsync(string ns)
@@ -157,14 +155,28 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
     private static async Task ReadEventsAsync(HttpResponseMessage response, ConcurrentQueue<double> latencies)
     {
         using var _ = response;
-        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
-        for (var left = WatchedWrites; left > 0;)
+        await using var events = await response.Content.ReadAsStreamAsync();
+        var buffer = new byte[16 * 1024];
+        for (var (left, filled) = (WatchedWrites, 0); left > 0;)
         {
-            var line = await lines.ReadLineAsync() ?? throw new IOException("a watch has ended early");
-            if (!line.StartsWith("{\"type\":\"MODIFIED\"", StringComparison.Ordinal)) continue;
-            var sent = long.Parse(Stamp().Match(line).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
-            latencies.Enqueue(Stopwatch.GetElapsedTime(sent).TotalMilliseconds);
-            left--;
+            filled += await events.ReadAtLeastAsync(buffer.AsMemory(filled), 1);
+            ReadOnlySpan<byte> unread = buffer.AsSpan(0, filled);
+            for (int end; (end = unread.IndexOf((byte)'\n')) >= 0; unread = unread[(end + 1)..])
+            {
+                if (!unread.StartsWith("{\"type\":\"MODIFIED\""u8)) continue;
+                latencies.Enqueue(Stopwatch.GetElapsedTime(StampOf(unread[..end])).TotalMilliseconds);
+                left--;
+            }
+
+            unread.CopyTo(buffer);
+            filled = unread.Length;
         }
+    }
+
+    private static long StampOf(ReadOnlySpan<byte> line)
+    {
+        var name = "\"stamp\":\""u8;
+        var value = line[(line.IndexOf(name) + name.Length)..];
+        return long.Parse(value[..value.IndexOf((byte)'"')], CultureInfo.InvariantCulture);
     }
 }
