@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Records;
 
 namespace MiniKube.Machinery.Api;
@@ -49,6 +50,11 @@ public static class ApiJson
             throw Invalid(type, e);
         }
     }
+
+    /// <summary>The record of a document of which only the metadata has changed. The rest is shared with the earlier record.</summary>
+    /// <exception cref="JsonException">The metadata does not fit its type.</exception>
+    public static ApiRecord WithMetadataOf(JsonObject document, ApiRecord earlier) =>
+        ((RecordCodec)Codec.Of(earlier.GetType())).Refresh(earlier, document, "metadata");
 
     /// <summary>A typed record written as a document of its own.</summary>
     public static JsonObject ToDocument(object record) => (JsonObject)Codec.Of(record.GetType()).ToNode(record)!;

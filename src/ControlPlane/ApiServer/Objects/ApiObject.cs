@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 
@@ -12,6 +13,9 @@ public sealed partial class ApiObject : ITypedObject
     private byte[]? _json;
     private JsonObject? _document;
     private object? _record;
+
+    /// <summary>The last record, while only the metadata of the document has changed since.</summary>
+    private ApiRecord? _earlier;
 
     public ApiObject(JsonObject document) => _document = document;
 
@@ -59,7 +63,8 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (_record is T known)
             return known;
-        T record = _json is null ? ApiJson.FromDocument<T>(Document) : ApiJson.Deserialize<T>(_json);
+        T record = _earlier is T ? (T)(object)ApiJson.WithMetadataOf(Document, _earlier)
+            : _json is null ? ApiJson.FromDocument<T>(Document) : ApiJson.Deserialize<T>(_json);
         _record = record;
         return record;
     }
@@ -71,7 +76,7 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (ReferenceEquals(record, _record))
             return;
-        (_json, _document, _record) = (null, null, record);
+        (_json, _document, _record, _earlier) = (null, null, record, null);
         Changes++;
     }
 
@@ -79,7 +84,7 @@ public sealed partial class ApiObject : ITypedObject
     /// <param name="json">The complete object. The array is never modified.</param>
     public void Set(byte[] json)
     {
-        (_json, _document, _record) = (json, null, null);
+        (_json, _document, _record, _earlier) = (json, null, null, null);
         Changes++;
     }
 
@@ -87,10 +92,25 @@ public sealed partial class ApiObject : ITypedObject
     public JsonObject Edit()
     {
         JsonObject document = Document;
-        (_json, _record) = (null, null);
+        (_json, _record, _earlier) = (null, null, null);
         Changes++;
         return document;
     }
+
+    /// <summary>As <see cref="Edit"/>, for the metadata alone. The rest of the record is not converted again.</summary>
+    internal JsonObject EditMetadata()
+    {
+        ApiRecord? earlier = _record as ApiRecord ?? _earlier;
+        JsonObject document = Edit();
+        _earlier = earlier;
+        if (document["metadata"] is not JsonObject metadata)
+            document["metadata"] = metadata = [];
+        return metadata;
+    }
+
+    /// <summary>Keeps only the text. The other forms are many small objects, which the garbage collector would have to move while the
+    /// request waits.</summary>
+    public void Compact() => (_json, _document, _record, _earlier) = (Json, null, null, null);
 
     /// <summary>Returns an independent object with the same content.</summary>
     public ApiObject Copy() =>

@@ -68,7 +68,7 @@ public sealed class ObjectMetadata(ApiObject obj)
     public void Ensure()
     {
         if (obj.Document[Member] is not JsonObject)
-            Edit();
+            obj.EditMetadata();
     }
 
     /// <summary>Makes a member what it is in another object, absence included.</summary>
@@ -83,7 +83,7 @@ public sealed class ObjectMetadata(ApiObject obj)
     {
         if (this["labels"] is JsonObject labels && labels[key] is JsonValue v && v.TryGetValue(out string? now) && now == value)
             return;
-        JsonObject metadata = Edit();
+        JsonObject metadata = obj.EditMetadata();
         if (metadata["labels"] is not JsonObject all)
             metadata["labels"] = all = [];
         all[key] = value;
@@ -113,16 +113,8 @@ public sealed class ObjectMetadata(ApiObject obj)
     private void Replace(string member, JsonNode? value)
     {
         if (value is null)
-            Edit().Remove(member);
+            obj.EditMetadata().Remove(member);
         else
-            Edit()[member] = value;
-    }
-
-    private JsonObject Edit()
-    {
-        JsonObject document = obj.Edit();
-        if (document[Member] is not JsonObject metadata)
-            document[Member] = metadata = [];
-        return metadata;
+            obj.EditMetadata()[member] = value;
     }
 }

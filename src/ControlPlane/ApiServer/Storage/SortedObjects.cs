@@ -88,9 +88,10 @@ public sealed class SortedObjects
                 i = Search(items, from!);
                 i = i < 0 ? ~i : i;
             }
+            bool endsHere = to is not null && string.CompareOrdinal(items[^1].Key, to) >= 0;
             for (; i < items.Length; i++)
             {
-                if (to is not null && string.CompareOrdinal(items[i].Key, to) >= 0)
+                if (endsHere && string.CompareOrdinal(items[i].Key, to) >= 0)
                     yield break;
                 yield return items[i];
             }

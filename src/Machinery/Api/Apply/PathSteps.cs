@@ -66,10 +66,17 @@ internal static class PathSteps
     private static string Key(List<KeyValuePair<string, JsonNode?>> members)
     {
         members.Sort((a, b) => string.CompareOrdinal(a.Key, b.Key));
-        var step = new StringBuilder("k:{");
-        foreach (var (name, value) in members) step.Append($"\"{JsonEncodedText.Encode(name, Plain.Encoder)}\":{Text(value)},");
-        if (members.Count > 0) step.Length--;
-        return step.Append('}').ToString();
+        using var text = JsonBuffer.Rent();
+        text.Writer.WriteStartObject();
+        foreach (var (name, value) in members)
+        {
+            text.Writer.WritePropertyName(name);
+            if (value is null) text.Writer.WriteNullValue();
+            else value.WriteTo(text.Writer);
+        }
+
+        text.Writer.WriteEndObject();
+        return "k:" + Encoding.UTF8.GetString(text.Written);
     }
 
     private static string Text(JsonNode? value) => value?.ToJsonString(Plain) ?? "null";

@@ -85,6 +85,15 @@ internal sealed class RecordCodec : Codec
         return document;
     }
 
+    /// <summary>A copy of a record in which one member is read again from the record's document.</summary>
+    public ApiRecord Refresh(ApiRecord record, JsonObject document, string name)
+    {
+        if (!_byName.TryGetValue(name, out var member)) return (ApiRecord)FromNode(document);
+        var copy = record with { };
+        member.Read(copy, document[name]);
+        return copy;
+    }
+
     private static IEnumerable<KeyValuePair<string, JsonElement>> UnknownMembers(object record) =>
         ((ApiRecord)record).UnknownFields ?? Enumerable.Empty<KeyValuePair<string, JsonElement>>();
 

@@ -42,7 +42,7 @@ internal sealed class RecordMember(string name, PropertyInfo property)
     {
         try
         {
-            if (value is not null) Setter(record, Codec.FromNode(value));
+            Setter(record, value is null ? null : Codec.FromNode(value));
         }
         catch (Exception e) when (Codec.IsMismatch(e))
         {
@@ -52,7 +52,7 @@ internal sealed class RecordMember(string name, PropertyInfo property)
 
     private JsonException Invalid(Exception e) => new($"invalid value for {property.DeclaringType!.Name}.{Name}: {e.Message}", e);
 
-    /// <summary>Creates delegates for a property. Unlike <see cref="PropertyInfo.GetValue(object)"/>, they need no generated code.</summary>
+    /// <summary>Creates delegates for a property. Calls through reflection would generate code for each property.</summary>
     private abstract class Accessor
     {
         public abstract Func<object, object?> Getter(PropertyInfo property);

@@ -63,7 +63,7 @@ internal ref struct DecodePass
 
     private JsonObject ReadObject(SchemaNode schema)
     {
-        var result = new JsonObject();
+        var result = new JsonObject(ApiJson.Nodes);
         Span<char> buffer = stackalloc char[64];
         HashSet<string>? nulls = null;
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
@@ -119,7 +119,7 @@ internal ref struct DecodePass
 
     private JsonObject ReadMap(SchemaNode schema, SchemaNode? owner)
     {
-        var result = new JsonObject();
+        var result = new JsonObject(ApiJson.Nodes);
         var element = schema.Element!;
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
@@ -138,7 +138,7 @@ internal ref struct DecodePass
 
     private JsonArray ReadList(SchemaNode schema, SchemaNode? owner)
     {
-        var result = new JsonArray();
+        var result = new JsonArray(ApiJson.Nodes);
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndArray)
         {
             _path.Enter(result.Count);

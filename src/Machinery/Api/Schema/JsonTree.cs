@@ -70,7 +70,7 @@ public static class JsonTree
 
     private static JsonObject ToObject(JsonElement value, ICollection<string>? repeated, ref int left)
     {
-        var result = new JsonObject();
+        var result = new JsonObject(ApiJson.Nodes);
         foreach (var member in value.EnumerateObject())
         {
             var node = ToNode(member.Value, repeated, ref left);
@@ -84,7 +84,7 @@ public static class JsonTree
 
     private static JsonArray ToArray(JsonElement value, ICollection<string>? repeated, ref int left)
     {
-        var result = new JsonArray();
+        var result = new JsonArray(ApiJson.Nodes);
         foreach (var element in value.EnumerateArray()) result.Add(ToNode(element, repeated, ref left));
         return result;
     }

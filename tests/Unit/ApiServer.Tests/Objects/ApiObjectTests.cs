@@ -52,6 +52,22 @@ public sealed class ApiObjectTests
     }
 
     [Fact]
+    public void A_change_of_the_metadata_converts_only_the_metadata()
+    {
+        var obj = new ApiObject(Requests.Json(Config));
+        ConfigMap first = obj.As<ConfigMap>();
+
+        obj.Metadata.Name = "b";
+        obj.Metadata.Generation = 2;
+        Assert.Same(first.Data, obj.As<ConfigMap>().Data);
+        Assert.Equal(("a", "b"), (first.Metadata!.Name, obj.As<ConfigMap>().Metadata!.Name));
+
+        obj.Edit()["data"]!["k"] = "w";
+        obj.Metadata.Name = "c";
+        Assert.Equal("w", obj.As<ConfigMap>().Data!["k"]);
+    }
+
+    [Fact]
     public void A_copy_changes_on_its_own()
     {
         var obj = new ApiObject("""{"metadata":{"name":"a"}}"""u8.ToArray());

@@ -144,6 +144,7 @@ public sealed partial class ObjectRegistry
         ObjectMetadata metadata = obj.Metadata;
         bool finished = metadata.IsBeingDeleted && metadata.DeletionGracePeriodSeconds is null or 0
             && !c.Resource.Strategy.HasPendingFinalizers(obj) && old.Metadata.IsBeingDeleted;
+        old.Compact();
         bool written = finished
             ? await RemoveAsync(c, obj, expected, cancellationToken)
             : await PutAsync(c.Resource, obj, expected, cancellationToken);

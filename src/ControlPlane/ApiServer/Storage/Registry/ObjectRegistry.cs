@@ -63,6 +63,8 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         cancellationToken.ThrowIfCancellationRequested();
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, cancellationToken));
+        if (resource.StoredAs is null)
+            obj.Set(bytes); // frees the document while the store is writing
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
         try
         {
