@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -12,30 +13,71 @@ namespace MiniKube.ControllerManager.Tests;
 
 public sealed class GarbageCollectorStartTests
 {
+    private readonly InMemoryApi _api = new();
+    private readonly FakeTimeProvider _time = new();
+
     [Fact]
     public async Task AResourceThatCannotBeListedDelaysTheOthersForHalfAMinute()
     {
-        var (api, time) = (new InMemoryApi { Unlistable = "secrets" }, new FakeTimeProvider());
-        var owner = new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "gone", Uid = "gone" };
-        await using var client = api.Client("test");
-        await client.Resource<ConfigMap>().CreateAsync(
-            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = "left", OwnerReferences = [owner] } },
-            CancellationToken.None);
-        await using var informerClient = api.Client("informers");
-        var informers = new InformerFactory(informerClient, NullLoggerFactory.Instance, time);
-        await using var context = new ControllerContext(informers, api.Client, new MetricRegistry(), time, NullLoggerFactory.Instance);
-        using var stop = new CancellationTokenSource();
-        var (began, limit) = (time.GetUtcNow(), DateTime.UtcNow.AddSeconds(30));
-        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
-        while (api.All("configmaps").Count > 0 && DateTime.UtcNow < limit)
+        _api.Unlistable = "secrets";
+        await CreateDependentAsync("left", "ConfigMap");
+        var began = _time.GetUtcNow();
+        await CollectAsync(() => UntilLeftAsync(0, step: TimeSpan.FromSeconds(1)));
+        Assert.InRange(_time.GetUtcNow() - began, TimeSpan.FromSeconds(30), TimeSpan.MaxValue);
+    }
+
+    [Fact]
+    public async Task AnOwnerThatWasDeletedBeforeItsKindWasDiscoveredIsLookedForAtOnce()
+    {
+        _api.Undiscovered = "secrets";
+        await CreateDependentAsync("a", "Secret");
+        await CreateDependentAsync("b", "ConfigMap");
+        await CollectAsync(async () =>
         {
-            time.Advance(TimeSpan.FromSeconds(1));
+            await UntilLeftAsync(1, step: TimeSpan.Zero);
+            _api.Undiscovered = null;
+            await using var client = _api.Client("test");
+            await client.Resource<APIService>().CreateAsync(new() { Metadata = new() { Name = "v1.example.com" } }, default);
+
+            // All steps together are shorter than the minute after which every unseen owner is looked for.
+            await UntilLeftAsync(0, step: TimeSpan.FromMilliseconds(2));
+        });
+    }
+
+    private async Task CreateDependentAsync(string name, string ownerKind)
+    {
+        var owner = new OwnerReference { ApiVersion = "v1", Kind = ownerKind, Name = "gone", Uid = $"owner-of-{name}" };
+        await using var client = _api.Client("test");
+        await client.Resource<ConfigMap>().CreateAsync(
+            new ConfigMap { Metadata = new ObjectMeta { Namespace = "default", Name = name, OwnerReferences = [owner] } }, default);
+    }
+
+    private async Task CollectAsync(Func<Task> meanwhile)
+    {
+        await using var informerClient = _api.Client("informers");
+        var informers = new InformerFactory(informerClient, NullLoggerFactory.Instance, _time);
+        await using var context = new ControllerContext(informers, _api.Client, new MetricRegistry(), _time, NullLoggerFactory.Instance);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
+        try
+        {
+            await meanwhile();
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running;
+        }
+    }
+
+    private async Task UntilLeftAsync(int dependents, TimeSpan step)
+    {
+        for (var i = 0; i < 25_000 && _api.All("configmaps").Count > dependents; i++)
+        {
+            _time.Advance(step);
             await Task.Delay(1);
         }
 
-        await stop.CancelAsync();
-        await running;
-        Assert.Empty(api.All("configmaps"));
-        Assert.InRange(time.GetUtcNow() - began, TimeSpan.FromSeconds(30), TimeSpan.MaxValue);
+        Assert.Equal(dependents, _api.All("configmaps").Count);
     }
 }

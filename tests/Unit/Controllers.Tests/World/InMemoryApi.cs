@@ -32,6 +32,9 @@ internal sealed class InMemoryApi : HttpMessageHandler
     /// <summary>The plural name of a resource that cannot be listed, as with a broken conversion webhook.</summary>
     public string? Unlistable { get; set; }
 
+    /// <summary>The plural name of a resource that discovery does not show, as if it were not defined yet.</summary>
+    public string? Undiscovered { get; set; }
+
     public ConcurrentQueue<string> Writes { get; } = new();
 
     /// <summary>Set to fail the test, which would otherwise wait in vain.</summary>
@@ -99,7 +102,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
     private HttpResponseMessage Handle(HttpRequestMessage request, string? body, CancellationToken cancellationToken)
     {
         var path = request.RequestUri!.AbsolutePath;
-        if (Discovery.Answer(path) is { } discovery) return Answer(HttpStatusCode.OK, discovery);
+        if (Discovery.Answer(path, Undiscovered) is { } discovery) return Answer(HttpStatusCode.OK, discovery);
         var target = ApiPath.Parse(path) ?? throw ApiErrors.PathNotFound();
         var query = HttpUtility.ParseQueryString(request.RequestUri.Query);
         if (request.Method == HttpMethod.Get && query["watch"] is "true" or "1")

@@ -17,6 +17,9 @@ public sealed class GarbageCollector : KeyedController
     private const string Orphaning = "orphan/";
     private const int LongestQueueOfGroup = 100_000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
+
+    /// <summary>The time in which a new monitor usually lists its resource.</summary>
+    private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
     private readonly MetadataClient _client;
@@ -28,6 +31,7 @@ public sealed class GarbageCollector : KeyedController
     /// not delay all others: users can refer to any number of owners that do not exist.</summary>
     private readonly WorkQueue<string> _slow;
     private readonly GroupWorkers _groups;
+    private HashSet<GroupKind> _kinds = [];
 
     public GarbageCollector(ControllerContext context)
         : base(context, "garbage-collector-controller", workers: 8)
@@ -38,7 +42,7 @@ public sealed class GarbageCollector : KeyedController
         _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
         var lists = context.ClientFor("garbage-collector-monitors");
-        _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, AdjustWorkersAsync, context.Time, Log);
+        _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, DiscoveredAsync, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
@@ -76,9 +80,20 @@ public sealed class GarbageCollector : KeyedController
     }
 
     /// <summary>Pending work of a removed group is queued again, because a CustomResourceDefinition may now serve its group.</summary>
-    private async Task AdjustWorkersAsync(ICollection<string> groups, CancellationToken cancellationToken)
+    private async Task DiscoveredAsync(ICollection<string> groups, CancellationToken cancellationToken)
     {
         foreach (var removed in await _groups.AdjustAsync(groups, cancellationToken)) Enqueue(_graph.WorkOf(removed));
+        VerifyOwnersOfNewKinds();
+    }
+
+    /// <summary>No watch reports an owner that is deleted before its kind is monitored.</summary>
+    private void VerifyOwnersOfNewKinds()
+    {
+        var before = _kinds;
+        _kinds = [.. _monitors.Resources.All.Select(r => new GroupKind(r.Group, r.Kind))];
+        HashSet<GroupKind> added = [.. _kinds.Except(before)];
+        if (added.Count == 0) return;
+        foreach (var uid in _graph.VirtualNodesOf(added)) QueueOf(uid).AddAfter(uid, FirstList);
     }
 
     /// <summary>The prefix alone does not tell what a key is, because users can write any text as the uid of an owner.</summary>

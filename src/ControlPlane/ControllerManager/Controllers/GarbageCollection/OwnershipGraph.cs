@@ -87,6 +87,14 @@ public sealed class OwnershipGraph
         }
     }
 
+    /// <summary>The uids of the virtual nodes of some kinds.</summary>
+    public List<string> VirtualNodesOf(IReadOnlySet<GroupKind> kinds)
+    {
+        lock (_gate) return [.. _nodes.Values.Where(n => n.IsVirtual && kinds.Contains(KindOf(n.Reference!))).Select(n => n.Uid)];
+
+        static GroupKind KindOf(OwnerReference owner) => new(OwnerIdentity.Of(owner, "").Group, owner.Kind);
+    }
+
     /// <summary>All work that can be pending for the nodes of an API group, and for those that name an owner in it.</summary>
     public GraphWork WorkOf(string group)
     {
