@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Addons.Console.Watching;
@@ -24,7 +25,7 @@ internal sealed record ObjectsView(IReadOnlyList<NodeView> Nodes, IReadOnlyList<
 internal sealed record NodeView(string Name, string Ready, bool Unschedulable, string Address)
 {
     public static NodeView Of(Node node) => new(node.Name,
-        ShownText.Of(node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown"),
+        ShownText.Of(node.ReadyStatus),
         node.Spec?.Unschedulable == true,
         node.Status?.Addresses?.Where(a => a.Type == "InternalIP").Select(a => Reachable(a.Address))
             .FirstOrDefault(a => a is not null) ?? "");
@@ -41,7 +42,7 @@ internal sealed record NodeView(string Name, string Ready, bool Unschedulable, s
 internal sealed record PodView(string Namespace, string Name, string Node, string State, bool Ready, long Restarts)
 {
     public static PodView Of(Pod pod) => new(pod.Namespace, pod.Name, pod.Spec?.NodeName ?? "", ShownText.Of(StateOf(pod)),
-        pod.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true,
+        pod.IsReady,
         pod.Status?.ContainerStatuses?.Sum(c => (long)c.RestartCount) ?? 0);
 
     private static string StateOf(Pod pod) => pod.Metadata?.DeletionTimestamp is not null ? "Terminating"

@@ -9,6 +9,9 @@ public static class NodeState
     {
         public bool IsReady => node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true;
 
+        /// <summary><c>True</c>, <c>False</c> or <c>Unknown</c>.</summary>
+        public string ReadyStatus => node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown";
+
         /// <summary>The networks of the node's pods, one for each address family. Empty until they are allocated.</summary>
         public IReadOnlyList<string> PodCidrs =>
             node.Spec?.PodCIDRs is { Count: > 0 } all ? all : node.Spec?.PodCIDR is { Length: > 0 } one ? [one] : [];

@@ -44,7 +44,10 @@ public static class PodState
         }
 
         /// <summary>How many seconds the containers have to end before they are killed.</summary>
-        public long GracePeriodSeconds => pod.Metadata?.DeletionGracePeriodSeconds ?? pod.Spec?.TerminationGracePeriodSeconds ?? 30;
+        public long GracePeriodSeconds => pod.Metadata?.DeletionGracePeriodSeconds ?? pod.SpecGracePeriodSeconds;
+
+        /// <summary>The grace period that applies unless a deletion or a probe specifies another.</summary>
+        public long SpecGracePeriodSeconds => pod.Spec?.TerminationGracePeriodSeconds ?? 30;
 
         /// <summary>The restarts of the container that was restarted most often.</summary>
         public int Restarts => (pod.Status?.ContainerStatuses ?? []).Select(c => c.RestartCount).DefaultIfEmpty(0).Max();

@@ -17,7 +17,7 @@ public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRec
     public async Task UpdateAsync(Pod pod, PodRuntimeState state, string address, bool stopping)
     {
         var wanted = new Dictionary<(string, ProbeKind), (Container Spec, ContainerRecord Record, Probe Probe)>();
-        var containers = (pod.Spec?.Containers ?? []).Concat((pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar));
+        var containers = pod.Spec?.LongRunningContainers() ?? [];
         foreach (var spec in containers)
         {
             if (state.Current(spec.Name) is not { IsRunning: true } record) continue;

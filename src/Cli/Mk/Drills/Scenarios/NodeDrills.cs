@@ -69,7 +69,7 @@ internal static class NodeDrills
         var onNode = new ListOptions { FieldSelector = $"spec.nodeName={node}" };
         await drill.SeenAsync($"the add-ons on {node} are ready", async () =>
             (await drill.Client.Resource<Pod>().ListAsync("kube-system", onNode, drill.CancellationToken)).Items
-                .All(p => p.IsReady || p.Status?.Phase is "Succeeded" or "Failed"));
+                .All(p => p.IsReady || p.IsTerminal));
     }
 
     private static async Task<bool> IsTerminatingAsync(DrillRun drill, string node) =>

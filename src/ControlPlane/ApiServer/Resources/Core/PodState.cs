@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -18,7 +19,7 @@ internal sealed class PodState
         _pod = pod;
         _initContainers = (pod.Spec?.InitContainers ?? []).GroupBy(c => c.Name, StringComparer.Ordinal).ToDictionary(g => g.Key,
             g => g.First(), StringComparer.Ordinal);
-        Total = (pod.Spec?.Containers.Count ?? 0) + _initContainers.Values.Count(IsSidecar);
+        Total = (pod.Spec?.Containers.Count ?? 0) + _initContainers.Values.Count(PodResources.IsSidecar);
         Reason = string.IsNullOrEmpty(pod.Status?.Reason) ? pod.Status?.Phase ?? "" : pod.Status.Reason;
     }
 
@@ -33,10 +34,10 @@ internal sealed class PodState
     public static PodState Of(Pod pod)
     {
         var state = new PodState(pod);
-        if (state.Condition("PodScheduled") is { Reason: "SchedulingGated" })
+        if (pod.Condition("PodScheduled") is { Reason: "SchedulingGated" })
             state.Reason = "SchedulingGated";
         bool initializing = state.VisitInitContainers();
-        if (!initializing || state.IsTrue("Initialized"))
+        if (!initializing || pod.Condition("Initialized")?.Status == "True")
             state.VisitContainers();
         state.ApplyDeletion();
         return state;
@@ -45,8 +46,6 @@ internal sealed class PodState
     /// <summary><c>2</c>, or <c>2 (30s ago)</c> if the time of the last restart is known.</summary>
     public string RestartText(DateTimeOffset now) =>
         Restarts != 0 && _lastRestart is { } last ? $"{Restarts} ({Ages.Text(now - last.Value)} ago)" : $"{Restarts}";
-
-    private static bool IsSidecar(Container? container) => container?.RestartPolicy == "Always";
 
     private static Time? Later(Time? a, Time? b) => b is null || (a is not null && a.Value.CompareTo(b.Value) >= 0) ? a : b;
 
@@ -76,7 +75,7 @@ internal sealed class PodState
     {
         if (status.State?.Terminated is { ExitCode: 0 })
             return true;
-        if (!IsSidecar(_initContainers.GetValueOrDefault(status.Name)) || status.Started != true)
+        if (!IsSidecar(status) || status.Started != true)
             return false;
         if (status.Ready)
             Ready++;
@@ -95,7 +94,7 @@ internal sealed class PodState
         Time? ended = status.LastState?.Terminated?.FinishedAt;
         Restarts += status.RestartCount;
         _lastRestart = Later(_lastRestart, ended);
-        if (!IsSidecar(_initContainers.GetValueOrDefault(status.Name)))
+        if (!IsSidecar(status))
             return;
         _sidecarRestarts += status.RestartCount;
         _lastSidecarRestart = Later(_lastSidecarRestart, ended);
@@ -121,7 +120,7 @@ internal sealed class PodState
             }
         }
         if (Reason == "Completed" && hasRunning)
-            Reason = IsTrue("Ready") ? "Running" : "NotReady";
+            Reason = _pod.IsReady ? "Running" : "NotReady";
     }
 
     private void ApplyDeletion()
@@ -130,11 +129,9 @@ internal sealed class PodState
             return;
         if (_pod.Status?.Reason == "NodeLost")
             Reason = "Unknown";
-        else if (_pod.Status?.Phase is not ("Succeeded" or "Failed"))
+        else if (!_pod.IsTerminal)
             Reason = "Terminating";
     }
 
-    private PodCondition? Condition(string type) => _pod.Status?.Conditions?.FirstOrDefault(c => c.Type == type);
-
-    private bool IsTrue(string type) => Condition(type)?.Status == "True";
+    private bool IsSidecar(ContainerStatus status) => _initContainers.GetValueOrDefault(status.Name)?.IsSidecar() == true;
 }

@@ -7,8 +7,6 @@ public static class NodeConditionPlan
 {
     private static readonly string[] Watched = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-    public static string ReadyOf(Node node) => node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown";
-
     /// <summary>The grace period of a node. It is longer before the first report.</summary>
     public static TimeSpan GraceOf(Node node, TimeSpan grace, TimeSpan startup) =>
         node.Status?.Conditions?.Any(c => c.Type == "Ready") == true ? grace : startup;

@@ -56,7 +56,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             if (NodeConditionPlan.WhenSilent(node, Now) is { } conditions)
             {
-                if (NodeConditionPlan.ReadyOf(node) == "True")
+                if (node.ReadyStatus == "True")
                     Events.Event(node, "Normal", "NodeNotReady", $"Node {key} status is now: NodeNotReady");
                 node = await _writer.WriteConditionsAsync(node, conditions, cancellationToken);
             }
@@ -65,7 +65,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAt(key, deadline);
         }
-        if (NodeConditionPlan.ReadyOf(node) != "True") await MarkPodsAsync(node, cancellationToken);
+        if (node.ReadyStatus != "True") await MarkPodsAsync(node, cancellationToken);
         await TaintAsync(node, cancellationToken);
     }
 
@@ -82,9 +82,9 @@ public sealed class NodeLifecycleController : KeyedController
     /// </summary>
     private bool MayEvict(Node node)
     {
-        if (NodeConditionPlan.ReadyOf(node) == "True") return false;
+        if (node.ReadyStatus == "True") return false;
         var nodes = _nodes.List();
-        var ready = nodes.Count(n => NodeConditionPlan.ReadyOf(n) == "True");
+        var ready = nodes.Count(n => n.ReadyStatus == "True");
         var pace = EvictionPace.For(ready, nodes.Count - ready, _options);
         if (ready == 0) return false;
         if (NodeTaintPlan.HasNoExecute(node)) return true;
@@ -133,7 +133,7 @@ public sealed class NodeLifecycleController : KeyedController
         if (IsReady(node) && (old is null || !IsReady(old))) Queue.Add(Waiting);
     }
 
-    private static bool IsReady(Node node) => NodeConditionPlan.ReadyOf(node) == "True";
+    private static bool IsReady(Node node) => node.ReadyStatus == "True";
 
     private void NodeGone(Node node)
     {
@@ -143,7 +143,7 @@ public sealed class NodeLifecycleController : KeyedController
 
     private void EnqueueIfNodeNotReady(Pod pod)
     {
-        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && NodeConditionPlan.ReadyOf(node) != "True")
+        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && node.ReadyStatus != "True")
             Queue.Add(name);
     }
 }

@@ -17,8 +17,7 @@ public static class PodRequests
     private static long Of(Pod pod, string resource, string? container)
     {
         if (container is null && pod.Spec?.Resources?.Requests?.TryGetValue(resource, out var ofPod) == true) return ofPod.MilliValue;
-        var containers = (pod.Spec?.Containers ?? []).Concat((pod.Spec?.InitContainers ?? []).Where(c => c.RestartPolicy == "Always"))
-            .Where(c => container is null || c.Name == container).ToList();
+        var containers = (pod.Spec?.LongRunningContainers() ?? []).Where(c => container is null || c.Name == container).ToList();
         if (containers.Count == 0) throw new MetricException($"container {container} not found in Pod {pod.Name}");
         return containers.Aggregate(Quantity.Zero, (sum, c) => PodResources.RequestsOf(c).TryGetValue(resource, out var request)
             ? sum + request
