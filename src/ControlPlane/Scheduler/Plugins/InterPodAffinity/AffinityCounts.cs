@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
 
@@ -19,8 +20,8 @@ internal sealed class AffinityCounts
     public AffinityCounts(PodInfo pod, ClusterSnapshot snapshot, NamespaceLabels labelsOf)
     {
         (_pod, _snapshot, _labelsOf) = (pod, snapshot, labelsOf);
-        Terms = AffinityTerm.Required(pod);
-        AntiTerms = AffinityTerm.RequiredAnti(pod);
+        Terms = AffinityTerm.Required(pod, pod.Spec);
+        AntiTerms = AffinityTerm.RequiredAnti(pod, pod.Spec);
         foreach (var node in snapshot.NodesWithAffinity)
         {
             foreach (var other in node.PodsWithAffinity) Add(_forbidden, node, Forbids(other));
@@ -84,7 +85,7 @@ internal sealed class AffinityCounts
     private bool MeetsAll(PodInfo pod) => Terms.All(t => t.Matches(pod, _labelsOf));
 
     private IEnumerable<AffinityTerm> Forbids(PodInfo other) =>
-        other.HasAffinity ? AffinityTerm.RequiredAnti(other).Where(t => t.Matches(_pod, _labelsOf)) : [];
+        other.HasAffinity ? AffinityTerm.RequiredAnti(other, other.Spec).Where(t => t.Matches(_pod, _labelsOf)) : [];
 
     private static void Add(Dictionary<(string Key, string Value), int> counts, NodeInfo node, IEnumerable<AffinityTerm> terms)
     {

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
 
@@ -40,7 +41,7 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
     {
-        var own = AffinityTerm.Preferred(pod);
+        var own = AffinityTerm.Preferred(pod, pod.Spec);
         if (own.Count == 0 && arguments.IgnoresPreferredOfOthers) return PluginStatus.Skip;
         var weights = new Dictionary<(string Key, string Value), long>();
         foreach (var node in nodes)
@@ -74,10 +75,10 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
     {
         foreach (var term in own.Where(t => t.Matches(other, labelsOf))) Add(weights, node, term.TopologyKey, term.Weight);
         if (!other.HasAffinity) return;
-        foreach (var term in AffinityTerm.Preferred(other).Where(t => t.Matches(pod, labelsOf)))
+        foreach (var term in AffinityTerm.Preferred(other, other.Spec).Where(t => t.Matches(pod, labelsOf)))
             Add(weights, node, term.TopologyKey, term.Weight);
         if (arguments.HardWeight == 0) return;
-        foreach (var term in AffinityTerm.Required(other).Where(t => t.Matches(pod, labelsOf)))
+        foreach (var term in AffinityTerm.Required(other, other.Spec).Where(t => t.Matches(pod, labelsOf)))
             Add(weights, node, term.TopologyKey, arguments.HardWeight);
     }
 

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.TopologySpread;
 
@@ -43,7 +44,7 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
-        var constraints = SpreadConstraint.Of(pod, "DoNotSchedule");
+        var constraints = SpreadConstraint.Of(pod, pod.Spec, "DoNotSchedule");
         if (constraints.Count == 0) return PreFilterResult.Skip;
         state.Write(PluginName, new SpreadCounts(pod, constraints, snapshot));
         return PreFilterResult.Continue;
@@ -63,7 +64,7 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
 
     public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
     {
-        var constraints = SpreadConstraint.Of(pod, "ScheduleAnyway");
+        var constraints = SpreadConstraint.Of(pod, pod.Spec, "ScheduleAnyway");
         if (constraints.Count == 0) return SpreadByDefault(state, pod, nodes);
         state.Write(ScoreNote, new SpreadCounts(pod, constraints, new ClusterSnapshot(nodes)));
         return PluginStatus.Success;
