@@ -9,11 +9,10 @@ internal static class OwnedObjects
 {
     public static async Task<IReadOnlyList<ReplicaSet>> ReplicaSetsAsync(ApiSession session, Deployment owner,
         CancellationToken cancellationToken) =>
-            Of(owner, (await session.GetAsync<ReplicaSetList>($"/apis/apps/v1/namespaces/{owner.Namespace}/replicasets",
-                cancellationToken)).Items);
+            Of(owner, (await session.GetAsync<ReplicaSetList>(ApiPath.Of<ReplicaSet>(owner.Namespace), cancellationToken)).Items);
 
     public static async Task<IReadOnlyList<Pod>> PodsAsync(ApiSession session, ReplicaSet owner, CancellationToken cancellationToken) =>
-        Of(owner, (await session.GetAsync<PodList>($"/api/v1/namespaces/{owner.Namespace}/pods", cancellationToken)).Items);
+        Of(owner, (await session.GetAsync<PodList>(ApiPath.Of<Pod>(owner.Namespace), cancellationToken)).Items);
 
     private static IReadOnlyList<T> Of<T>(IKubeObject owner, IReadOnlyList<T> all)
         where T : IKubeObject => [.. all.Where(o => o.Metadata?.OwnerReferences?.Any(r => r.Uid == owner.Uid) == true)];

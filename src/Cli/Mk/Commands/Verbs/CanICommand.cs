@@ -33,7 +33,7 @@ public sealed class CanICommand
             throw Words.Mistake(arguments, "you must specify two arguments: verb resource or verb resource/resourceName.");
         var spec = await SpecAsync(session, given, arguments, cancellationToken);
         var review = new SelfSubjectAccessReview { ApiVersion = "authorization.k8s.io/v1", Kind = "SelfSubjectAccessReview", Spec = spec };
-        var answer = await session.CreateAsync("/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", review, cancellationToken);
+        var answer = await session.CreateAsync(ApiPath.Of<SelfSubjectAccessReview>(), review, cancellationToken);
         var allowed = answer.Status?.Allowed == true;
         if (!arguments.GetValue(_quiet)) await Console.Out.WriteLineAsync(allowed ? "yes" : "no");
         return allowed ? 0 : 1;
@@ -47,7 +47,7 @@ public sealed class CanICommand
             Kind = "SelfSubjectRulesReview",
             Spec = new SelfSubjectRulesReviewSpec { Namespace = session.Namespace },
         };
-        var answer = await session.CreateAsync("/apis/authorization.k8s.io/v1/selfsubjectrulesreviews", review, cancellationToken);
+        var answer = await session.CreateAsync(ApiPath.Of<SelfSubjectRulesReview>(), review, cancellationToken);
         var resources =
             from rule in answer.Status?.ResourceRules ?? []
             from resource in rule.Resources ?? []

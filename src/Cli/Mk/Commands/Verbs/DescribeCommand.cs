@@ -129,15 +129,14 @@ public sealed class DescribeCommand(TimeProvider time)
         Lease? lease = null;
         try
         {
-            lease = await session.GetAsync<Lease>($"/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/{name}",
-                cancellationToken);
+            lease = await session.GetAsync<Lease>(ApiPath.Of<Lease>("kube-node-lease", node.Name), cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
             // The node has never sent a heartbeat.
         }
 
-        var pods = await session.GetAsync<PodList>($"/api/v1/pods?fieldSelector=spec.nodeName%3D{name}", cancellationToken);
+        var pods = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName%3D{name}", cancellationToken);
         return NodeDescription.Of(node, lease, pods.Items, now);
     }
 
@@ -149,7 +148,7 @@ public sealed class DescribeCommand(TimeProvider time)
 
     private static async Task<TabbedText> ServiceAsync(ApiSession session, Service service, CancellationToken cancellationToken)
     {
-        var path = $"/apis/discovery.k8s.io/v1/namespaces/{service.Namespace}/endpointslices?labelSelector=kubernetes.io%2Fservice-name%3D{service.Name}";
+        var path = $"{ApiPath.Of<EndpointSlice>(service.Namespace)}?labelSelector=kubernetes.io%2Fservice-name%3D{service.Name}";
         return ServiceDescription.Of(service, (await session.GetAsync<EndpointSliceList>(path, cancellationToken)).Items);
     }
 
@@ -161,7 +160,7 @@ public sealed class DescribeCommand(TimeProvider time)
         var selector = type.Kind == "Node"
             ? $"involvedObject.kind=Node,involvedObject.name={metadata.Name}"
             : $"involvedObject.name={metadata.Name},involvedObject.uid={metadata.Uid}";
-        var path = metadata.Namespace is { } ns ? $"/api/v1/namespaces/{ns}/events" : "/api/v1/events";
+        var path = ApiPath.Of<Event>(metadata.Namespace);
         return (await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken)).Items;
     }
 }

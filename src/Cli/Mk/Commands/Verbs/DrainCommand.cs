@@ -57,7 +57,7 @@ public sealed class DrainCommand(TimeProvider time)
         name = name[(name.LastIndexOf('/') + 1)..];
         if (_dryRun.IsClient(arguments))
         {
-            await session.GetAsync("/api/v1/nodes/" + Uri.EscapeDataString(name), cancellationToken);
+            await session.GetAsync(ApiPath.Of<Node>(name: name), cancellationToken);
             await Console.Out.WriteLineAsync($"node/{name} cordoned (dry run)");
         }
         else
@@ -66,7 +66,7 @@ public sealed class DrainCommand(TimeProvider time)
                 cancellationToken);
         }
 
-        var list = await session.GetAsync<PodList>($"/api/v1/pods?fieldSelector=spec.nodeName={Uri.EscapeDataString(name)}",
+        var list = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName={Uri.EscapeDataString(name)}",
             cancellationToken);
         var pods = list.Items.Where(p => !p.Annotations.ContainsKey(MirrorPod.Annotation)).ToList();
         var leaving = pods.Where(p => p.ControllerRef?.Kind != "DaemonSet").ToList();
@@ -130,7 +130,7 @@ public sealed class DrainCommand(TimeProvider time)
     private async Task EvictAsync(ApiSession session, Pod pod, ParseResult arguments, CancellationToken cancellationToken)
     {
         var (ns, name) = (pod.Namespace, pod.Name);
-        var path = $"/api/v1/namespaces/{ns}/pods/{name}";
+        var path = ApiPath.Of<Pod>(ns, name);
         await Console.Out.WriteLineAsync($"evicting pod {ns}/{name}{_dryRun.Suffix(arguments)}");
         while (true)
         {

@@ -2,6 +2,7 @@ using System.CommandLine;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
@@ -35,7 +36,7 @@ public static class ExecCommand
             List<string> query = [$"container={Uri.EscapeDataString(chosen)}", "stdout=true", terminal ? "tty=true" : "stderr=true"];
             if (arguments.GetValue(stdin)) query.Add("stdin=true");
             query.AddRange(words.After.Select(w => "command=" + Uri.EscapeDataString(w)));
-            var path = $"/api/v1/namespaces/{session.Namespace}/pods/{target.Name}/exec?{string.Join('&', query)}";
+            var path = $"{ApiPath.Of<Pod>(session.Namespace, target.Name, "exec")}?{string.Join('&', query)}";
             using var raw = terminal && arguments.GetValue(stdin) ? RawTerminal.Enter() : null;
             return await RemoteCommand.RunAsync(session, path, arguments.GetValue(stdin), terminal, raw, cancellation);
         });

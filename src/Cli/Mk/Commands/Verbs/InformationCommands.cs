@@ -89,8 +89,7 @@ public static class InformationCommands
             async (session, arguments, cancellation) =>
             {
                 var review = new JsonObject { ["apiVersion"] = "authentication.k8s.io/v1", ["kind"] = "SelfSubjectReview" };
-                var answer = await session.SendAsync(HttpMethod.Post, "/apis/authentication.k8s.io/v1/selfsubjectreviews", review, null,
-                    cancellation);
+                var answer = await session.SendAsync(HttpMethod.Post, ApiPath.Of<SelfSubjectReview>(), review, null, cancellation);
                 if (arguments.GetValue(output) is { } format)
                 {
                     await Console.Out.WriteAsync(

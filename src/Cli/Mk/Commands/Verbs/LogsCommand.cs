@@ -124,7 +124,7 @@ public sealed class LogsCommand(TimeProvider time)
         {
             if (arguments.GetValue(_words) is { Length: > 0 }) throw new CommandException("only a selector (-l) or a POD name is allowed");
             var list = await session.GetAsync<PodList>(
-                $"/api/v1/namespaces/{session.Namespace}/pods?labelSelector={Uri.EscapeDataString(labels)}", cancellationToken);
+                $"{ApiPath.Of<Pod>(session.Namespace)}?labelSelector={Uri.EscapeDataString(labels)}", cancellationToken);
             if (list.Items.Count == 0) await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
             return list.Items;
         }
@@ -167,6 +167,6 @@ public sealed class LogsCommand(TimeProvider time)
         if (arguments.GetValue(_since) is { } span) query.Add($"sinceSeconds={(long)Math.Ceiling(ShortDuration.Parse(span).TotalSeconds)}");
         if (arguments.GetValue(_sinceTime) is { } moment) query.Add($"sinceTime={Uri.EscapeDataString(moment)}");
         if (arguments.GetValue(_limitBytes) is { } bytes) query.Add($"limitBytes={bytes}");
-        return $"/api/v1/namespaces/{session.Namespace}/pods/{pod}/log?{string.Join('&', query)}";
+        return $"{ApiPath.Of<Pod>(session.Namespace, pod, "log")}?{string.Join('&', query)}";
     }
 }

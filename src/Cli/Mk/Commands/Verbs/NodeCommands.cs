@@ -58,7 +58,7 @@ public static class NodeCommands
     /// <summary>The names of all nodes, or of those with the labels.</summary>
     internal static async Task<IReadOnlyList<string>> NamesAsync(ApiSession session, string? labels, CancellationToken cancellationToken)
     {
-        var list = await session.GetAsync<NodeList>("/api/v1/nodes"
+        var list = await session.GetAsync<NodeList>(ApiPath.Of<Node>()
             + (labels is null ? "" : "?labelSelector=" + Uri.EscapeDataString(labels)), cancellationToken);
         return [.. list.Items.Select(n => n.Name)];
     }
@@ -80,7 +80,7 @@ public static class NodeCommands
         await Console.Out.WriteLineAsync($"node/{name} {(already ? "already " : "")}{done}");
     }
 
-    private static string NodePath(string name) => "/api/v1/nodes/" + Uri.EscapeDataString(name);
+    private static string NodePath(string name) => ApiPath.Of<Node>(name: name);
 
     private static Command Mark(string verb, string description, bool unschedulable, string done)
     {

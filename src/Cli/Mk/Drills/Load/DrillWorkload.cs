@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patch;
@@ -83,12 +84,12 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
     }
 
     public Task ApplyAsync(App app, CancellationToken cancellationToken) =>
-        ApplyAsync($"/apis/apps/v1/namespaces/{Namespace}/deployments/{app.Name}", app.Deployment, cancellationToken);
+        ApplyAsync(ApiPath.Of<Deployment>(Namespace, app.Name), app.Deployment, cancellationToken);
 
     /// <returns>The URL of the Service at the first node.</returns>
     public async Task<Uri> ExposeAsync(App app, CancellationToken cancellationToken)
     {
-        await ApplyAsync($"/api/v1/namespaces/{Namespace}/services/{app.Name}", app.Service, cancellationToken);
+        await ApplyAsync(ApiPath.Of<Service>(Namespace, app.Name), app.Service, cancellationToken);
         return await UrlAsync(app.Name, cancellationToken);
     }
 
@@ -134,7 +135,7 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
 
     private async Task<Uri> ResetAsync(CancellationToken cancellationToken)
     {
-        await ApplyAsync("/api/v1/namespaces/" + Namespace,
+        await ApplyAsync(ApiPath.Of<Namespace>(name: Namespace),
             "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: " + Namespace, cancellationToken);
         // Only a creation is refused in a namespace that is being deleted, and the objects below may still exist.
         await client.Resource<ConfigMap>().CreateAsync(WrittenObject($"probe-{Guid.NewGuid():N}", "key", ""),

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
@@ -12,8 +13,8 @@ namespace MiniKube.Cli.Mk.Drills.Load;
 /// not use PUT or DELETE, because the transport repeats those, and one call could then be two operations.</summary>
 internal sealed class SharedClient(string name, KubeClient client, SharedHistory history, WriteLedger ledger, Timeline timeline)
 {
-    private const string Objects = $"/api/v1/namespaces/{DrillWorkload.Namespace}/configmaps";
     private const string Field = "value";
+    private static readonly string Objects = ApiPath.Of<ConfigMap>(DrillWorkload.Namespace);
 
     /// <summary>The last response; null if there was none.</summary>
     private (string Object, ObjectAnswer Answer)? _last;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Authentication;
@@ -13,8 +14,6 @@ namespace MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 /// </summary>
 public sealed class TokenRequestHandler : ISubresourceHandler
 {
-    private static readonly GroupResource Accounts = new("", "serviceaccounts");
-
     public void Prepare(RequestContext context, ApiObject body)
     {
         var asked = body.As<TokenRequest>();
@@ -31,7 +30,7 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         var seconds = asked.Spec?.ExpirationSeconds ?? (long)TokenIssuer.DefaultLifetime.TotalSeconds;
         Validate(context, seconds);
 
-        var account = await LoadAsync<ServiceAccount>(context, "serviceaccounts", context.Namespace, context.Name, cancellationToken);
+        var account = await LoadAsync<ServiceAccount>(context, context.Namespace, context.Name, cancellationToken);
         var bind = asked.Spec?.BoundObjectRef is { } reference ? await BindAsync(context, reference, cancellationToken) : null;
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
@@ -63,17 +62,17 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         switch ((reference.ApiVersion, reference.Kind))
         {
             case ("v1", "Pod"):
-                var pod = await LoadAsync<Pod>(context, "pods", context.Namespace, name, cancellationToken);
+                var pod = await LoadAsync<Pod>(context, context.Namespace, name, cancellationToken);
                 if ((pod.Spec?.ServiceAccountName ?? "") != context.Name)
                     throw ApiErrors.BadRequest(
                         $"cannot bind token for serviceaccount \"{context.Name}\" to pod running with different serviceaccount name.");
                 var node = await NodeOfAsync(context, pod, cancellationToken);
                 return Checked(reference, pod, bound => claims => claims with { Pod = bound, Node = node });
             case ("v1", "Secret"):
-                return Checked(reference, await LoadAsync<Secret>(context, "secrets", context.Namespace, name, cancellationToken),
+                return Checked(reference, await LoadAsync<Secret>(context, context.Namespace, name, cancellationToken),
                     bound => claims => claims with { Secret = bound });
             case ("v1", "Node"):
-                return Checked(reference, await LoadAsync<Node>(context, "nodes", "", name, cancellationToken),
+                return Checked(reference, await LoadAsync<Node>(context, "", name, cancellationToken),
                     bound => claims => claims with { Node = bound });
             default:
                 throw ApiErrors.BadRequest($"cannot bind token to object of type {reference.ApiVersion}, Kind={reference.Kind}");
@@ -86,7 +85,7 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         if (!string.IsNullOrEmpty(reference.Uid) && reference.Uid != found.Uid)
         {
             throw ApiErrors.Conflict(
-                new GroupResource("", reference.Kind!.ToLowerInvariant() + "s"),
+                BuiltInResources.Of(found.GetType()).GroupResource,
                 found.Name,
                 $"the UID in the bound object reference ({reference.Uid}) does not match the UID in record. The object might have been deleted and then recreated");
         }
@@ -101,13 +100,11 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         return new BoundRef(pod.Spec.NodeName, node?.As<Node>().Uid ?? "");
     }
 
-    private static async ValueTask<T> LoadAsync<T>(RequestContext context, string resource, string ns, string name,
-        CancellationToken cancellationToken)
+    private static async ValueTask<T> LoadAsync<T>(RequestContext context, string ns, string name, CancellationToken cancellationToken)
         where T : class
     {
-        var found = await context.Objects.GetFreshAsync(context.Objects.Resource("", resource), ns, name, cancellationToken);
-        return found is null
-            ? throw ApiErrors.NotFound(resource == "serviceaccounts" ? Accounts : new GroupResource("", resource), name)
-            : found.As<T>();
+        var type = BuiltInResources.Of<T>();
+        var found = await context.Objects.GetFreshAsync(context.Objects.Resource(type.Group, type.Plural), ns, name, cancellationToken);
+        return found?.As<T>() ?? throw ApiErrors.NotFound(type.GroupResource, name);
     }
 }

@@ -4,6 +4,7 @@ using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Authentication;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs.Creating;
 
@@ -139,8 +140,7 @@ internal static class Access
                 try
                 {
                     var answer = await session.SendAsync(HttpMethod.Post,
-                        $"/api/v1/namespaces/{session.Namespace}/serviceaccounts/{Uri.EscapeDataString(account)}/token", request, null,
-                        cancellation);
+                        ApiPath.Of<ServiceAccount>(session.Namespace, account, "token"), request, null, cancellation);
                     await Console.Out.WriteAsync(arguments.GetValue(output) is { } format
                         ? OutputOption.Format(format, answer, _ => throw new CommandException("a token has no name"))
                         : ApiJson.FromDocument<TokenRequest>(answer).Status?.Token + "\n");
