@@ -1,4 +1,4 @@
-using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.ControlPlane.ApiServer.Resources;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -7,9 +7,11 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 internal static class ApiPriorities
 {
     private const int First = 18_000;
+    private const int Unlisted = 15_000;
     private const int Stable = 15;
     private const int Added = 1;
 
+    /// <summary>The values of Kubernetes. A built-in group that is not listed comes after these.</summary>
     private static readonly Dictionary<string, int> Groups = new(StringComparer.Ordinal)
     {
         [""] = First,
@@ -35,6 +37,8 @@ internal static class ApiPriorities
         ["resource.k8s.io"] = 15_900,
     };
 
+    private static readonly ILookup<string, string> Versions = ResourceTable.All.ToLookup(r => r.Group, r => r.Version);
+
     /// <summary>Custom resources come after all built-in groups.</summary>
     public static (int Group, int Version) Custom { get; } = (1000, 100);
 
@@ -44,7 +48,7 @@ internal static class ApiPriorities
     {
         ("", _) => (First, 1),
         ("autoscaling", "v2") => (Groups[group], 2 * Stable),
-        _ when !Groups.TryGetValue(group, out int priority) => Custom,
-        _ => (Groups[group], BuiltInResources.All.Any(r => r.Group == group && r.Version == version) ? Stable : Added),
+        _ when !Versions.Contains(group) => Custom,
+        _ => (Groups.GetValueOrDefault(group, Unlisted), Versions[group].Contains(version) ? Stable : Added),
     };
 }

@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -20,6 +21,7 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
     private const string RawExtension = "io.k8s.apimachinery.pkg.runtime.RawExtension";
 
     private static readonly Dictionary<string, SchemaNode> Records = typeof(ApiTypeAttribute).Assembly.GetTypes()
+        .Concat(typeof(ResourceTable).Assembly.GetExportedTypes())
         .Where(t => t.IsDefined(typeof(ApiTypeAttribute), inherit: false))
         .ToDictionary(t => t.GetCustomAttribute<ApiTypeAttribute>()!.Name, t => SchemaRegistry.For(t), StringComparer.Ordinal);
 
@@ -103,7 +105,7 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
     /// <summary>DeleteOptions and WatchEvent belong to every built-in group, whatever else is served.</summary>
     private static JsonArray Kinds(string name, SchemaNode node) => name is DeleteOptions or WatchEvent
         ? new JsonArray(
-            [.. BuiltInResources.All.Select(r => (r.Group, r.Version))
+            [.. ResourceTable.All.Select(r => (r.Group, r.Version))
                 .Distinct()
                 .Select(gv => Kind(gv.Group, gv.Version, name[Meta.Length..]))])
         : node.Kind is { } kind ? new JsonArray(Kind(kind.Group, kind.Version, kind.Kind)) : [];

@@ -187,7 +187,8 @@ public static class BuiltInResources
     public static ResourceType? ForKind(string apiVersion, string kind) =>
         All.FirstOrDefault(r => r.Kind == kind && r.ApiVersion == apiVersion);
 
-    private static ResourceType Namespaced<T>(string plural, params string[] shortNames)
+    /// <summary>Creates the row of a namespaced kind. A kind that only the API server uses has its row there.</summary>
+    public static ResourceType Namespaced<T>(string plural, params string[] shortNames)
     {
         var schema = SchemaRegistry.For<T>();
         return new ResourceType
@@ -201,7 +202,8 @@ public static class BuiltInResources
         };
     }
 
-    private static ResourceType Cluster<T>(string plural, params string[] shortNames) =>
+    /// <summary>Creates the row of a cluster-scoped kind.</summary>
+    public static ResourceType Cluster<T>(string plural, params string[] shortNames) =>
         Namespaced<T>(plural, shortNames) with { Namespaced = false };
 
     private static SubresourceType Proxy(string options) => new("proxy") { Connects = true, Verbs = ResourceVerbs.Proxy, Kind = options };

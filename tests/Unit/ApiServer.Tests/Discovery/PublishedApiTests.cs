@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Discovery;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Catalogue;
 
 namespace MiniKube.ApiServer.Tests.Discovery;
@@ -9,8 +10,9 @@ namespace MiniKube.ApiServer.Tests.Discovery;
 /// <summary>What clients learn of the API before they use it: discovery in both forms, OpenAPI v2 and v3.</summary>
 public sealed class PublishedApiTests
 {
-    private static readonly OpenApiEndpoints OpenApi = new(BuiltInResources.All, "v1.36.0");
-    private static readonly DiscoveryEndpoints Discovered = new(new DiscoveryDocuments(BuiltInResources.All), "10.0.0.1:6443");
+    private static readonly IReadOnlyList<ResourceType> Served = new ResourceMap(ResourceTable.All).Types;
+    private static readonly OpenApiEndpoints OpenApi = new(Served, "v1.36.0");
+    private static readonly DiscoveryEndpoints Discovered = new(new DiscoveryDocuments(Served), "10.0.0.1:6443");
 
     [Fact]
     public async Task Aggregated_discovery_has_resources_with_subresources()
@@ -47,7 +49,7 @@ public sealed class PublishedApiTests
     public void A_version_that_a_definition_adds_to_a_built_in_group_is_not_preferred()
     {
         var added = new ResourceType { Group = "storage.k8s.io", Version = "v9", Kind = "Thing", Plural = "things" };
-        var group = new DiscoveryDocuments([.. BuiltInResources.All, added]).Group("storage.k8s.io")!;
+        var group = new DiscoveryDocuments([.. Served, added]).Group("storage.k8s.io")!;
         Assert.Equal("v1", (string?)group["preferredVersion"]!["version"]);
     }
 

@@ -8,8 +8,8 @@ using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
@@ -21,7 +21,7 @@ namespace MiniKube.ApiServer.Tests.Http;
 public sealed class ProtobufResponseTests
 {
     [Fact]
-    public void Every_member_of_every_kind_is_read_as_it_was_written() => Assert.All(BuiltInResources.All, type =>
+    public void Every_member_of_every_kind_is_read_as_it_was_written() => Assert.All(ResourceTable.All.Select(r => r.Type), type =>
     {
         var full = (JsonObject)Sample(type.Schema!, [])!;
         (full["apiVersion"], full["kind"]) = (type.ApiVersion, type.Kind);

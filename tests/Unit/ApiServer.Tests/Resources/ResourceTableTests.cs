@@ -22,11 +22,12 @@ public sealed class ResourceTableTests
     }
 
     [Fact]
-    public void Every_row_of_the_catalogue_is_served() => Assert.Equal(BuiltInResources.All, ResourceTable.All.Select(r => r.Type));
+    public void Every_row_of_the_catalogue_is_served() =>
+        Assert.Equal(BuiltInResources.All, ResourceTable.All.Select(r => r.Type).Where(BuiltInResources.All.Contains));
 
     [Fact]
     public void Every_group_has_its_place_in_discovery() =>
-        Assert.Empty(BuiltInResources.All.Where(r => ApiPriorities.Of(r.Group, r.Version) == ApiPriorities.Custom).Select(r => r.Group));
+        Assert.Empty(ResourceTable.All.Where(r => ApiPriorities.Of(r.Group, r.Version) == ApiPriorities.Custom).Select(r => r.Group));
 
     [Fact]
     public void A_descriptor_remains_the_same_key_once_its_subresources_have_been_read()

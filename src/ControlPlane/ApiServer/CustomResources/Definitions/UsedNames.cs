@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -13,7 +14,7 @@ internal sealed class UsedNames
 
     public UsedNames()
     {
-        foreach (ResourceType type in BuiltInResources.All)
+        foreach (ResourceType type in ResourceTable.All.Select(r => r.Type))
         {
             foreach (string name in type.ShortNames.Append(type.Plural).Append(type.Singular))
                 _resources.TryAdd((type.Group, name), BuiltIn);

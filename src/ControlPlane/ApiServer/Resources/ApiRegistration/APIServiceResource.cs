@@ -68,7 +68,7 @@ public sealed class APIServiceStrategy : TypedStrategy<APIService>
 
     private static void CheckRemote(APIServiceSpec spec, ApiServiceReference service, FieldErrors errors)
     {
-        if (BuiltInResources.All.Any(r => r.Group == (spec.Group ?? "")))
+        if (ResourceTable.All.Any(r => r.Group == (spec.Group ?? "")))
             errors.Forbidden(Service, $"the API server serves the group \"{spec.Group}\" itself");
         // Both become parts of a host name.
         errors.RequireText(Service.Child("namespace"), service.Namespace);
