@@ -12,6 +12,9 @@ public sealed partial class DocumentTests
         // Clients compare the document in a ControllerRevision byte by byte with what Go writes.
         "src/ControlPlane/ControllerManager/Controllers/Revisions/RevisionPlan.cs",
         "src/ControlPlane/ControllerManager/Controllers/Deployments/TemplateFingerprint.cs",
+
+        // Converts a stored document between two versions in place. In between, it fits neither record.
+        "src/ControlPlane/ApiServer/Resources/Autoscaling/HorizontalPodAutoscalerForm.cs",
     ];
 
     [Fact]
@@ -20,7 +23,8 @@ public sealed partial class DocumentTests
             && ReadsByName().IsMatch(File.ReadAllText(f)))
         .Select(Repository.Relative));
 
-    /// <summary>An indexer that is not the target of an assignment, as it is in the initializer of a patch.</summary>
-    [GeneratedRegex("""\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]""")]
+    /// <summary>An indexer that is not the target of an assignment, as it is in the initializer of a patch, or that uses a constant.</summary>
+    [GeneratedRegex("""\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]"""
+        + """|const string (?<name>\w+) = "(spec|status)";[\s\S]*\[\k<name>\]""")]
     private static partial Regex ReadsByName();
 }

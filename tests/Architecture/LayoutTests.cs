@@ -8,7 +8,7 @@ namespace MiniKube.Architecture.Tests;
 public sealed partial class LayoutTests
 {
     private const int LongestProgram = 40;
-    private const int LongestFile = 400;
+    private const int LongestFile = 300;
     private const int LongestLine = 140;
 
     [Fact]

@@ -56,8 +56,12 @@ public sealed class ReferenceTests
     public void Raft_knows_nothing_but_the_base_library()
     {
         var raft = Repository.SourceProjects().Single(p => p.Assembly == "MiniKube.Machinery.Raft");
-        string[] forbidden = ["System.Net", "System.IO.FileSystem", "System.Diagnostics.Process", "Microsoft."];
-        Assert.DoesNotContain(References(raft.File), r => forbidden.Any(f => r.StartsWith(f, StringComparison.Ordinal)));
+        string[] allowed =
+        [
+            "System.Collections", "System.Collections.Immutable", "System.Linq", "System.Memory", "System.Runtime",
+            "System.Runtime.InteropServices",
+        ];
+        Assert.Empty(References(raft.File).Except(allowed, StringComparer.Ordinal));
     }
 
     private static List<string> References(string file)

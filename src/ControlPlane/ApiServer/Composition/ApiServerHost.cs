@@ -24,7 +24,7 @@ public static class ApiServerHost
     /// <summary>Time for leaving the endpoints of the kubernetes service, draining, and closing the remaining connections.</summary>
     private static readonly TimeSpan StopTime = DrainTime * 3;
 
-    public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken stop)
+    public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         TimeProvider time = TimeProvider.System;
         using var storage = new StorageParts(options, time, logs);
@@ -66,7 +66,7 @@ public static class ApiServerHost
             .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
-            .RunAsync("server", ServeAsync, stop);
+            .RunAsync("server", ServeAsync, cancellationToken);
     }
 
     private static ServiceEndpoints Endpoints(ApiServerOptions options, StorageParts storage, IServiceProvider services, ILogger log)

@@ -10,7 +10,7 @@ public sealed class GrpcProber(TimeProvider time) : IProber
     /// <summary>The kernel gives up about then. .NET refuses timeouts beyond 24 days, which a probe can have.</summary>
     private static readonly TimeSpan LongestConnect = TimeSpan.FromMinutes(2);
 
-    public async Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken ct)
+    public async Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
     {
         var action = probe.Grpc!;
         var host = target.PodAddress.Contains(':') ? $"[{target.PodAddress}]" : target.PodAddress;
@@ -18,7 +18,7 @@ public sealed class GrpcProber(TimeProvider time) : IProber
         using var channel = GrpcChannels.Open($"http://{host}:{action.Port}", settings);
         try
         {
-            var options = new CallOptions(deadline: (time.GetUtcNow() + timeout).UtcDateTime, cancellationToken: ct);
+            var options = new CallOptions(deadline: (time.GetUtcNow() + timeout).UtcDateTime, cancellationToken: cancellationToken);
             using var call = new Health.HealthClient(channel).CheckAsync(new HealthCheckRequest { Service = action.Service ?? "" },
                 options);
             var response = await call.ResponseAsync;
@@ -28,7 +28,7 @@ public sealed class GrpcProber(TimeProvider time) : IProber
         }
         catch (RpcException e)
         {
-            ct.ThrowIfCancellationRequested();
+            cancellationToken.ThrowIfCancellationRequested();
             return e.StatusCode switch
             {
                 StatusCode.Unimplemented =>

@@ -18,16 +18,16 @@ public sealed class ContainerdEvents(GrpcChannel channel, TimeProvider time) : I
     private static readonly TimeSpan GreetingPause = TimeSpan.FromMilliseconds(100);
     private readonly Containerd.Events.V1.Events.EventsClient _client = new(channel);
 
-    public async IAsyncEnumerable<RuntimeEvent> SubscribeAsync([EnumeratorCancellation] CancellationToken ct)
+    public async IAsyncEnumerable<RuntimeEvent> SubscribeAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var request = new SubscribeRequest();
         request.Filters.AddRange(Topics.Select(t => $"namespace=={Namespace},topic==\"{t}\""));
-        using var call = _client.Subscribe(request, new CallOptions(cancellationToken: ct));
-        using var heard = CancellationTokenSource.CreateLinkedTokenSource(ct);
+        using var call = _client.Subscribe(request, new CallOptions(cancellationToken: cancellationToken));
+        using var heard = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var greeting = GreetAsync(heard.Token);
         try
         {
-            while (await MoveAsync(call.ResponseStream, ct))
+            while (await MoveAsync(call.ResponseStream, cancellationToken))
             {
                 if (!heard.IsCancellationRequested)
                 {

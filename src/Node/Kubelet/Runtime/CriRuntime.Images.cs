@@ -10,10 +10,12 @@ public sealed partial class CriRuntime
         return (await Call(_images.ImageStatusAsync(request, Options(cancellationToken)), cancellationToken)).Image;
     }
 
-    public async Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox, CancellationToken ct)
+    public async Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
+        CancellationToken cancellationToken)
     {
         var request = new Cri.PullImageRequest { Image = new Cri.ImageSpec { Image = image }, Auth = auth, SandboxConfig = sandbox };
-        return (await Call(_images.PullImageAsync(request, new CallOptions(cancellationToken: ct)), ct)).ImageRef;
+        var options = new CallOptions(cancellationToken: cancellationToken);
+        return (await Call(_images.PullImageAsync(request, options), cancellationToken)).ImageRef;
     }
 
     public async Task<IReadOnlyList<Cri.Image>> ListImagesAsync(CancellationToken cancellationToken) =>

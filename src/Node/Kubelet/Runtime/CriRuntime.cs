@@ -110,8 +110,8 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
     }
 
-    private CallOptions Options(CancellationToken ct, TimeSpan? timeout = null) =>
-        new(deadline: (time.GetUtcNow() + (timeout ?? CallTimeout)).UtcDateTime, cancellationToken: ct);
+    private CallOptions Options(CancellationToken cancellationToken, TimeSpan? timeout = null) =>
+        new(deadline: (time.GetUtcNow() + (timeout ?? CallTimeout)).UtcDateTime, cancellationToken: cancellationToken);
 
     private static async Task<T> Call<T>(AsyncUnaryCall<T> call, CancellationToken cancellationToken)
     {

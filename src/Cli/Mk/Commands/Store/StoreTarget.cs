@@ -59,7 +59,7 @@ public sealed class StoreTarget
             HelpName = "NAME:PASSWORD",
         };
         foreach (var option in new Option[] { state, endpoints, authority, certificate, key, user }) command.Options.Add(option);
-        command.SetAction(async (arguments, cancellation) =>
+        command.SetAction(async (arguments, cancellationToken) =>
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));
             var given = arguments.GetValue(endpoints)?.SelectMany(e => e.Split(',', StringSplitOptions.RemoveEmptyEntries)).ToList() ?? [];
@@ -72,11 +72,11 @@ public sealed class StoreTarget
                 : Local(paths, arguments.GetValue(user));
             try
             {
-                return await act(target, arguments, cancellation);
+                return await act(target, arguments, cancellationToken);
             }
-            catch (RpcException) when (cancellation.IsCancellationRequested)
+            catch (RpcException) when (cancellationToken.IsCancellationRequested)
             {
-                throw new OperationCanceledException(cancellation);
+                throw new OperationCanceledException(cancellationToken);
             }
             catch (RpcException e)
             {
@@ -109,12 +109,12 @@ public sealed class StoreTarget
     /// <summary>Calls a member. Returns null if it does not respond.</summary>
     /// <exception cref="RpcException">The member refused the user or the request, as all others would.</exception>
     public async Task<T?> TryAskAsync<T>(StoreEndpoint member, Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> ask,
-        CancellationToken cancellation)
+        CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             patience.CancelAfter(CallPatience);
             using var session = await OpenAsync(member, patience.Token);
             return await ask(session.Calls, new CallOptions(cancellationToken: patience.Token));
@@ -127,7 +127,7 @@ public sealed class StoreTarget
             } or OperationCanceledException or IOException or CryptographicException
                 or AuthenticationException)
         {
-            return cancellation.IsCancellationRequested ? throw new OperationCanceledException(cancellation) : null;
+            return cancellationToken.IsCancellationRequested ? throw new OperationCanceledException(cancellationToken) : null;
         }
     }
 
