@@ -26,7 +26,7 @@ public static partial class MemoryTrim
                 if (IsDue(now - last, now - trimmed, GC.GetTotalMemory(forceFullCollection: false)))
                 {
                     GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-                    GiveBackNative();
+                    ReleaseNativeMemory();
                     trimmed = now;
                 }
 
@@ -40,7 +40,7 @@ public static partial class MemoryTrim
     }
 
     /// <summary>What the compiler and OpenSSL took and freed. C libraries other than glibc do it by themselves.</summary>
-    private static void GiveBackNative()
+    private static void ReleaseNativeMemory()
     {
         try
         {

@@ -163,7 +163,7 @@ public sealed class LinearizabilityTests
                     .Append(Read(1, 2, "a", 100, Version("39", 99, 41))))["a"]],
             KeyState.Absent,
             KeyModel.Step,
-            patience: 1000).Judgement);
+            maxSteps: 1000).Judgement);
 
     [Fact]
     public void A_violation_says_what_cannot_come_next()

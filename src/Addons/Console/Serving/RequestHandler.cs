@@ -32,7 +32,7 @@ internal sealed class RequestHandler(Access access, OpenPages pages, ProcessComm
         }
         else if (HttpMethods.IsGet(request.Method) && _files.Find(request.Path.Value ?? "") is { } file)
         {
-            // The files of the page are no secret. They send the token with their requests.
+            // The files of the page are not secret. They send the token with their requests.
             await file.WriteAsync(http);
         }
         else if (!access.IsAllowed(request))

@@ -42,8 +42,8 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
     public async Task<NodeSample> ReadAsync(IReadOnlySet<(string Namespace, string Name)> pods, CancellationToken cancellationToken)
     {
         using var response = await _kubelet.Raw.StreamAsync(HttpMethod.Get, "/metrics/resource", null, cancellationToken);
-        using var patience = new CancellationTokenSource(_kubelet.Options.Timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(_kubelet.Options.Timeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         using var text = new MemoryStream();
         var buffer = new byte[64 * 1024];
         for (int read; (read = await response.Body.ReadAsync(buffer, either.Token)) > 0;)

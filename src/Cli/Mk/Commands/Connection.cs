@@ -34,7 +34,7 @@ public sealed class Connection
     private readonly Option<string?> _user = new("--as") { Description = "username to impersonate for the operation", HelpName = "USER" };
     private readonly Option<string[]> _groups =
         new("--as-group") { Description = "group to impersonate for the operation; can be repeated", HelpName = "GROUP" };
-    private readonly Option<string?> _patience =
+    private readonly Option<string?> _timeout =
         new("--request-timeout")
         {
             Description =
@@ -45,7 +45,7 @@ public sealed class Connection
     /// <summary>Adds the options to a verb, and an action that gets a session opened with them.</summary>
     public Command Verb(Command command, Func<ApiSession, ParseResult, CancellationToken, Task<int>> act)
     {
-        foreach (var option in (ReadOnlySpan<Option>)[_kubeconfig, _context, _ns, _server, _token, _user, _groups, _patience])
+        foreach (var option in (ReadOnlySpan<Option>)[_kubeconfig, _context, _ns, _server, _token, _user, _groups, _timeout])
             command.Options.Add(option);
         command.SetAction(async (result, cancellation) =>
         {
@@ -76,7 +76,7 @@ public sealed class Connection
             throw new CommandLineException($"Error in configuration: context was not found for specified context: {wanted}");
         var config = As(result, KubeConfigFile.Load(file, result.GetValue(_context)));
         var options = new KubeClientOptions { UserAgent = "mk" };
-        if (result.GetValue(_patience) is { } text && Patience(text) is { Ticks: > 0 } limit) options = options with { Timeout = limit };
+        if (result.GetValue(_timeout) is { } text && ParseTimeout(text) is { Ticks: > 0 } limit) options = options with { Timeout = limit };
         return new ApiSession(KubeClient.FromConfig(config, options),
             result.GetValue(_ns) ?? KubeconfigFile.Namespace(file, result.GetValue(_context)) ?? "default",
             result.GetValue(_ns) is not null);
@@ -99,7 +99,7 @@ public sealed class Connection
     }
 
     /// <summary>A duration as kubectl reads it: a number without a unit is in seconds.</summary>
-    private static TimeSpan Patience(string text) =>
+    private static TimeSpan ParseTimeout(string text) =>
         double.TryParse(text, System.Globalization.CultureInfo.InvariantCulture, out var seconds)
             ? TimeSpan.FromSeconds(seconds)
             : ShortDuration.Parse(text);

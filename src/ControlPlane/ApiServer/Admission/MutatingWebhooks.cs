@@ -17,7 +17,7 @@ public sealed class MutatingWebhooks(
     public const string PluginName = "MutatingAdmissionWebhook";
 
     /// <summary>How long all webhooks of a request may take together.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan TotalTimeout = TimeSpan.FromSeconds(60);
 
     private readonly WebhookConfigurations _configurations = new(
         objects, "mutatingwebhookconfigurations", o => o.As<MutatingWebhookConfiguration>().Webhooks, clients);
@@ -32,7 +32,7 @@ public sealed class MutatingWebhooks(
     {
         var webhooks = await _configurations.FindAsync(attributes, cancellationToken);
         if (webhooks.Count == 0) return;
-        using var deadline = new CancellationTokenSource(Patience, time);
+        using var deadline = new CancellationTokenSource(TotalTimeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

@@ -18,7 +18,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmi
     public const string PluginName = "ResourceQuota";
 
     /// <summary>How long a request waits for those before it. Kubernetes waits as long.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan EvaluationTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>By namespace and resource: no quota counts two kinds together. A lock is held during the write, which for custom resources
     /// can include a call to a conversion webhook.</summary>
@@ -62,7 +62,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmi
     /// <exception cref="StatusException">500: other requests take too long.</exception>
     private async ValueTask<IDisposable> EnterAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(Patience, a.Context.Time);
+        using var deadline = new CancellationTokenSource(EvaluationTimeout, a.Context.Time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {

@@ -16,7 +16,7 @@ public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwa
     Func<System.Security.Cryptography.X509Certificates.X509Certificate2, bool> isOwnCertificate, TimeProvider time)
 {
     /// <summary>The longest time for a request that is not a stream.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
     public AggregatedApi? Find(RequestInfo info) => apis.Find(info.Group, info.Version);
 
@@ -30,14 +30,14 @@ public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwa
             throw ApiErrors.ServiceUnavailable($"{api.Name} leads back to the API server");
         if (!isStream && http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } body)
             body.MaxRequestBodySize = ApiLimits.BodyBytes;
-        using var patience = new CancellationTokenSource(isStream ? Timeout.InfiniteTimeSpan : Patience, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, lifetime.Draining, http.RequestAborted);
+        using var timeout = new CancellationTokenSource(isStream ? Timeout.InfiniteTimeSpan : RequestTimeout, time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, lifetime.Draining, http.RequestAborted);
         var transformer = new AggregatedTransformer(AggregatedPath.Of(http), user, isStream);
         try
         {
             await ReverseProxy.SendAsync(forwarder, http, api.Server.Url, api.Server.Invoker, transformer, stop.Token);
         }
-        catch (StatusException) when (patience.IsCancellationRequested)
+        catch (StatusException) when (timeout.IsCancellationRequested)
         {
             throw ApiErrors.Timeout($"{api.Name} did not respond in time");
         }

@@ -9,15 +9,15 @@ internal sealed class AvailabilityCheck(TimeProvider time)
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private const int Attempts = 5;
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Stagger = TimeSpan.FromMilliseconds(750);
 
     /// <param name="readsOpenApi">Reads the OpenAPI documents, which are large, even if the resources are the same as before.</param>
     public async Task<AggregatedApi> RunAsync(AggregatedApi api, bool readsOpenApi, CancellationToken cancellationToken)
     {
         string url = $"{api.Server.Url}/apis/{api.Group}/{api.Version}";
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(CheckTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
@@ -36,7 +36,7 @@ internal sealed class AvailabilityCheck(TimeProvider time)
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
             // Any exception: what one server sends must not prevent the others from being checked.
-            string reason = patience.IsCancellationRequested ? "timed out" : (e.InnerException ?? e).Message;
+            string reason = timeout.IsCancellationRequested ? "timed out" : (e.InnerException ?? e).Message;
             return api with
             {
                 Availability = Availability.No("FailedDiscoveryCheck", $"failing or missing response from {url}: {reason}"),

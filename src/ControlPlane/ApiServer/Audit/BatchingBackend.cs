@@ -36,8 +36,8 @@ internal sealed class BatchingBackend(IAuditSink sink, AuditLosses losses, Batch
     {
         await WriteUntilAsync(cancellationToken);
         _buffer.Writer.TryComplete();
-        using var patience = new CancellationTokenSource(FlushTime, time);
-        await WriteUntilAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(FlushTime, time);
+        await WriteUntilAsync(timeout.Token);
         if (_batch.Count + _buffer.Reader.Count is > 0 and var left) losses.Add(left, "the server has stopped");
     }
 

@@ -86,7 +86,7 @@ public static class ApiServerHost
             await Task.Delay(options.ShutdownDelay, CancellationToken.None);
         ApiLog.Draining(log, caches.All.Sum(c => c.WatcherCount));
         lifetime.Drain();
-        using var patience = new CancellationTokenSource(DrainTime);
-        await app.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(DrainTime);
+        await app.StopAsync(timeout.Token);
     }
 }

@@ -18,7 +18,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
     private readonly Dictionary<string, Task<bool>> _running = new(StringComparer.Ordinal);
 
     /// <summary>How long a pass waits for the tasks that it has started. Later passes collect the others.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(1);
+    public TimeSpan MaxWait { get; init; } = TimeSpan.FromSeconds(1);
 
     public async ValueTask<bool> RunAsync(ObjectSnapshot definitions, CancellationToken cancellationToken)
     {
@@ -31,7 +31,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
                 && finalizers.Contains(DefinitionStatus.Finalizer) && !_running.ContainsKey(uid))
                 started.Add(_running[uid] = CleanAsync(definition, cancellationToken));
         }
-        using var over = new CancellationTokenSource(Patience, time);
+        using var over = new CancellationTokenSource(MaxWait, time);
         foreach (Task task in started)
             await task.WaitAsync(over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return await CollectAsync();

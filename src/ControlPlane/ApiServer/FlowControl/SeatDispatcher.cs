@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 public sealed class SeatDispatcher(TimeProvider time)
 {
     /// <summary>How long a request may wait.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan QueueTimeout = TimeSpan.FromSeconds(15);
 
     private readonly Lock _gate = new();
 
@@ -85,7 +85,7 @@ public sealed class SeatDispatcher(TimeProvider time)
     {
         try
         {
-            await granted.WaitAsync(Patience, time, cancellationToken);
+            await granted.WaitAsync(QueueTimeout, time, cancellationToken);
         }
         catch (Exception e) when (e is TimeoutException or OperationCanceledException)
         {

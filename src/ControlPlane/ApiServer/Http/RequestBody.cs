@@ -86,9 +86,9 @@ public static class RequestBody
         long left = HttpProtocol.IsHttp2(request.Protocol) && !(request.ContentLength > MostDropped) ? MostDropped : 0;
         try
         {
-            while (left > 0 && ApiLimits.BodyGrace - time.GetElapsedTime(begun) is { Ticks: > 0 } patience)
+            while (left > 0 && ApiLimits.BodyGrace - time.GetElapsedTime(begun) is { Ticks: > 0 } timeout)
             {
-                ReadResult read = await NextAsync(request.BodyReader, patience, time, cancellationToken);
+                ReadResult read = await NextAsync(request.BodyReader, timeout, time, cancellationToken);
                 left = read.IsCompleted || read.IsCanceled ? 0 : left - read.Buffer.Length;
                 request.BodyReader.AdvanceTo(read.Buffer.End);
             }

@@ -76,7 +76,7 @@ public sealed record ResourceDescriptor
     /// <summary>What every client of this version is told, as a Warning header; null for nothing.</summary>
     public string? Warning { get; init; }
 
-    /// <summary>How long the store keeps an object after its last write; null for ever. Events live one hour.</summary>
+    /// <summary>How long the store keeps an object after its last write; null for no limit. Events live one hour.</summary>
     public TimeSpan? TimeToLive { get; init; }
 
     /// <summary>

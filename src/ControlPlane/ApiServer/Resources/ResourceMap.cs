@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Catalogue;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
-/// <summary>The resources served at one moment. Immutable: a request goes by one map from beginning to end.</summary>
+/// <summary>The resources served at one moment. Immutable: a request uses one map from beginning to end.</summary>
 public sealed class ResourceMap
 {
     private readonly FrozenDictionary<(string Group, string Version, string Resource), ResourceDescriptor> _byPath;

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
-/// <summary>How the server serves one subresource. Without a handler it is generic: <c>scale</c> goes by <see cref="Scale"/>; any other
+/// <summary>How the server serves one subresource. Without a handler it is generic: <c>scale</c> uses <see cref="Scale"/>; any other
 /// name is a view of the whole parent object, written through the strategy's <c>PrepareForSubresourceUpdate</c> (status
 /// included).</summary>
 public sealed record SubresourceDescriptor(SubresourceType Type)

@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Patch;
 /// <summary>RFC 6901: the place of a value in a document, as unescaped steps from the root.</summary>
 internal static class JsonPointer
 {
-    /// <exception cref="PatchException">The text is no pointer.</exception>
+    /// <exception cref="PatchException">The text is not a JSON pointer.</exception>
     public static string[] Parse(string text)
     {
         if (text.Length == 0) return [];

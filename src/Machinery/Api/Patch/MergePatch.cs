@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Patch;
 public static class MergePatch
 {
     /// <summary>A changed copy of <paramref name="document"/>.</summary>
-    /// <exception cref="PatchException">The patch is no object.</exception>
+    /// <exception cref="PatchException">The patch is not an object.</exception>
     public static JsonObject Apply(JsonObject document, JsonNode? patch)
     {
         if (patch is not JsonObject changes) throw new PatchException("a merge patch is an object", isMalformed: true);

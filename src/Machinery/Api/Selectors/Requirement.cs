@@ -26,7 +26,7 @@ public sealed class Requirement
     /// <summary>Written as <c>key=value</c> or <c>key!=value</c> rather than as a set.</summary>
     public bool IsEqualityForm { get; }
 
-    /// <exception cref="FormatException">The key or a value is no label, or the number of values does not suit the operator.</exception>
+    /// <exception cref="FormatException">The key or a value is invalid, or the number of values is wrong for the operator.</exception>
     public static Requirement Create(string key, SelectorOperator op, IReadOnlyList<string> values, bool equalityForm = false)
     {
         var errors = new List<string>();

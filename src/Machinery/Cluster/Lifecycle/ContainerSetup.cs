@@ -3,7 +3,7 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 /// <summary>What <c>mk up</c> does for a cluster in containers instead of installing packages and creating networks.</summary>
 internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, TimeProvider time)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HintDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
@@ -17,8 +17,8 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
             var waited = time.GetElapsedTime(begin);
             if (waited > Timeout)
                 throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
-            if (waited > Patience && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
-            isReported = waited > Patience;
+            if (waited > HintDelay && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
+            isReported = waited > HintDelay;
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
     }

@@ -9,9 +9,9 @@ public static class KeyHistories
 {
     /// <summary>The verdict on each key, linearizable or not.</summary>
     public static IReadOnlyDictionary<string, Verdict<KeyOperation>> Check(
-        IEnumerable<StoreOperation> history, long patience = LinearizabilityChecker.DefaultPatience) =>
+        IEnumerable<StoreOperation> history, long maxSteps = LinearizabilityChecker.DefaultMaxSteps) =>
         Split(history).ToDictionary(
-            part => part.Key, part => LinearizabilityChecker.Check(part.Value, KeyState.Absent, KeyModel.Step, patience),
+            part => part.Key, part => LinearizabilityChecker.Check(part.Value, KeyState.Absent, KeyModel.Step, maxSteps),
             StringComparer.Ordinal);
 
     /// <summary>What concerns each key. Serializable reads are left out, they may be old.</summary>

@@ -10,10 +10,10 @@ namespace MiniKube.Machinery.Histories.Linearizability;
 public static class LinearizabilityChecker
 {
     /// <summary>Configurations after which a search is given up.</summary>
-    public const long DefaultPatience = 2_000_000;
+    public const long DefaultMaxSteps = 2_000_000;
 
     /// <summary>Checks one history. The operations may come in any order.</summary>
     public static Verdict<T> Check<TState, T>(
-        IReadOnlyCollection<TimedOperation<T>> history, TState initial, Func<TState, T, TState?> step, long patience = DefaultPatience)
-        where TState : class => new Search<TState, T>(history, step, patience).Run(initial);
+        IReadOnlyCollection<TimedOperation<T>> history, TState initial, Func<TState, T, TState?> step, long maxSteps = DefaultMaxSteps)
+        where TState : class => new Search<TState, T>(history, step, maxSteps).Run(initial);
 }

@@ -9,7 +9,7 @@ internal sealed class Search<TState, T>
     private readonly Event _head = new(-1, null);
     private readonly TimedOperation<T>[] _operations;
     private readonly Func<TState, T, TState?> _step;
-    private readonly long _patience;
+    private readonly long _maxSteps;
     private readonly HashSet<Configuration<TState>> _tried = [];
     private readonly Stack<(Event Call, TState Before)> _order = new();
     private readonly OperationSet _taken;
@@ -18,13 +18,13 @@ internal sealed class Search<TState, T>
     private T[] _explained = [];
     private T[] _stuck = [];
 
-    public Search(IReadOnlyCollection<TimedOperation<T>> history, Func<TState, T, TState?> step, long patience)
+    public Search(IReadOnlyCollection<TimedOperation<T>> history, Func<TState, T, TState?> step, long maxSteps)
     {
         _operations = [.. history];
         _required = _operations.Count(o => o.Returned is not null);
         _taken = new OperationSet(_operations.Length);
         _step = step;
-        _patience = patience;
+        _maxSteps = maxSteps;
         Link();
     }
 
@@ -33,7 +33,7 @@ internal sealed class Search<TState, T>
         var at = _head.Next;
         while (_required > 0)
         {
-            if (_steps > _patience) return End(Judgement.Undecided);
+            if (_steps > _maxSteps) return End(Judgement.Undecided);
             if (at?.Return is not null && TryTake(at, ref state))
             {
                 at = _head.Next;

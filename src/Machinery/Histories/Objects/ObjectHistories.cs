@@ -7,10 +7,10 @@ public static class ObjectHistories
 {
     /// <summary>The verdict on each object, linearizable or not.</summary>
     public static IReadOnlyDictionary<string, Verdict<ObjectOperation>> Check(IEnumerable<ObjectOperation> history,
-        long patience = LinearizabilityChecker.DefaultPatience) =>
+        long maxSteps = LinearizabilityChecker.DefaultMaxSteps) =>
             history.GroupBy(o => o.Key, StringComparer.Ordinal).ToDictionary(
                 part => part.Key,
                 part => LinearizabilityChecker.Check([.. part.Select(o => new TimedOperation<ObjectOperation>(o, o.Called, o.Returned))],
-                    ObjectVersion.Absent, ObjectModel.Step, patience),
+                    ObjectVersion.Absent, ObjectModel.Step, maxSteps),
                 StringComparer.Ordinal);
 }

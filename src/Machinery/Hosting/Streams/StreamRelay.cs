@@ -10,7 +10,7 @@ public static class StreamRelay
     private const int BufferSize = 16 * 1024;
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Runs until <paramref name="server"/> ends, or the client has ended and the server had a second for its last words, or
+    /// <summary>Runs until <paramref name="server"/> ends, or the client has ended and the server had a second to finish sending, or
     /// cancellation; none of these is an error. Neither stream is disposed.</summary>
     public static async Task JoinAsync(Stream client, Stream server, CancellationToken cancellationToken)
     {

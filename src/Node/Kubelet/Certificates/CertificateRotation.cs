@@ -14,7 +14,7 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
     ILogger log)
 {
     /// <summary>How long to wait for the approval and the signer before making a new request.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan SigningTimeout = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
@@ -54,8 +54,8 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
 
     private async Task<bool> TryRenewAsync(CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Patience, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        using var timeout = new CancellationTokenSource(SigningTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -44,10 +44,10 @@ internal static partial class Posix
     /// <summary>Renames over whatever bears the new name, links themselves and not what they point to.</summary>
     public static void Rename(string from, string to) => Check(RenameCall(CheckPath(from), CheckPath(to)), "rename", from);
 
-    /// <summary>Takes the mount off the tree at once, even when something still uses it. Absent mounts are no error.</summary>
+    /// <summary>Takes the mount off the tree at once, even when something still uses it. A missing mount is not an error.</summary>
     public static void Unmount(string path) => _ = Umount2(CheckPath(path), DetachLazily | DoNotFollow);
 
-    /// <summary>Sends SIGKILL. A process that has ended is no error.</summary>
+    /// <summary>Sends SIGKILL. A process that has ended is not an error.</summary>
     public static void Kill(int pid) => _ = KillCall(pid, 9);
 
     public static bool IsMountPoint(string path) =>

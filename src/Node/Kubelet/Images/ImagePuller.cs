@@ -17,7 +17,7 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 {
     public string Reason { get; } = reason;
 
-    /// <summary>Null: try again at the next occasion.</summary>
+    /// <summary>Null: try again at the next opportunity.</summary>
     public TimeSpan? RetryAfter { get; } = retryAfter;
 }
 

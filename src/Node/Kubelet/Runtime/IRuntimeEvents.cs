@@ -13,7 +13,7 @@ public enum RuntimeEventKind
 /// <param name="ContainerId">Of a container or of a sandbox; empty for <see cref="RuntimeEventKind.Subscribed"/>.</param>
 public sealed record RuntimeEvent(RuntimeEventKind Kind, string ContainerId);
 
-/// <summary>Tells of changes as they happen. A stream begins with <see cref="RuntimeEventKind.Subscribed"/> and ends with an exception when
+/// <summary>Reports changes as they happen. A stream begins with <see cref="RuntimeEventKind.Subscribed"/> and ends with an exception when
 /// the runtime goes away.</summary>
 public interface IRuntimeEvents
 {

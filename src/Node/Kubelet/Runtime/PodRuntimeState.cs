@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Kubelet.Runtime;
 
-/// <summary>Where a container stands in the runtime.</summary>
+/// <summary>The state of a container in the runtime.</summary>
 public enum ContainerPhase
 {
     Unknown,

@@ -50,7 +50,7 @@ public sealed class RuntimeEventLoop(IRuntimeEvents events, IContainerRuntime ru
             }
             catch (RuntimeException)
             {
-                // The event stream breaks too, and tells of it.
+                // The event stream breaks too, and reports it.
             }
         }
     }

@@ -10,7 +10,7 @@ public sealed class SpdyChannels(SpdyServer spdy) : IClientChannels
     private byte? _ended;
     private bool _closed;
 
-    /// <summary>Waits until the client has opened the streams that its request speaks of.</summary>
+    /// <summary>Waits until the client has opened the streams that its request specifies.</summary>
     /// <exception cref="InvalidDataException">It opens others, or does something else.</exception>
     /// <exception cref="IOException">It hangs up, or takes too long.</exception>
     public async Task OpenAsync(SessionRequest request, TimeProvider time, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ public static class PodStatusBuilder
         return isEnding ? inputs.Previous?.Phase ?? PodPhase.Running : phase;
     }
 
-    // A pod that the node refused has nothing to tell of its containers.
+    // A pod that the node refused has nothing to report about its containers.
     private static bool NeverRan(PodStatusInputs inputs) =>
         inputs.Failure is not null && inputs.Runtime.Containers.Count == 0 && inputs.Previous?.ContainerStatuses is not { Count: > 0 };
 

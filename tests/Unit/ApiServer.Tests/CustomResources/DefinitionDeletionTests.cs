@@ -46,7 +46,7 @@ public sealed class DefinitionDeletionTests : IDisposable
         _objects.With(await ServeAsync("bad", 1, "dead"), """{"metadata":{"name":"x"}}""");
         _objects.With(await ServeAsync("good", 1, "alive"), """{"metadata":{"name":"x"}}""");
         var writer = new FailingDeletes(_objects, "bad", Task.CompletedTask);
-        var cleanup = new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { Patience = Timeout.InfiniteTimeSpan };
+        var cleanup = new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { MaxWait = Timeout.InfiniteTimeSpan };
 
         Assert.False(await cleanup.RunAsync(await SnapshotAsync(), default));
 
@@ -64,7 +64,7 @@ public sealed class DefinitionDeletionTests : IDisposable
         var timeout = new TaskCompletionSource();
         var cleanup = new DefinitionCleanup(_serving, _objects, new FailingDeletes(_objects, "bad", timeout.Task), TimeProvider.System)
         {
-            Patience = TimeSpan.FromMilliseconds(5),
+            MaxWait = TimeSpan.FromMilliseconds(5),
         };
 
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));

@@ -116,7 +116,7 @@ public sealed class SeatDispatcherTests
         _dispatcher.Configure([Low with { Nominal = 1, Max = 1, Queues = 1, HandSize = 1, QueueLength = 2 }]);
         List<Task<Seat>> entered = Enter(_low, "x", 4);
         Assert.Equal("queue-full", (await Assert.ThrowsAsync<SeatRefusedException>(() => entered[3])).Reason);
-        _time.Advance(SeatDispatcher.Patience);
+        _time.Advance(SeatDispatcher.QueueTimeout);
         Assert.Equal("time-out", (await Assert.ThrowsAsync<SeatRefusedException>(() => entered[2])).Reason);
         await Assert.ThrowsAsync<SeatRefusedException>(() => entered[1]);
         (await entered[0]).Dispose();

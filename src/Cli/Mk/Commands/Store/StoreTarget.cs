@@ -17,11 +17,11 @@ public sealed record StoreEndpoint(string Name, string Url);
 /// </summary>
 public sealed class StoreTarget
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The first handshake of a process also loads the TLS library, which takes seconds on a busy machine.</summary>
-    private static readonly TimeSpan HandshakePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SslClientAuthentication? _tls;
 
@@ -93,17 +93,17 @@ public sealed class StoreTarget
     private GrpcChannel Channel(StoreEndpoint member) => GrpcChannels.Open(member.Url, new ChannelSettings
     {
         Tls = _tls?.Options,
-        ConnectTimeout = Patience,
-        HandshakeAllowance = HandshakePatience,
+        ConnectTimeout = ConnectTimeout,
+        HandshakeAllowance = HandshakeTimeout,
         MaxReceiveMessageSize = null,
     });
 
     /// <summary>An HTTP client for what a member offers besides etcd's protocol. The caller disposes it.</summary>
     public HttpClient OpenHttp(StoreEndpoint member)
     {
-        var handler = new SocketsHttpHandler { ConnectTimeout = Patience, UseProxy = false };
+        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false };
         if (_tls is not null) handler.SslOptions = _tls.Options;
-        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallPatience };
+        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallTimeout };
     }
 
     /// <summary>Calls a member. Returns null if it does not respond.</summary>
@@ -114,10 +114,10 @@ public sealed class StoreTarget
     {
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            patience.CancelAfter(CallPatience);
-            using var session = await OpenAsync(member, patience.Token);
-            return await ask(session.Calls, new CallOptions(cancellationToken: patience.Token));
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(CallTimeout);
+            using var session = await OpenAsync(member, timeout.Token);
+            return await ask(session.Calls, new CallOptions(cancellationToken: timeout.Token));
         }
         catch (Exception e)
             when (e is RpcException

@@ -47,7 +47,7 @@ public sealed record DrillReport
     /// <summary>The longest time until clients were served again after a command.</summary>
     public TimeSpan? Recovered => Longest(EventKind.Recovered);
 
-    /// <summary>What was not as it must be; empty if the drill passed.</summary>
+    /// <summary>The checks that failed; empty if the drill passed.</summary>
     public IReadOnlyList<string> Problems =>
     [
         .. Events.Where(e => e.Kind == EventKind.Missed).Select(e => $"did not happen: {e.Text}"),

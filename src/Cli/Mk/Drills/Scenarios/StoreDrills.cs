@@ -86,7 +86,7 @@ public static class StoreDrills
             await drill.RecoveredAsync("writes succeed", drill.Works(RequestKind.Write));
         });
 
-    /// <summary>The fewest members, the leader first, without which the others are no majority.</summary>
+    /// <summary>The fewest members, the leader first, without which the others are not a majority.</summary>
     public static IReadOnlyList<string> MembersToLose(string leader, IReadOnlyList<string> members) =>
         [leader, .. members.Where(m => m != leader).Take((members.Count - 1) / 2)];
 

@@ -16,7 +16,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 /// write leaves these behind. Recent claims are kept, since their Service may be about to be written.</summary>
 public sealed class ServiceRepair(IObjectReader reader, IObjectWriter writer, TimeProvider time) : IStartupTask
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
     public string Name => "start-service-ip-repair-controllers";
 
@@ -35,7 +35,7 @@ public sealed class ServiceRepair(IObjectReader reader, IObjectWriter writer, Ti
 
     private List<StoredObject> Leaked(ObjectSnapshot claims, ObjectSnapshot services, Func<ServiceSpec?, IEnumerable<string>> uses)
     {
-        DateTimeOffset latest = time.GetUtcNow() - Patience;
+        DateTimeOffset latest = time.GetUtcNow() - GracePeriod;
         var leaked = new List<StoredObject>();
         foreach (StoredObject stored in claims.Items.Range())
         {

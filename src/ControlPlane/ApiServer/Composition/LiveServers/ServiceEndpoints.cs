@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, KubernetesObjects objects, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LeavePatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LeaveTimeout = TimeSpan.FromSeconds(2);
     private bool _entered;
 
     /// <param name="ready">Completes when the namespaces exist.</param>
@@ -37,11 +37,11 @@ public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, Ku
     {
         if (!_entered)
             return;
-        using var patience = new CancellationTokenSource(LeavePatience);
+        using var timeout = new CancellationTokenSource(LeaveTimeout);
         try
         {
-            await leases.RemoveAsync(self, patience.Token);
-            await objects.ReconcileAsync(await leases.LiveAsync(patience.Token), patience.Token);
+            await leases.RemoveAsync(self, timeout.Token);
+            await objects.ReconcileAsync(await leases.LiveAsync(timeout.Token), timeout.Token);
         }
         catch (Exception e) when (e is RpcException or StatusException or OperationCanceledException)
         {

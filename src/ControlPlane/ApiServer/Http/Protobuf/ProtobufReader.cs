@@ -32,7 +32,7 @@ public sealed class ProtobufReader
         return obj;
     }
 
-    /// <param name="inside">The number of the embedded message that these are the bytes of; its members stand in the object itself. 0 for
+    /// <param name="inside">The number of the embedded message that these are the bytes of; its members are in the object itself. 0 for
     /// the message, and the numbers one after the other for a message within an embedded one.</param>
     private void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
     {

@@ -81,7 +81,7 @@ public sealed class ServiceController : KeyedController
     private async Task DeleteAsync(Service service, CancellationToken cancellationToken)
     {
         Events.Event(service, "Normal", "DeletingLoadBalancer", "Deleting load balancer");
-        // Nodes send the traffic for these addresses to the Service's pods, and another finalizer can keep the Service for ever. So they
+        // Nodes send the traffic for these addresses to the Service's pods, and another finalizer can keep the Service forever. So they
         // leave the status before another Service can get them.
         await _writer.WriteAddressesAsync(service, [], _failures.ContainsKey(service.Key), cancellationToken);
         await ReleaseAsync(LoadBalancerPlan.For(service, []), cancellationToken);

@@ -18,7 +18,7 @@ internal sealed class MetadataBudget(long limit = MetadataBudget.DefaultLimit)
 
     private long _used;
 
-    /// <param name="bytes">Negative to give memory back.</param>
+    /// <param name="bytes">Negative to release memory.</param>
     /// <exception cref="TooMuchMetadataException">The limit would be exceeded. Nothing is taken.</exception>
     public void Take(long bytes)
     {

@@ -1,6 +1,6 @@
 namespace MiniKube.Machinery.Api.Cel.Syntax;
 
-/// <summary>Cuts the text into tokens. What is no token is reported and skipped.</summary>
+/// <summary>Cuts the text into tokens. Invalid text is reported and skipped.</summary>
 internal sealed class Lexer(string text, Action<int, string> report)
 {
     private static readonly string[] Symbols =

@@ -59,7 +59,7 @@ public sealed record PolicyRule : ApiRecord
     [JsonPropertyName("resourceNames"), Field(4, List = "atomic")]
     public IReadOnlyList<string>? ResourceNames { get; init; }
 
-    [Doc("URL paths that are no resources.")]
+    [Doc("URL paths that are not resources.")]
     [JsonPropertyName("nonResourceURLs"), Field(5, List = "atomic")]
     public IReadOnlyList<string>? NonResourceURLs { get; init; }
 }
