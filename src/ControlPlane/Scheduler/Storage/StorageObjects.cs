@@ -5,6 +5,8 @@ using MiniKube.Machinery.Client.Informers;
 namespace MiniKube.ControlPlane.Scheduler.Storage;
 
 /// <summary>Everything the scheduler knows about storage.</summary>
+/// <remarks>As in kube-scheduler, these are live caches and not part of the snapshot: event hints run outside any cycle, and a binding
+/// cycle waits for claims to change.</remarks>
 public sealed record StorageObjects
 {
     /// <summary>The index of <see cref="Attachments"/> by node.</summary>

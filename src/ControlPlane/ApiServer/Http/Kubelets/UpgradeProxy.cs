@@ -10,6 +10,8 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
 /// <summary>Connects a client's upgraded connection to one with a kubelet and copies bytes in both directions, whatever the protocol:
 /// WebSocket, or the SPDY/3.1 of kubectl before 1.31.</summary>
+/// <remarks>YARP is not used here or for logs, because the client's request is not forwarded. The server makes its own request, with its
+/// own credentials, method and URL, passes on only the listed headers, and converts errors into a Status.</remarks>
 public static class UpgradeProxy
 {
     private static readonly string[] Asked =
