@@ -13,6 +13,9 @@ public sealed partial class DocumentTests
         "src/ControlPlane/ControllerManager/Controllers/Revisions/RevisionPlan.cs",
         "src/ControlPlane/ControllerManager/Controllers/Deployments/TemplateFingerprint.cs",
 
+        // Custom resources have no records.
+        "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs",
+
         // Converts a stored document between two versions in place. In between, it fits neither record.
         "src/ControlPlane/ApiServer/Resources/Autoscaling/HorizontalPodAutoscalerForm.cs",
     ];
@@ -23,7 +26,7 @@ public sealed partial class DocumentTests
             && ReadsByName().IsMatch(File.ReadAllText(f)))
         .Select(Repository.Relative));
 
-    /// <summary>An indexer that is not the target of an assignment, as it is in the initializer of a patch, or that uses a constant.</summary>
+    /// <summary>An indexer with a constant, or with a literal unless it is assigned to, as in the initializer of a patch.</summary>
     [GeneratedRegex("""\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]"""
         + """|const string (?<name>\w+) = "(spec|status)";[\s\S]*\[\k<name>\]""")]
     private static partial Regex ReadsByName();
