@@ -6,7 +6,7 @@ using MiniKube.Machinery.Hosting.Options;
 namespace MiniKube.Machinery.Hosting;
 
 /// <summary>
-/// Runs a component's body as a process: signals, memory given back when idle, the log of what went wrong, the exit code.
+/// Runs a component's body as a process: signals, releasing memory when idle, the log of what went wrong, the exit code.
 /// </summary>
 public static class ComponentHost
 {

@@ -2,7 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Machinery.Hosting;
 
-/// <summary>Gives memory back when the process has gone quiet. Start-up and large one-time work leave a heap that no collection would touch
+/// <summary>Releases memory when the process is idle. Start-up and large one-time work leave a heap that no collection would touch
 /// for hours, because an idle process hardly allocates. Looks twice a minute, and collects only when there was activity and it is
 /// over.</summary>
 public static partial class MemoryTrim

@@ -27,7 +27,7 @@ public sealed record Condition : ApiRecord
     [JsonPropertyName("reason"), Field(5, Required = true)]
     public string Reason { get => field ?? ""; init; }
 
-    [Doc("For people: details of the last change.")]
+    [Doc("Human-readable details of the last change.")]
     [JsonPropertyName("message"), Field(6, Required = true)]
     public string Message { get => field ?? ""; init; }
 }

@@ -14,7 +14,7 @@ public sealed record ListMeta : ApiRecord
     [JsonPropertyName("resourceVersion"), Field(2)]
     public string? ResourceVersion { get; init; }
 
-    [Doc("Give it back to get the next part of the list.")]
+    [Doc("Pass it in the next request to get the next part of the list.")]
     [JsonPropertyName("continue"), Field(3)]
     public string? Continue { get; init; }
 

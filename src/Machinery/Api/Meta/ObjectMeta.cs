@@ -27,7 +27,7 @@ public sealed record ObjectMeta : ApiRecord
     [JsonPropertyName("uid"), Field(5)]
     public string? Uid { get; init; }
 
-    [Doc("Changes with each write; given back on an update, it makes sure that nothing was overwritten.")]
+    [Doc("Changes with each write; an update that specifies it fails if the object has changed since.")]
     [JsonPropertyName("resourceVersion"), Field(6)]
     public string? ResourceVersion { get; init; }
 
@@ -59,7 +59,7 @@ public sealed record ObjectMeta : ApiRecord
     [JsonPropertyName("ownerReferences"), Field(13, MergeKey = "uid", Strategy = "merge", List = "map", Keys = ["uid"])]
     public IReadOnlyList<OwnerReference>? OwnerReferences { get; init; }
 
-    [Doc("What has to be done before the object may go; each entry is removed by whoever has done it.")]
+    [Doc("What has to be done before the object is deleted; each entry is removed by whoever has done it.")]
     [JsonPropertyName("finalizers"), Field(14, Strategy = "merge", List = "set")]
     public IReadOnlyList<string>? Finalizers { get; init; }
 

@@ -35,7 +35,7 @@ internal static class StrategicLists
         list.RemoveAll(e => texts.Contains(Identity(e, null)));
     }
 
-    /// <summary>Elements named in <paramref name="order"/> stand in that order; the others keep their place among them as far
+    /// <summary>Elements named in <paramref name="order"/> appear in that order; the others keep their place among them as far
     /// as the order on the server tells.</summary>
     /// <param name="merged">Without parents: they become elements of the result.</param>
     public static JsonArray Arrange(List<JsonNode?> merged, IEnumerable<JsonNode?> order, JsonArray serverOrder, string? key)

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MiniKube.Machinery.Api.Rules;
 
-/// <summary>How the control plane and the kubelet find the object that tells of a CSI volume's attachment to a node.</summary>
+/// <summary>How the control plane and the kubelet find the object that describes a CSI volume's attachment to a node.</summary>
 public static class VolumeAttachments
 {
     private const string Prefix = "csi-";

@@ -17,7 +17,8 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
             var waited = time.GetElapsedTime(begin);
             if (waited > Timeout)
                 throw new ClusterException($"containers are not running: {missing}; start them with `docker compose up -d`");
-            if (waited > HintDelay && !isReported) progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
+            if (waited > HintDelay && !isReported)
+                progress.Line("…", "containers", $"waiting for `docker compose up` to start {missing}");
             isReported = waited > HintDelay;
             await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }

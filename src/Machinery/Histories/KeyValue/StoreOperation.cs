@@ -25,7 +25,7 @@ public sealed record Guard(string Key, long ModRevision);
 /// <summary>What the store answered.</summary>
 /// <param name="Revision">Of the header: of the write itself, or of the state that was read.</param>
 /// <param name="Applied">Whether the operation made the revision; false for reads, refused guards and deletes of nothing.</param>
-/// <param name="Seen">Keys as the answer showed them, null where absent. Of a write: as they were before it.</param>
+/// <param name="Seen">Keys as the answer showed them, null if absent. For a write: as they were before it.</param>
 public sealed record StoreAnswer(long Revision, bool Applied, IReadOnlyDictionary<string, KeyVersion?> Seen);
 
 /// <summary>One operation as its client observed it. If there was no response, the outcome is unknown.</summary>

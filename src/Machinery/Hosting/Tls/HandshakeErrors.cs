@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>
-/// Keeps an error that is none from ending a handshake. OpenSSL builds a chain of its own from what a peer sends; when a certificate bears
+/// Keeps a spurious error from ending a handshake. OpenSSL builds a chain of its own from what a peer sends; when a certificate bears
 /// the name of an authority sent with it but not its signature (an OpenSSL client adds the authority it trusts by name), the failed
 /// signature check stays in the thread's error queue although the platform accepts every chain at this point and judges later. The next
 /// time the handshake waits for input, the platform finds that error and closes the connection without a word. Here the queue is emptied

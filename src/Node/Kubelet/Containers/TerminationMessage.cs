@@ -3,7 +3,7 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Containers;
 
-/// <summary>The last words of a container: the file it may write, or the end of its log, cut to size.</summary>
+/// <summary>The termination message of a container: the file it may write, or the end of its log, cut to size.</summary>
 public static class TerminationMessage
 {
     public const int MaxBytes = 4096;

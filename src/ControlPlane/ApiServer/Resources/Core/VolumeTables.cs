@@ -13,7 +13,7 @@ public sealed class PersistentVolumeTable : TablePrinter<PersistentVolume>
         Name,
         Text("Capacity", "Size of the volume."),
         Text("Access Modes", "Ways in which it may be mounted."),
-        Text("Reclaim Policy", "What happens to it when its claim goes."),
+        Text("Reclaim Policy", "What happens to it when its claim is deleted."),
         Text("Status", "Whether it is bound."),
         Text("Claim", "The claim that holds it."),
         Text("StorageClass", "Class of the volume."),

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
-[Doc("Changes objects on their way in, as expressions say.")]
+[Doc("Mutates objects during admission, using expressions.")]
 [ApiType("io.k8s.api.admissionregistration.v1.MutatingAdmissionPolicy")]
 [ApiKind("admissionregistration.k8s.io", "v1", "MutatingAdmissionPolicy")]
 public sealed record MutatingAdmissionPolicy : ApiRecord, IKubeObject

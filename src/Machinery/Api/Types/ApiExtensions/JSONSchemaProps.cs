@@ -154,7 +154,7 @@ public sealed record ExternalDocumentation : ApiRecord
 [ApiType("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.ValidationRule")]
 public sealed record ValidationRule : ApiRecord
 {
-    [Doc("An expression in CEL; self is the value that the rule stands at.")]
+    [Doc("An expression in CEL; self is the value that the rule applies to.")]
     [JsonPropertyName("rule"), Field(1, Required = true, Zero = Zero.Implied)]
     public string Rule { get => field ?? ""; init; }
 

@@ -68,7 +68,7 @@ public sealed record JobSpec : ApiRecord
     [JsonPropertyName("completionMode"), Field(9, Zero = Zero.Kept)]
     public string? CompletionMode { get; init; }
 
-    [Doc("Holds the Job: no pod runs.")]
+    [Doc("Suspends the Job: no pod runs.")]
     [JsonPropertyName("suspend"), Field(10)]
     public bool? Suspend { get; init; }
 

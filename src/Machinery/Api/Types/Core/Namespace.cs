@@ -30,7 +30,7 @@ public sealed record Namespace : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.core.v1.NamespaceSpec")]
 public sealed record NamespaceSpec : ApiRecord
 {
-    [Doc("Must be empty before the namespace goes away.")]
+    [Doc("Must be empty before the namespace is removed.")]
     [JsonPropertyName("finalizers"), Field(1, List = "atomic")]
     public IReadOnlyList<string>? Finalizers { get; init; }
 }

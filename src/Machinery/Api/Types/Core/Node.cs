@@ -23,7 +23,7 @@ public sealed record Node : ApiRecord, IKubeObject
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public NodeSpec? Spec { get; init; }
 
-    [Doc("What the kubelet says about the node.")]
+    [Doc("The status that the kubelet reports.")]
     [JsonPropertyName("status"), Field(3)]
     public NodeStatus? Status { get; init; }
 }

@@ -109,7 +109,7 @@ public sealed record PersistentVolumeSpec : ApiRecord
     [JsonPropertyName("claimRef"), Field(4, Map = "granular")]
     public ObjectReference? ClaimRef { get; init; }
 
-    [Doc("What happens to the volume when its claim goes.")]
+    [Doc("What happens to the volume when its claim is deleted.")]
     [Default("\"Retain\""), Enum("Delete", "Recycle", "Retain")]
     [JsonPropertyName("persistentVolumeReclaimPolicy"), Field(5)]
     public string? PersistentVolumeReclaimPolicy { get; init; }

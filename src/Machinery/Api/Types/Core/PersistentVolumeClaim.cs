@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
-[Doc("A user's wish for storage.")]
+[Doc("A user's request for storage.")]
 [ApiType("io.k8s.api.core.v1.PersistentVolumeClaim")]
 [ApiKind("", "v1", "PersistentVolumeClaim")]
 public sealed record PersistentVolumeClaim : ApiRecord, IKubeObject
@@ -19,7 +19,7 @@ public sealed record PersistentVolumeClaim : ApiRecord, IKubeObject
     [JsonPropertyName("metadata"), Field(1)]
     public ObjectMeta? Metadata { get; init; }
 
-    [Doc("The wish.")]
+    [Doc("The requested storage.")]
     [JsonPropertyName("spec"), Field(2, Zero = Zero.Implied)]
     public PersistentVolumeClaimSpec? Spec { get; init; }
 

@@ -18,7 +18,7 @@ public sealed record PodStatus : ApiRecord
     [JsonPropertyName("conditions"), Field(2, MergeKey = "type", Strategy = "merge", List = "map", Keys = ["type"])]
     public IReadOnlyList<PodCondition>? Conditions { get; init; }
 
-    [Doc("For people: why the pod is in this state.")]
+    [Doc("A human-readable explanation of why the pod is in this state.")]
     [JsonPropertyName("message"), Field(3)]
     public string? Message { get; init; }
 
@@ -113,7 +113,7 @@ public sealed record PodCondition : ApiRecord
     [JsonPropertyName("reason"), Field(5)]
     public string? Reason { get; init; }
 
-    [Doc("For people: details of the last change.")]
+    [Doc("Human-readable details of the last change.")]
     [JsonPropertyName("message"), Field(6)]
     public string? Message { get; init; }
 

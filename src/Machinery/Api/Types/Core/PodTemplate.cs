@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Types.Core;
 
-[Doc("A pod blueprint that stands on its own.")]
+[Doc("A standalone template for pods.")]
 [ApiType("io.k8s.api.core.v1.PodTemplate")]
 [ApiKind("", "v1", "PodTemplate")]
 public sealed record PodTemplate : ApiRecord, IKubeObject

@@ -31,7 +31,7 @@ public sealed record Ingress : ApiRecord, IKubeObject
 [ApiType("io.k8s.api.networking.v1.IngressSpec")]
 public sealed record IngressSpec : ApiRecord
 {
-    [Doc("Where requests go that no rule matches.")]
+    [Doc("The backend for requests that match no rule.")]
     [JsonPropertyName("defaultBackend"), Field(1)]
     public IngressBackend? DefaultBackend { get; init; }
 
