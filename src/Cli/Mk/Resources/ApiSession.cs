@@ -40,7 +40,8 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
 
     /// <summary>Creates an object, and returns it as the server answers: a review comes back with its status.</summary>
     public async Task<T> CreateAsync<T>(string path, T item, CancellationToken cancellationToken)
-        where T : class => ApiJson.FromDocument<T>(await SendAsync(HttpMethod.Post, path, ApiJson.ToDocument(item), null, cancellationToken));
+        where T : class =>
+        ApiJson.FromDocument<T>(await SendAsync(HttpMethod.Post, path, ApiJson.ToDocument(item), null, cancellationToken));
 
     public async Task<JsonObject> SendAsync(HttpMethod method, string path, JsonNode? body, string? contentType,
         CancellationToken cancellationToken, string accept = "application/json")
