@@ -24,7 +24,7 @@ public static class ApiServerHost
     /// <summary>Time for leaving the endpoints of the kubernetes service, draining, and closing the remaining connections.</summary>
     private static readonly TimeSpan StopTime = DrainTime * 3;
 
-    public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken stop)
+    public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
         TimeProvider time = TimeProvider.System;
         using var storage = new StorageParts(options, time, logs);
@@ -66,7 +66,7 @@ public static class ApiServerHost
             .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
-            .RunAsync("server", ServeAsync, stop);
+            .RunAsync("server", ServeAsync, cancellationToken);
     }
 
     private static ServiceEndpoints Endpoints(ApiServerOptions options, StorageParts storage, IServiceProvider services, ILogger log)
@@ -86,7 +86,7 @@ public static class ApiServerHost
             await Task.Delay(options.ShutdownDelay, CancellationToken.None);
         ApiLog.Draining(log, caches.All.Sum(c => c.WatcherCount));
         lifetime.Drain();
-        using var patience = new CancellationTokenSource(DrainTime);
-        await app.StopAsync(patience.Token);
+        using var timeout = new CancellationTokenSource(DrainTime);
+        await app.StopAsync(timeout.Token);
     }
 }

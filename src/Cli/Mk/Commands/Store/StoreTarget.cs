@@ -17,11 +17,11 @@ public sealed record StoreEndpoint(string Name, string Url);
 /// </summary>
 public sealed class StoreTarget
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan CallPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The first handshake of a process also loads the TLS library, which takes seconds on a busy machine.</summary>
-    private static readonly TimeSpan HandshakePatience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(5);
 
     private readonly SslClientAuthentication? _tls;
 
@@ -59,7 +59,7 @@ public sealed class StoreTarget
             HelpName = "NAME:PASSWORD",
         };
         foreach (var option in new Option[] { state, endpoints, authority, certificate, key, user }) command.Options.Add(option);
-        command.SetAction(async (arguments, cancellation) =>
+        command.SetAction(async (arguments, cancellationToken) =>
         {
             var paths = ClusterPaths.From(arguments.GetValue(state));
             var given = arguments.GetValue(endpoints)?.SelectMany(e => e.Split(',', StringSplitOptions.RemoveEmptyEntries)).ToList() ?? [];
@@ -72,11 +72,11 @@ public sealed class StoreTarget
                 : Local(paths, arguments.GetValue(user));
             try
             {
-                return await act(target, arguments, cancellation);
+                return await act(target, arguments, cancellationToken);
             }
-            catch (RpcException) when (cancellation.IsCancellationRequested)
+            catch (RpcException) when (cancellationToken.IsCancellationRequested)
             {
-                throw new OperationCanceledException(cancellation);
+                throw new OperationCanceledException(cancellationToken);
             }
             catch (RpcException e)
             {
@@ -93,31 +93,31 @@ public sealed class StoreTarget
     private GrpcChannel Channel(StoreEndpoint member) => GrpcChannels.Open(member.Url, new ChannelSettings
     {
         Tls = _tls?.Options,
-        ConnectTimeout = Patience,
-        HandshakeAllowance = HandshakePatience,
+        ConnectTimeout = ConnectTimeout,
+        HandshakeAllowance = HandshakeTimeout,
         MaxReceiveMessageSize = null,
     });
 
     /// <summary>An HTTP client for what a member offers besides etcd's protocol. The caller disposes it.</summary>
     public HttpClient OpenHttp(StoreEndpoint member)
     {
-        var handler = new SocketsHttpHandler { ConnectTimeout = Patience, UseProxy = false };
+        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false };
         if (_tls is not null) handler.SslOptions = _tls.Options;
-        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallPatience };
+        return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallTimeout };
     }
 
     /// <summary>Calls a member. Returns null if it does not respond.</summary>
     /// <exception cref="RpcException">The member refused the user or the request, as all others would.</exception>
     public async Task<T?> TryAskAsync<T>(StoreEndpoint member, Func<CallInvoker, CallOptions, AsyncUnaryCall<T>> ask,
-        CancellationToken cancellation)
+        CancellationToken cancellationToken)
         where T : class
     {
         try
         {
-            using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            patience.CancelAfter(CallPatience);
-            using var session = await OpenAsync(member, patience.Token);
-            return await ask(session.Calls, new CallOptions(cancellationToken: patience.Token));
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            timeout.CancelAfter(CallTimeout);
+            using var session = await OpenAsync(member, timeout.Token);
+            return await ask(session.Calls, new CallOptions(cancellationToken: timeout.Token));
         }
         catch (Exception e)
             when (e is RpcException
@@ -127,7 +127,7 @@ public sealed class StoreTarget
             } or OperationCanceledException or IOException or CryptographicException
                 or AuthenticationException)
         {
-            return cancellation.IsCancellationRequested ? throw new OperationCanceledException(cancellation) : null;
+            return cancellationToken.IsCancellationRequested ? throw new OperationCanceledException(cancellationToken) : null;
         }
     }
 
