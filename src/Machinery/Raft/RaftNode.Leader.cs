@@ -190,14 +190,14 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Whether to start a round: entries are waiting, and no round is under way, or there are enough entries for an additional one.
+    /// Whether to start a round: enough entries are waiting, and not too many rounds are under way.
     /// </summary>
     private bool CanOpenRound()
     {
         if (_log.Offered == _log.LastIndex) return false;
         while (_rounds.TryPeek(out ulong last) && last <= _log.Committed) _rounds.Dequeue();
-        return _rounds.Count == 0 || (
-            _rounds.Count < _config.MaxOpenRounds && _log.LastIndex - _log.Offered >= (ulong)MinEntriesForFurtherRound);
+        int enough = _rounds.Count == 0 ? MinEntriesForRound : MinEntriesForFurtherRound;
+        return _rounds.Count < _config.MaxOpenRounds && _log.LastIndex - _log.Offered >= (ulong)enough;
     }
 
     /// <summary>Starts a round with all waiting entries.</summary>

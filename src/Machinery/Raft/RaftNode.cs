@@ -80,6 +80,12 @@ public sealed partial class RaftNode
     /// </summary>
     public int MinEntriesForFurtherRound { get; set; } = 1;
 
+    /// <summary>
+    /// How many entries have to wait for a round to start while none is under way. The host increases this for a moment when it expects
+    /// more proposals.
+    /// </summary>
+    public int MinEntriesForRound { get; set; } = 1;
+
     /// <summary>Tells the core that one tick has passed.</summary>
     public void Tick()
     {

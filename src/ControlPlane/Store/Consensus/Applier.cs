@@ -20,7 +20,7 @@ internal sealed class Applier
     private static readonly TimeSpan SlowBatch = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A small batch has at most this many entries, and bytes.</summary>
-    private const int SmallBatchEntries = 8;
+    private const int SmallBatchEntries = RoundPace.EntriesWorthARound;
 
     private const int SmallBatchBytes = 64 << 10;
 

@@ -33,7 +33,7 @@ public sealed partial class ConsensusHost
         };
         _reads = new ReadBarriers(options.Time, options.Random, options.RequestTimeout, options.LeaderTimeout);
         (_coreThread, _diskThread) = (options.Loops.Create("raft"), options.Loops.Create("wal"));
-        _inbox = new CoreInbox(_coreThread, _pending);
+        _inbox = new CoreInbox(_coreThread);
         _disk = new DiskWriter(wal, _diskThread, _inbox, peers, options.Time, _log);
         ulong committed = recovered.HardState.Commit;
         _snapshots = new SnapshotTaker(options, files, _disk, metrics, _log) { NotBefore = committed };
@@ -128,6 +128,7 @@ public sealed partial class ConsensusHost
     {
         Id = options.Self.Id,
         Random = options.Random,
+        MaxForwards = RoundPace.EntriesWorthARound, // the leader may be waiting for that many
         ElectionTicks = options.ElectionTicks,
         ReadMode = options.ReadMode,
         MaxMessageBytes = MaxMessageBytes,

@@ -9,11 +9,8 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// All input of the core loop, from any thread. The disk writer and the applier report progress through counters, because they do so for
 /// every round of entries and finish their work in the order given.
 /// </summary>
-internal sealed class CoreInbox(ILoopThread thread, PendingProposals pending)
+internal sealed class CoreInbox(ILoopThread thread)
 {
-    /// <summary>The maximum number of pending proposals for a turn on the caller's thread, see <see cref="RunTurn"/>.</summary>
-    private const int MaxProposalsForDirectTurn = 1;
-
     // Commands and proposals are bounded by what the core has under way and by the callers that wait.
     private readonly Channel<Message> _messages = Channel.CreateBounded<Message>(new BoundedChannelOptions(4096) { SingleReader = true });
     private readonly ConcurrentQueue<PendingProposal> _proposals = new();
@@ -27,7 +24,7 @@ internal sealed class CoreInbox(ILoopThread thread, PendingProposals pending)
     public void Propose(PendingProposal proposal)
     {
         _proposals.Enqueue(proposal);
-        RunTurn();
+        thread.TurnAfterQueuedWork();
     }
 
     /// <param name="more">Another message follows at once.</param>
@@ -70,15 +67,8 @@ internal sealed class CoreInbox(ILoopThread thread, PendingProposals pending)
 
     public void Wake() => thread.Wake();
 
-    /// <summary>
-    /// Runs a turn of the loop now: on this thread if there are few proposals, otherwise on the loop's own thread, so that more input can
-    /// arrive before it.
-    /// </summary>
-    public void RunTurn()
-    {
-        if (pending.Count <= MaxProposalsForDirectTurn) thread.TurnHere();
-        else thread.Wake();
-    }
+    /// <summary>Runs a turn of the loop on this thread, which costs less than waking another one.</summary>
+    public void RunTurn() => thread.TurnHere();
 
     /// <summary>How many more pieces of work have become durable since the last call.</summary>
     public int TakeStored() => Interlocked.Exchange(ref _stored, 0);

@@ -10,6 +10,9 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 internal sealed partial class CoreLoop : ITurnLoop
 {
     private const int MaxReadysUnderWay = 64;
+
+    /// <summary>Keeps the loop's thread from spinning if a delay ends while another thread is taking a turn.</summary>
+    private static readonly TimeSpan ShortestSleep = TimeSpan.FromMilliseconds(0.1);
     private readonly RaftNode _core;
     private readonly CoreInbox _inbox;
     private readonly DiskWriter _disk;
@@ -61,7 +64,7 @@ internal sealed partial class CoreLoop : ITurnLoop
     public long LateHeartbeats { get; private set; }
 
     /// <inheritdoc/>
-    public TimeSpan MaxSleep => _clock.TimeToNextTick();
+    public TimeSpan MaxSleep => _pace.Delay is not { } delay ? _clock.TimeToNextTick() : delay > ShortestSleep ? delay : ShortestSleep;
 
     /// <summary>To be called before the first turn: the only voter need not wait for an election timeout.</summary>
     public void Begin() => _core.CampaignIfAlone();
@@ -75,7 +78,12 @@ internal sealed partial class CoreLoop : ITurnLoop
         TakeMessages();
         TakeProposals();
         TakeReads();
+        bool roundEnded = _core.Role == RaftRole.Leader && _core.Committed > Committed;
+        if (roundEnded) _pace.Expect(_core.LastIndex - Committed);
+        _pace.Expire();
+        _core.MinEntriesForRound = _pace.MinEntriesForRound;
         HandOut();
+        if (roundEnded && _pace.Delay is not null) _inbox.Wake(); // the loop's thread may be sleeping until the next tick
         return true;
     }
 

@@ -31,6 +31,9 @@ internal interface ILoopThread
     /// </summary>
     void TurnHere() => Wake();
 
+    /// <summary>Has a turn taken after the requests that are already waiting for a thread, so that their input shares it.</summary>
+    void TurnAfterQueuedWork() => Wake();
+
     /// <summary>Runs the loop until it is over or cancelled; the task fails with what a turn threw.</summary>
     Task RunAsync(ITurnLoop loop, CancellationToken cancellationToken);
 }

@@ -12,13 +12,14 @@ internal sealed class LoopThreads : ILoopRunner
 
     public ILoopThread Create(string name) => new LoopThread(name);
 
-    private sealed class LoopThread(string name) : ILoopThread
+    private sealed class LoopThread(string name) : ILoopThread, IThreadPoolWorkItem
     {
         private readonly WakeSignal _signal = new();
         private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private volatile ITurnLoop? _loop;
         private int _wanted;
         private int _turning;
+        private int _queued;
 
         public void Wake()
         {
@@ -31,6 +32,18 @@ internal sealed class LoopThreads : ILoopRunner
         {
             Interlocked.Exchange(ref _wanted, 1);
             if (_loop is { } loop) TakeTurns(loop);
+        }
+
+        public void TurnAfterQueuedWork()
+        {
+            if (ThreadPool.PendingWorkItemCount == 0) TurnHere();
+            else if (Interlocked.Exchange(ref _queued, 1) == 0) ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        }
+
+        void IThreadPoolWorkItem.Execute()
+        {
+            Interlocked.Exchange(ref _queued, 0);
+            TurnHere();
         }
 
         public Task RunAsync(ITurnLoop loop, CancellationToken cancellationToken)

@@ -5,25 +5,51 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// are short, proposals that arrive meanwhile wait and share the next one. With distant peers or slow disks that wait would be too long.
 /// Used by the core loop only.
 /// </summary>
+/// <remarks>Clients that get an answer usually write again at once. If the next round started without them, they would split into groups
+/// that each pay for a round. So it is delayed briefly, until as many entries are waiting as were uncommitted before. A client that writes
+/// alone is not delayed.</remarks>
 internal sealed class RoundPace(TimeProvider time)
 {
     /// <summary>Weight of the newest round in the average.</summary>
     private const double Newest = 0.1;
 
     /// <summary>With this many entries waiting, another round is worth its sync and messages although one is under way.</summary>
-    private const int EntriesWorthARound = 16;
+    public const int EntriesWorthARound = 16;
 
     private static readonly TimeSpan ShortRound = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(3);
     private ulong _measured;
     private long _since;
     private TimeSpan _average;
+    private long _expectedSince;
+
+    /// <summary>See <see cref="MiniKube.Machinery.Raft.RaftNode.MinEntriesForRound"/>.</summary>
+    public int MinEntriesForRound { get; private set; } = 1;
+
+    /// <summary>What is left of the delay of the next round; null if there is none. Any thread can read it.</summary>
+    public TimeSpan? Delay =>
+        MinEntriesForRound == 1 ? null : (_average < LongestDelay ? _average : LongestDelay) - time.GetElapsedTime(_expectedSince);
 
     /// <summary>See <see cref="MiniKube.Machinery.Raft.RaftNode.MinEntriesForFurtherRound"/>.</summary>
     public int MinEntriesForFurtherRound => _average < ShortRound ? EntriesWorthARound : 1;
 
+    /// <summary>A round has ended while this many entries were uncommitted, including its own.</summary>
+    public void Expect(ulong entries)
+    {
+        _expectedSince = time.GetTimestamp();
+        MinEntriesForRound = (int)Math.Min(entries, (ulong)MinEntriesForFurtherRound);
+    }
+
+    /// <summary>Ends the delay if its time is over.</summary>
+    public void Expire()
+    {
+        if (Delay <= TimeSpan.Zero) MinEntriesForRound = 1;
+    }
+
     /// <summary>Entries up to an index were handed out.</summary>
     public void Opened(ulong index)
     {
+        MinEntriesForRound = 1;
         if (_measured != 0) return;
         _measured = index;
         _since = time.GetTimestamp();

@@ -171,6 +171,24 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public void The_host_can_delay_a_round_until_more_entries_arrive()
+    {
+        var group = new Group(3);
+        group.Elect(1);
+        group[1].MinEntriesForRound = 3;
+        for (int i = 0; i < 4; i++) group.Propose(1, $"v{i}");
+        Assert.Equal([3, 1], group.InFlight.Where(m => m.Type == MessageType.Append && m.To == 2).Select(m => m.Entries.Length));
+        group.Settle();
+        group.Propose(1, "alone");
+        group.Settle();
+        Assert.Equal(4, group.AppliedBy(2).Count);
+        group[1].MinEntriesForRound = 1;
+        group.Tick(1);
+        group.Settle();
+        Assert.Equal(5, group.AppliedBy(2).Count);
+    }
+
+    [Fact]
     public void A_leader_that_steps_down_stores_waiting_entries()
     {
         var group = new Group(3, c => c with { MaxOpenRounds = 1 });

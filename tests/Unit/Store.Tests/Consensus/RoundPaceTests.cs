@@ -49,6 +49,33 @@ public sealed class RoundPaceTests
         Assert.True(_pace.MinEntriesForFurtherRound > 1);
     }
 
+    [Theory]
+    [InlineData(2, 1, 1)] // a single client
+    [InlineData(2, 5, 5)]
+    [InlineData(2, 1000, 16)]
+    [InlineData(50, 5, 1)] // long rounds overlap instead
+    public void The_next_round_waits_for_as_many_entries_as_were_uncommitted(int milliseconds, ulong uncommitted, int expected)
+    {
+        for (ulong i = 1; i <= 100; i++) Round(i, milliseconds);
+        _pace.Expect(uncommitted);
+        _pace.Expire();
+        Assert.Equal(expected, _pace.MinEntriesForRound);
+        _pace.Opened(101);
+        Assert.Null(_pace.Delay);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(9, 3)]
+    public void The_delay_is_at_most_one_round_and_three_milliseconds(int round, int delay)
+    {
+        for (ulong i = 1; i <= 100; i++) Round(i, round);
+        _pace.Expect(5);
+        _time.Advance(TimeSpan.FromMilliseconds(delay));
+        _pace.Expire();
+        Assert.Equal(1, _pace.MinEntriesForRound);
+    }
+
     private void Round(ulong index, int milliseconds)
     {
         _pace.Opened(index);
