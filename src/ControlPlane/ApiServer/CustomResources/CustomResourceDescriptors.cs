@@ -68,6 +68,7 @@ internal static class CustomResourceDescriptors
             {
                 Version = storedVersion,
                 Converter = converter,
+                ServedVersions = [.. types.Values.Where(t => t.Verbs.Count > 0).Select(t => t.ApiVersion)],
                 SchemaOf = version => types.GetValueOrDefault(version)?.Schema,
             };
 

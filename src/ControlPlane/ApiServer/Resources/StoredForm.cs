@@ -14,6 +14,9 @@ public sealed record StoredForm(string StoragePrefix, Func<JsonObject, JsonObjec
     /// <summary>The apiVersion in which objects are written, if it can change while they are stored.</summary>
     public string? Version { get; init; }
 
+    /// <summary>With a webhook: the apiVersions in which objects can be read.</summary>
+    public IReadOnlyList<string> ServedVersions { get; init; } = [];
+
     /// <summary>With a webhook: the schema of an apiVersion, or null if the resource has no such version.</summary>
     public Func<string, SchemaNode?> SchemaOf { get; init; } = static _ => null;
 }

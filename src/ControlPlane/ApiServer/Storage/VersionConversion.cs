@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
@@ -15,14 +16,17 @@ public static class VersionConversion
 {
     private const int MostGrowthFactor = 2;
     private const int MostAddedBytes = 4 * 1024;
-    private const int BatchBytes = 1024 * 1024;
     private const int SmallBytes = 32 * 1024;
+    private const int SmallAtOnce = 32;
+
+    /// <summary>Objects are sent together up to this size. The response can be read even if they become 25 times as large.</summary>
+    private const int BatchBytes = 128 * 1024;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> Turns = new();
 
-    /// <summary>Small objects that are read on their own do not wait for each other, until they are as large as a batch together.</summary>
+    /// <summary>Small objects that are read on their own do not wait for each other, up to <see cref="SmallAtOnce"/>.</summary>
     private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> SmallTurns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
@@ -62,11 +66,32 @@ public static class VersionConversion
             resource.StoredAs?.Converter is null ? obj : await ConvertAsync(obj, resource, resource, cancellationToken);
 
     /// <summary>The document in the version in which it is stored.</summary>
+    /// <exception cref="StatusException">413: it could not be read in another version, and would break the lists of all namespaces.
+    /// </exception>
     public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document,
-        CancellationToken cancellationToken) =>
-            resource.StoredAs?.Converter is { } converter
-                ? (await converter.ConvertAsync([document], converter.StoredVersion, cancellationToken))[0]
-                : document;
+        CancellationToken cancellationToken)
+    {
+        if (resource.StoredAs is not { Converter: { } converter } form)
+            return document;
+        JsonObject stored = (await converter.ConvertAsync([document], converter.StoredVersion, cancellationToken))[0];
+        ApiObject read = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue);
+        try
+        {
+            foreach (string version in read.Json.Length > SmallBytes ? form.ServedVersions : [])
+                await converter.ConvertAsync([read.Document], version, cancellationToken);
+        }
+        catch (StatusException e)
+        {
+            // Other failures do not count: in Kubernetes, a write in the stored version does not need the webhook.
+            if (ExceededLimit(e))
+                throw ApiErrors.RequestEntityTooLarge($"the object could not be read in all versions: {e.Message}");
+        }
+        return stored;
+    }
+
+    /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. Users can cause that with a large object.
+    /// </summary>
+    public static bool ExceededLimit(StatusException failure) => failure.InnerException is WebhookException { IsTooLarge: true };
 
     /// <summary>The same object in another version of its resource.</summary>
     public static async ValueTask<ApiObject> ConvertAsync(ApiObject obj, ResourceDescriptor from, ResourceDescriptor to,
@@ -107,7 +132,7 @@ public static class VersionConversion
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
         KeyedLocks turns = objects is [{ Json.Length: <= SmallBytes }]
-            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedLocks(BatchBytes / SmallBytes))
+            ? SmallTurns.GetOrAdd(resource, static _ => new KeyedLocks(SmallAtOnce))
             : Turns.GetOrAdd(resource, static _ => new KeyedLocks());
         using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
         for (int at = batch.Count - 1; at >= 0; at--)

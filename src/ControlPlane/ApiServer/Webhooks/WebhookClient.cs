@@ -98,7 +98,7 @@ public sealed class WebhookClient
         while (await stream.ReadAsync(piece, cancellationToken) is > 0 and var read)
         {
             if (body.Length + read > mostBytes)
-                throw new WebhookException($"the response has more than {mostBytes} bytes") { MayBeRefusal = response.IsSuccessStatusCode };
+                throw new WebhookException($"the response has more than {mostBytes} bytes") { IsTooLarge = response.IsSuccessStatusCode };
             body.Write(piece, 0, read);
         }
         return body.ToArray();

@@ -212,6 +212,39 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         await Assert.ThrowsAsync<StatusException>(() => MutateAsync("Fail"));
     }
 
+    [Theory]
+    [InlineData(1, 2 * ApiLimits.BodyBytes)]
+    [InlineData(ApiLimits.ObjectValues, 0)]
+    public async Task An_object_that_is_too_large_in_another_version_is_neither_stored_nor_ignored_by_a_policy(int values, int length)
+    {
+        AddOnConversion(values, length);
+        await Assert.ThrowsAsync<StatusException>(() => MutateAsync("Ignore"));
+        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => _v1.ToStoredAsync(Large(0).Parse(), default).AsTask())).Code);
+    }
+
+    [Fact]
+    public async Task A_large_object_can_be_written_in_the_stored_version_while_the_webhook_fails()
+    {
+        _convert = (_, _) => throw new InvalidOperationException("cannot");
+        Assert.True((await _v1.ToStoredAsync(Large(0).Parse(), default)).ContainsKey("hostPort"));
+    }
+
+    [Fact]
+    public async Task Objects_that_grow_twentyfold_can_be_listed()
+    {
+        AddOnConversion(1, 800_000);
+        Assert.Equal(6, (await _v2.ToServedAsync([.. Enumerable.Range(0, 6).Select(Large)], default)).Count);
+    }
+
+    private StoredObject Large(int number) => Stored($"a{number}", "example.com/v1", $"\"hostPort\":\"{new string('x', 40_000)}:1\"");
+
+    private void AddOnConversion(int values, int length) => _convert = (obj, version) =>
+    {
+        var converted = Convert(obj, version);
+        converted["added"] = new JsonArray([.. Enumerable.Range(0, values).Select(_ => (JsonNode)new string('x', length))]);
+        return converted;
+    };
+
     /// <summary>Creates an object in v1. A policy for v2 removes its mode, and then copies the default of that to its port.</summary>
     private async Task<string> MutateAsync(string failurePolicy)
     {

@@ -25,7 +25,7 @@ internal sealed record BoundPolicy(
         {
             return await RequestMatch.InVersionAsync(a, Resource, cancellationToken);
         }
-        catch (StatusException) when (IgnoresErrors)
+        catch (StatusException e) when (IgnoresErrors && !VersionConversion.ExceededLimit(e))
         {
             return null;
         }

@@ -71,7 +71,7 @@ internal static class ConversionReviews
         }
         catch (JsonException e)
         {
-            throw new WebhookException(e.Message, e);
+            throw new WebhookException(e.Message, e) { IsTooLarge = true };
         }
         Same("groupVersion", apiVersion, (now.Document["apiVersion"] as JsonValue)?.ToString() ?? "");
         Same("kind", was.Kind, now.Kind);

@@ -4,7 +4,6 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 
@@ -14,9 +13,6 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 internal sealed class WebhookConverter(string kind, string storedVersion, IReadOnlyList<string> reviewVersions, WebhookClient client)
     : IVersionConverter
 {
-    /// <summary>Objects are sent together up to this size, so that the response stays below what is read of it.</summary>
-    private const int BatchBytes = 1024 * 1024;
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     private readonly string _reviewVersion =
@@ -28,24 +24,13 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
         CancellationToken cancellationToken)
     {
         JsonObject[] result = [.. objects];
-        var batch = new List<int>();
-        long size = 0;
-        for (int i = 0; i < result.Length; i++)
-        {
-            if ((string?)result[i]["apiVersion"] == apiVersion)
-                continue;
-            long bytes = JsonExtent.Of(result[i]).Bytes;
-            if (batch.Count > 0 && size + bytes > BatchBytes)
-                await ConvertAsync(result, batch, apiVersion, cancellationToken);
-            size = batch.Count == 0 ? bytes : size + bytes;
-            batch.Add(i);
-        }
+        List<int> batch = [.. Enumerable.Range(0, result.Length).Where(i => (string?)result[i]["apiVersion"] != apiVersion)];
         if (batch.Count > 0)
             await ConvertAsync(result, batch, apiVersion, cancellationToken);
         return result;
     }
 
-    /// <param name="batch">Which of the objects to convert. It is empty afterwards.</param>
+    /// <param name="batch">Which of the objects to convert.</param>
     private async Task ConvertAsync(JsonObject[] objects, List<int> batch, string apiVersion, CancellationToken cancellationToken)
     {
         var from = (string?)objects[batch[0]]["apiVersion"];
@@ -64,7 +49,6 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
         {
             throw Failure($"conversion webhook for {from}, Kind={kind} failed: {e.Message}", e);
         }
-        batch.Clear();
     }
 
     private JsonObject Accept(JsonElement converted, JsonObject original, string apiVersion, int index)
