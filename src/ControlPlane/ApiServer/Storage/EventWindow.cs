@@ -37,7 +37,7 @@ internal sealed class EventWindow
 
     public void Add(CachedEvent change)
     {
-        _bytes += change.Object.Json.Length;
+        _bytes += change.Object.Size;
         while (_count > 0 && (_count >= MaxEvents || _bytes > MaxBytes))
             DropOldest();
         if (_count == _ring.Length)
@@ -67,7 +67,7 @@ internal sealed class EventWindow
         CachedEvent oldest = _ring[_first];
         _ring[_first] = null!;
         (Start, CanBeExtended) = (oldest.Revision, false);
-        _bytes -= oldest.Object.Json.Length;
+        _bytes -= oldest.Object.Size;
         _first = (_first + 1) % _ring.Length;
         _count--;
     }

@@ -46,7 +46,7 @@ public sealed partial class KindCache
     public int Count => _contents?.Items.Count ?? 0;
 
     /// <summary>The length of an object's JSON; 0 if it is not in the cache.</summary>
-    public int SizeOf(string ns, string name) => _contents?.Items.Find(StoredObject.KeyOf(ns, name))?.Json.Length ?? 0;
+    public int SizeOf(string ns, string name) => _contents?.Items.Find(StoredObject.KeyOf(ns, name))?.Size ?? 0;
 
     /// <summary>The number of stored values that were omitted because they could not be decoded.</summary>
     public long DecodeErrors => Interlocked.Read(ref _decodeErrors);

@@ -39,7 +39,7 @@ public static class ObjectCodec
     }
 
     /// <summary>The same object at another revision, as a delete event shows it.</summary>
-    public static StoredObject AtRevision(StoredObject obj, long revision) => new()
+    public static StoredObject AtRevision(StoredObject obj, long revision) => obj.IsDeferred ? DeferredAt(obj, revision) : new()
     {
         Key = obj.Key,
         Namespace = obj.Namespace,
@@ -124,6 +124,13 @@ public static class ObjectCodec
         byte[] version = Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"\"{revision}\""));
         return [.. text[..start], .. version, .. text[(start + old.Length)..]];
     }
+
+    private static StoredObject DeferredAt(StoredObject obj, long revision) =>
+        new(obj.Key, obj.Namespace.Length > 0, revision, obj.Labels, obj.Size,
+            () => (ReplaceResourceVersion(obj.Json, revision), obj.Fields));
+
+    /// <exception cref="JsonException">The value is not a JSON object with metadata.</exception>
+    internal static IReadOnlyDictionary<string, string> Labels(ReadOnlySpan<byte> value) => Scan(value).Labels ?? NoLabels;
 
     /// <summary>The values of the selectable fields.</summary>
     public static string[] Fields(ResourceDescriptor resource, byte[] json)

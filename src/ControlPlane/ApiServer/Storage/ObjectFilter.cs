@@ -13,8 +13,9 @@ public sealed class ObjectFilter
     private readonly (int Index, string Value, bool Negated)[] _converted;
 
     /// <param name="ns">Empty for all.</param>
+    /// <param name="isWatch">The feed applies the filter, and must not read the fields of <see cref="DeferredObjects"/>.</param>
     /// <exception cref="FormatException">The kind does not support selecting by a field.</exception>
-    public ObjectFilter(ResourceDescriptor resource, string ns, Selector labels, FieldSelector fieldSelector)
+    public ObjectFilter(ResourceDescriptor resource, string ns, Selector labels, FieldSelector fieldSelector, bool isWatch = false)
     {
         _ns = ns;
         _labels = labels;
@@ -33,7 +34,7 @@ public sealed class ObjectFilter
             else
                 throw new FormatException($"field label not supported: {r.Field}");
         }
-        _converted = resource.StoredAs?.Converter is null ? [] : [.. terms.Where(t => t.Index >= 0)];
+        _converted = resource.StoredAs?.Converter is null && !(isWatch && resource.IsCustom) ? [] : [.. terms.Where(t => t.Index >= 0)];
         _fields = [.. terms.Except(_converted)];
     }
 
@@ -48,7 +49,7 @@ public sealed class ObjectFilter
     /// <summary>Everything in the namespace matches.</summary>
     public bool IsEverything => _name is null && _labels.IsEverything && _fields.Length == 0 && !NeedsConversion;
 
-    /// <summary>Some fields exist only after a webhook has converted the object. Only <see cref="MatchesConverted"/> looks at
+    /// <summary>Some fields exist only after the object has been converted. Only <see cref="MatchesConverted"/> looks at
     /// them.</summary>
     public bool NeedsConversion => _converted.Length > 0;
 

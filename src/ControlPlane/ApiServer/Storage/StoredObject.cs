@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -9,7 +10,24 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// selectors need. Immutable and shared by all readers.</summary>
 public sealed class StoredObject : ITypedObject
 {
+    private readonly Lazy<(byte[] Json, string[] Fields)>? _deferred;
     private object? _typed;
+
+    public StoredObject()
+    {
+    }
+
+    /// <summary>An object whose JSON and fields are made when they are first read.</summary>
+    [SetsRequiredMembers]
+    internal StoredObject(string key, bool isNamespaced, long revision, IReadOnlyDictionary<string, string> labels, int size,
+        Func<(byte[] Json, string[] Fields)> read)
+    {
+        int slash = isNamespaced ? key.IndexOf('/') : -1;
+        (Key, Namespace, Name) = (key, slash < 0 ? "" : string.Intern(key[..slash]), key[(slash + 1)..]);
+        (ResourceVersion, Labels, Size, _deferred) = (revision, labels, size, new(read));
+        Json = null!;
+        Fields = null!;
+    }
 
     /// <summary>Empty for cluster-scoped objects.</summary>
     public required string Namespace { get; init; }
@@ -25,9 +43,14 @@ public sealed class StoredObject : ITypedObject
     public required IReadOnlyDictionary<string, string> Labels { get; init; }
 
     /// <summary>Values of the kind's selectable fields, in the order of their names; empty if it has none.</summary>
-    public required string[] Fields { get; init; }
+    public required string[] Fields { get => field ?? _deferred!.Value.Fields; init; }
 
-    public required byte[] Json { get; init; }
+    public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }
+
+    /// <summary>About the length of <see cref="Json"/>, without making it.</summary>
+    public int Size { get => IsDeferred ? field : Json.Length; private init; }
+
+    internal bool IsDeferred => _deferred is not null;
 
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
     public string EncryptionKey { get; init; } = "";

@@ -17,7 +17,8 @@ public static class Selection
             if (request.Context.Name.Length > 0)
                 fields = FieldSelector.Parse(
                     string.Join(',', new[] { query.FieldSelector, $"metadata.name={request.Context.Name}" }.Where(f => f.Length > 0)));
-            return new ObjectFilter(request.Resource, request.Context.Namespace, Selector.Parse(query.LabelSelector), fields);
+            return new ObjectFilter(request.Resource, request.Context.Namespace, Selector.Parse(query.LabelSelector), fields,
+                isWatch: request.Context.Verb == "watch");
         }
         catch (FormatException e)
         {

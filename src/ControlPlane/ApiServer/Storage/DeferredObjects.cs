@@ -1,0 +1,46 @@
+using System.Runtime.CompilerServices;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
+using Mvccpb;
+
+namespace MiniKube.ControlPlane.ApiServer.Storage;
+
+/// <summary>Cached objects of custom resources are pruned and defaulted by their first reader. One loop feeds all caches, and if it did
+/// that for every version, a few large objects would delay the changes of all other resources by minutes.</summary>
+internal static class DeferredObjects
+{
+    /// <summary>The caches of all versions get the same value, which is decrypted and scanned once.</summary>
+    private static readonly ConditionalWeakTable<KeyValue, Scanned> Shared = new();
+
+    private sealed record Scanned(Plaintext Plain, IReadOnlyDictionary<string, string> Labels);
+
+    /// <param name="tail">The key after the resource's folder.</param>
+    public static StoredObject Of(ResourceDescriptor resource, string tail, KeyValue kv, StoreEncryption encryption)
+    {
+        if (!Shared.TryGetValue(kv, out Scanned? scanned))
+        {
+            Plaintext plain = encryption.Decrypt(resource, kv);
+            Shared.TryAdd(kv, scanned = new Scanned(plain, ObjectCodec.Labels(plain.Value.Span)));
+        }
+        var (value, revision) = (scanned.Plain.Value, kv.ModRevision);
+        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, () => Read(resource, value.Span, revision))
+        {
+            EncryptionKey = scanned.Plain.Key,
+        };
+    }
+
+    private static (byte[] Json, string[] Fields) Read(ResourceDescriptor resource, ReadOnlySpan<byte> value, long revision)
+    {
+        try
+        {
+            byte[] json = ObjectCodec.Read(resource, value, revision).Json;
+            return (json, ObjectCodec.Fields(resource, json));
+        }
+        catch (Exception e) when (e is not OutOfMemoryException)
+        {
+            // One bad value must not prevent the others from being listed. It is valid JSON, so it is served as it is stored.
+            return (ObjectCodec.Read(resource with { StoredAs = null }, value, revision).Json,
+                [.. resource.Strategy.SelectableFields.Select(_ => "")]);
+        }
+    }
+}
