@@ -6,11 +6,15 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// <summary>Whether an aggregated API can be used, in the words of the condition <c>Available</c>.</summary>
 public sealed record Availability(bool IsAvailable, string Reason, string Message)
 {
+    private const int LongestMessage = 1024;
+
     public static Availability Local { get; } = new(true, "Local", "Local APIServices are always available");
 
     public static Availability Passed { get; } = new(true, "Passed", "all checks passed");
 
-    public static Availability No(string reason, string message) => new(false, reason, message);
+    /// <param name="message">It is cut off, because it can quote a whole response, and has to fit into the APIService.</param>
+    public static Availability No(string reason, string message) =>
+        new(false, reason, string.Concat(message.EnumerateRunes().Take(LongestMessage)));
 }
 
 internal static class AvailabilityCondition

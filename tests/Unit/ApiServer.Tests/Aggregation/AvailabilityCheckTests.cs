@@ -49,6 +49,14 @@ public sealed class AvailabilityCheckTests : IDisposable
     }
 
     [Fact]
+    public async Task The_message_does_not_quote_a_whole_response()
+    {
+        await using LoopbackServer backend =
+            await LoopbackServer.StartAsync(http => http.Response.WriteAsync(new string('n', 100_000)), _certificate);
+        Assert.InRange((await CheckAsync(Api(backend))).Availability.Message.Length, 1, 2000);
+    }
+
+    [Fact]
     public async Task A_request_that_hangs_is_followed_by_another()
     {
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
