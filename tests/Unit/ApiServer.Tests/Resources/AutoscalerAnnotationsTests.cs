@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 using MiniKube.Machinery.Api.Errors;
 
@@ -28,6 +29,33 @@ public sealed class AutoscalerAnnotationsTests
         JsonObject stored = HorizontalPodAutoscalerForm.ToV2(WithMetrics(metrics));
         Assert.Equal("cpu", (string?)stored["spec"]!["metrics"]!.AsArray().Single()!["resource"]!["name"]);
     }
+
+    [Theory]
+    [InlineData("", "metrics")]
+    [InlineData("status", "conditions")]
+    public void An_update_changes_either_the_spec_or_the_status(string subresource, string changed)
+    {
+        var (obj, old) = (new ApiObject(WithMetrics("[{}]")), new ApiObject(WithMetrics("[]")));
+        obj.Edit()["metadata"]!["annotations"]!["autoscaling.alpha.kubernetes.io/conditions"] = "[{}]";
+        var c = new RequestContext
+        {
+            User = null!,
+            Verb = "update",
+            Resource = HorizontalPodAutoscalerResource.V1,
+            Time = null!,
+            Objects = null!,
+            Writer = null!,
+            Services = null!,
+        };
+        if (subresource.Length == 0) c.Resource.Strategy.PrepareForUpdate(c, obj, old);
+        else c.Resource.Strategy.PrepareForSubresourceUpdate(c, subresource, obj, old);
+        var annotations = obj.Document["metadata"]!["annotations"]!.AsObject();
+        Assert.Equal($"autoscaling.alpha.kubernetes.io/{changed}", Assert.Single(annotations, a => (string?)a.Value == "[{}]").Key);
+    }
+
+    [Fact]
+    public void An_annotation_that_was_written_in_v2_does_not_become_a_metric() => Assert.Single(
+        HorizontalPodAutoscalerForm.ToV2(HorizontalPodAutoscalerForm.ToV1(WithMetrics("[{},{}]")))["spec"]!["metrics"]!.AsArray());
 
     private static JsonObject WithMetrics(string metrics) => new()
     {

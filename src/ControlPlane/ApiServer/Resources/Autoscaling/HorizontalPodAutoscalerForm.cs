@@ -40,6 +40,8 @@ public static class HorizontalPodAutoscalerForm
     public static JsonObject ToV1(JsonObject obj)
     {
         obj["apiVersion"] = V1;
+        foreach ((_, _, string annotation) in Kept)
+            (obj["metadata"]?["annotations"] as JsonObject)?.Remove(annotation); // in v2 it is only a text, which nothing has checked
         Move(obj, Spec, "metrics", "targetCPUUtilizationPercentage", "target");
         Move(obj, Status, "currentMetrics", "currentCPUUtilizationPercentage", "current");
         foreach ((string section, string member, string annotation) in Kept)
@@ -65,6 +67,18 @@ public static class HorizontalPodAutoscalerForm
         if (obj[Spec] is JsonObject spec && spec["metrics"] is not JsonArray { Count: > 0 })
             spec["metrics"] = new JsonArray(Cpu("target", DefaultUtilization));
         return obj;
+    }
+
+    /// <summary>Takes back the changes of the annotations that belong to the part which a write in v1 cannot change.</summary>
+    internal static void KeepOtherPart(JsonObject obj, JsonObject old, bool writesStatus)
+    {
+        foreach ((_, _, string annotation) in Kept.Where(k => k.Section == (writesStatus ? Spec : Status)))
+        {
+            if (old["metadata"]?["annotations"]?[annotation] is { } before)
+                Annotations(obj)[annotation] = before.DeepClone();
+            else
+                (obj["metadata"]?["annotations"] as JsonObject)?.Remove(annotation);
+        }
     }
 
     /// <summary>The first metric for the utilization of CPU is a member of its own in v1.</summary>

@@ -95,6 +95,25 @@ public sealed class HorizontalPodAutoscalerStrategy : DefaultingStrategy<Horizon
 
 public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<HorizontalPodAutoscalerV1>
 {
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForUpdate(c, obj, old);
+        HorizontalPodAutoscalerForm.KeepOtherPart(obj.Edit(), old.Document, writesStatus: false);
+    }
+
+    public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForSubresourceUpdate(c, subresource, obj, old);
+        HorizontalPodAutoscalerForm.KeepOtherPart(obj.Edit(), old.Document, writesStatus: true);
+    }
+
+    protected override HorizontalPodAutoscalerV1 PrepareForCreate(RequestContext c, HorizontalPodAutoscalerV1 obj)
+    {
+        var created = ApiObject.Of(obj);
+        HorizontalPodAutoscalerForm.KeepOtherPart(created.Edit(), [], writesStatus: false);
+        return created.As<HorizontalPodAutoscalerV1>();
+    }
+
     /// <summary>Annotations contain what v1 has no members for, so the rules are those of v2.</summary>
     protected override void Validate(RequestContext c, HorizontalPodAutoscalerV1 obj, FieldErrors errors)
     {
