@@ -59,9 +59,14 @@ public sealed class StreamPermissionTests
 
     [Theory]
     [InlineData("/api/v1/namespaces/proxy-a/pods/proxy/proxy/%61dmin/proxy", "/admin/proxy")]
+    [InlineData("/api/v1/nodes/n/proxy//%2Fadmin//a/", "/admin/a/")]
     [InlineData("/api/v1/nodes/n/proxy", "/")]
     public void Admission_sees_the_path_that_the_backend_gets(string target, string path) => Assert.Equal(path,
         (string?)ConnectOptions.Of(Http(target).Request, new SubresourceDescriptor(new SubresourceType("proxy"))).Document["path"]);
+
+    [Fact]
+    public void Escaped_slashes_cannot_hide_dot_segments_from_admission() => Assert.Throws<StatusException>(() => ConnectOptions.Of(
+        Http("/api/v1/nodes/n/proxy/a%2F..%2Fadmin").Request, new SubresourceDescriptor(new SubresourceType("proxy"))));
 
     [Theory]
     [InlineData("""{"metadata":{"namespace":"kube-system"}}""", "namespace of the provided object does not match")]

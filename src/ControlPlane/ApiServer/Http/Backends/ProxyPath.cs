@@ -23,7 +23,7 @@ public readonly record struct ProxyPath(string Prefix, string Rest, string Query
         string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         int question = target.IndexOf('?', StringComparison.Ordinal);
         string path = question < 0 ? target : target[..question];
-        if (!path.StartsWith('/') || path.Split('/').Any(s => Uri.UnescapeDataString(s) is "." or ".."))
+        if (!path.StartsWith('/') || Uri.UnescapeDataString(path).Split('/').Any(s => s is "." or ".."))
             throw ApiErrors.BadRequest("the path of a proxied request must not contain \".\" or \"..\" segments");
         bool inNamespace = RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info) && info.InNamespace;
         int end = End(path, inNamespace ? SegmentsInNamespace : Segments);

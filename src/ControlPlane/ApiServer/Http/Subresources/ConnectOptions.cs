@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -7,7 +8,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 namespace MiniKube.ControlPlane.ApiServer.Http.Subresources;
 
 /// <summary>The parameters of a request that opens a connection, as the object that admission sees: PodExecOptions and the like.</summary>
-internal static class ConnectOptions
+internal static partial class ConnectOptions
 {
     private static readonly string[] Flags = ["stdin", "stdout", "stderr", "tty"];
 
@@ -30,9 +31,13 @@ internal static class ConnectOptions
                     .Select(p => int.TryParse(p, out int port) ? port : 0).Where(p => p > 0).Select(p => (JsonNode)p)]);
                 break;
             default:
-                options["path"] = ProxyPath.Of(request.HttpContext).Rest is { Length: > 0 } path ? Uri.UnescapeDataString(path) : "/";
+                // Most backends read repeated slashes as one, so they must not hide a path from a policy.
+                options["path"] = Slashes().Replace($"/{Uri.UnescapeDataString(ProxyPath.Of(request.HttpContext).Rest)}", "/");
                 break;
         }
         return new ApiObject(options);
     }
+
+    [GeneratedRegex("//+")]
+    private static partial Regex Slashes();
 }
