@@ -15,8 +15,16 @@ internal static class SpareThreads
         {
             int before = Math.Min(_requests, Most);
             _requests += requests;
+            Change(Math.Min(_requests, Most) - before);
+        }
+    }
+
+    public static void Change(int threads)
+    {
+        lock (Gate)
+        {
             ThreadPool.GetMinThreads(out int workers, out int others);
-            ThreadPool.SetMinThreads(workers + Math.Min(_requests, Most) - before, others);
+            ThreadPool.SetMinThreads(workers + threads, others);
         }
     }
 }

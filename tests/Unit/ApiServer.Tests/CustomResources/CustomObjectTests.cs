@@ -81,6 +81,18 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
+    public void Members_that_rules_cannot_see_count_towards_the_limit()
+    {
+        var c = Context(Describe("""
+            {"spec":{"type":"array","x-kubernetes-validations":[{"rule":"self.all(x, [self[0]] != [self[1]])"}],
+             "items":{"type":"object","x-kubernetes-preserve-unknown-fields":true,"properties":{"a":{"type":"integer"}}}}}
+            """));
+        var hidden = string.Concat(Enumerable.Range(0, 5000).Select(i => $"\"k{i}\":0,"));
+        var obj = Thing($$""" "spec":[{ {{hidden}} "a":1 }, { {{hidden}} "a":2 } {{string.Concat(Enumerable.Repeat(",{}", 4000))}}]""");
+        Assert.Contains("cost limit exceeded", Assert.Single(c.Resource.Strategy.Validate(c, obj)).Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_rule_that_the_stored_status_fails_still_applies_to_a_new_one()
     {
         var c = Context(Describe("""{"status":{"type":"integer","x-kubernetes-validations":[{"rule":"self > oldSelf"}]}}"""));
@@ -138,6 +150,17 @@ public sealed class CustomObjectTests
     [InlineData("""{"spec":{"replicas":0}}""", 0)]
     public void An_apply_changes_the_scale_only_if_it_has_replicas(string config, int expected) => Assert.Equal(expected,
         ScaleSubresource.Applied(new(Requests.Json("""{"spec":{"replicas":2}}""")), new(Requests.Json(config))).As<Scale>().Spec!.Replicas);
+
+    [Fact]
+    public void Expensive_rules_add_threads()
+    {
+        var c = Context(Describe("""
+            {"spec":{"type":"array","items":{"type":"integer"},"x-kubernetes-validations":[{"rule":"self.all(x, self.all(y, x == y))"}]}}
+            """));
+        Assert.Empty(c.Resource.Strategy.Validate(c, Thing($"\"spec\":[{string.Join(',', new int[250])}]")));
+        ThreadPool.GetMinThreads(out int workers, out _);
+        Assert.InRange(workers, 150, int.MaxValue);
+    }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 

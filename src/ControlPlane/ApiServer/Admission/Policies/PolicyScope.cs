@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Cel.Libraries;
@@ -13,6 +14,8 @@ internal sealed class PolicyBudget
 {
     private bool _exceededLimitOfCall;
 
+    public long Spent { get; private set; }
+
     public long Left { get; set; } = CelLimits.CostOfObject;
 
     /// <summary>A limit was reached that Kubernetes might not have reached: it counts less work, and has a budget for each parameter and
@@ -22,6 +25,7 @@ internal sealed class PolicyBudget
     public void Charge(in CelOutcome outcome)
     {
         Left -= Math.Min(outcome.Spent, CelLimits.CostOfCall); // a call that costs more was not made
+        Spent += outcome.Spent;
         _exceededLimitOfCall |= outcome.ExceededOwnLimit;
     }
 }
@@ -94,7 +98,7 @@ internal sealed class PolicyScope
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
-        var outcome = expression.Program.Evaluate(inputs);
+        var outcome = ExpensiveExpressions.Evaluate(expression.Program, inputs, CelLimits.CostOfCall, _budget.Spent);
         _budget.Charge(outcome);
         return outcome.Value.IsError
             ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {outcome.Value.Error}")

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
@@ -111,7 +112,8 @@ internal sealed class RuleEvaluation
 
     private CelValue Run(CelProgram program, CelValue[] inputs)
     {
-        CelOutcome outcome = program.Evaluate(inputs, Math.Min(_budget, CelLimits.CostOfCall));
+        CelOutcome outcome =
+            ExpensiveExpressions.Evaluate(program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget);
         _budget -= Math.Max(outcome.Spent, LeastCost);
         return outcome.Value;
     }

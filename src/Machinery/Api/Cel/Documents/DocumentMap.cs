@@ -44,6 +44,7 @@ internal sealed class DocumentMap(JsonObject members, SchemaNode? schema) : CelM
     /// <summary>Members that expressions cannot see are compared too, so <c>self == oldSelf</c> protects them.</summary>
     internal override bool IsEqualTo(CelMap other, CelBudget? budget)
     {
+        budget?.Work(Count); // hidden members are skipped one by one
         if (!base.IsEqualTo(other, budget)) return false;
         if (!_hasFields) return true;
         foreach (var (name, node) in members.Where(IsHidden))

@@ -93,6 +93,7 @@ internal static class Equality
 
     private static int HashMap(CelMap map, CelBudget? budget)
     {
+        budget?.Work(map.Count); // also the members that are not among its keys
         var sum = map.Count;
         foreach (var key in map.Keys)
         {
