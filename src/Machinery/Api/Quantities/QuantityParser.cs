@@ -56,8 +56,8 @@ internal static class QuantityParser
         "Pi" => new(2, 50, QuantityFormat.BinarySi),
         "Ei" => new(2, 60, QuantityFormat.BinarySi),
         _ => suffix[0] is 'e' or 'E'
-            && int.TryParse(suffix[1..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var exponent)
-            ? new(10, exponent, QuantityFormat.DecimalExponent)
+            && long.TryParse(suffix[1..], NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var exponent)
+            ? new(10, unchecked((int)exponent), QuantityFormat.DecimalExponent) // Kubernetes drops the upper bits, too
             : null,
     };
 

@@ -88,16 +88,13 @@ internal static class Conversions
         CelKind.Double => value,
         CelKind.Int => (double)value.AsInt,
         CelKind.Uint => (double)value.AsUint,
-        _ => double.TryParse(value.AsString, NumberStyles.Float & ~(NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite),
-            CultureInfo.InvariantCulture, out var parsed)
-            ? parsed
-            : Failed(value, "double"),
+        _ => DoubleText.Parse(value.AsString) is { } parsed ? parsed : Failed(value, "double"),
     };
 
     private static CelValue ToBool(CelValue value) => value.Kind == CelKind.Bool ? value : value.AsString switch
     {
-        "1" or "t" or "true" or "TRUE" or "True" => true,
-        "0" or "f" or "false" or "FALSE" or "False" => false,
+        "1" or "t" or "T" or "true" or "TRUE" or "True" => true,
+        "0" or "f" or "F" or "false" or "FALSE" or "False" => false,
         _ => Failed(value, "bool"),
     };
 

@@ -15,10 +15,10 @@ internal static class QuantityLibrary
 
     public static IEnumerable<CelOverload> All =>
     [
-        Global("quantity", [CelType.String], Type, c => QuantityParser.TryParse(c[0].AsString, out var amount) is { } error
+        Global("quantity", [CelType.String], Type, c => TryParse(c[0].AsString, out var amount) is { } error
             ? CelValue.Fail(error)
             : Of(amount)) with { Cost = CelCosts.ReadFirst },
-        Global("isQuantity", [CelType.String], CelType.Bool, c => QuantityParser.TryParse(c[0].AsString, out _) is null) with
+        Global("isQuantity", [CelType.String], CelType.Bool, c => TryParse(c[0].AsString, out _) is null) with
         {
             Cost = CelCosts.ReadFirst,
         },
@@ -36,6 +36,13 @@ internal static class QuantityLibrary
         Method("sub", Type, [Type], Type, c => Of(AmountOf(c[0]) - AmountOf(c[1]))),
         Method("sub", Type, [CelType.Int], Type, c => Of(AmountOf(c[0]) - Whole(c[1].AsInt))),
     ];
+
+    /// <summary>Kubernetes reads a quantity without digits, such as <c>Gi</c>, as zero.</summary>
+    private static string? TryParse(string text, out QuantityAmount amount) =>
+        QuantityParser.TryParse(text, out amount) is { } error
+        && (text.Length == 0 || QuantityParser.TryParse(text.Insert(text[0] is '+' or '-' ? 1 : 0, "0"), out amount) is not null)
+            ? error
+            : null;
 
     /// <summary>The largest amount also stands for all larger ones, so its value is not known.</summary>
     private static bool IsInteger(QuantityAmount amount) => amount.Nanos % Unit == 0 && Int128.Abs(amount.Nanos) < QuantityAmount.Max;

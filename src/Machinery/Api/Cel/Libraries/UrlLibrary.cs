@@ -85,6 +85,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
             url = url with { Host = authority[host..] };
             rest = end < 0 ? "" : rest[end..];
             if (HostError(url) is { } error) return error;
+            url = url with { Host = Uri.UnescapeDataString(url.Host) };
         }
 
         url = url with { Path = rest };

@@ -42,7 +42,7 @@ public static class CelDuration
         if (length <= 0 || !UnitOf(rest[length..], out var unit, out var unitLength)) return false;
         var number = rest[..length];
         rest = rest[(length + unitLength)..];
-        if (number.Length > 28 || !decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
+        if (!decimal.TryParse(number, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var amount))
             return false;
         if (amount > ((decimal)long.MaxValue / unit) + 1) return false;
         nanoseconds = (Int128)(amount * unit);

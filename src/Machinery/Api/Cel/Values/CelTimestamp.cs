@@ -1,11 +1,12 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
 
 /// <summary>A point in time from year 1 to year 9999.</summary>
 /// <param name="Seconds">Since 1970, rounded down.</param>
 /// <param name="Nanos">What is left of the second.</param>
-public readonly record struct CelTimestamp(long Seconds, int Nanos) : IComparable<CelTimestamp>
+public readonly partial record struct CelTimestamp(long Seconds, int Nanos) : IComparable<CelTimestamp>
 {
     private const int Billion = 1_000_000_000;
     private static readonly long First = new DateTimeOffset(1, 1, 1, 0, 0, 0, TimeSpan.Zero).ToUnixTimeSeconds();
@@ -24,25 +25,23 @@ public readonly record struct CelTimestamp(long Seconds, int Nanos) : IComparabl
     /// <summary>Null where there is no such time.</summary>
     public static CelTimestamp? OfSeconds(long seconds) => seconds < First || seconds > Last ? null : new CelTimestamp(seconds, 0);
 
-    /// <summary>Reads the form of RFC 3339.</summary>
+    /// <summary>Reads the form of RFC 3339 as Go does, which also allows an hour with one digit, a comma, and offsets up to 24:60.
+    /// </summary>
     public static bool TryParse(string text, out CelTimestamp time)
     {
         time = default;
-        if (text.Length < 20 || text[10] != 'T' || !IsZone(text)) return false;
-        var end = text.Length - (text[^1] == 'Z' ? 1 : 6);
-        var fraction = text.AsSpan(19, end - 19);
-        var nanos = 0;
-        if (!fraction.IsEmpty)
-        {
-            if (fraction[0] != '.' || fraction.Length == 1 || fraction[1..].ContainsAnyExceptInRange('0', '9')) return false;
-            for (var i = 1; i <= 9; i++) nanos = (nanos * 10) + (i < fraction.Length ? fraction[i] - '0' : 0);
-        }
-
-        if (!DateTimeOffset.TryParseExact(string.Concat(text.AsSpan(0, 19), text.AsSpan(end)), "yyyy-MM-dd'T'HH:mm:ssK",
-            CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var whole))
+        if (!Form().IsMatch(text)) return false;
+        var (start, end) = (text[12] == ':' ? 18 : 19, text.Length - (text[^1] == 'Z' ? 1 : 6));
+        if (!DateTimeOffset.TryParseExact(text.AsSpan(0, start), "yyyy-MM-dd'T'H:mm:ss", CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal, out var whole))
             return false;
-        time = new(whole.ToUnixTimeSeconds(), nanos);
-        return true;
+        var nanos = 0;
+        for (var i = start + 1; i <= start + 9; i++) nanos = (nanos * 10) + (i < end ? text[i] - '0' : 0);
+        var offset = text[end] == 'Z' ? 0 : (text[end] == '-' ? -60 : 60) * ((60 * Number(end + 1)) + Number(end + 4));
+        time = new(whole.ToUnixTimeSeconds() - offset, nanos);
+        return OfSeconds(time.Seconds) is not null;
+
+        int Number(int at) => int.Parse(text.AsSpan(at, 2), CultureInfo.InvariantCulture);
     }
 
     /// <summary>Null where the result is out of range.</summary>
@@ -71,6 +70,6 @@ public readonly record struct CelTimestamp(long Seconds, int Nanos) : IComparabl
         return Nanos == 0 ? text + "Z" : $"{text}.{Nanos.ToString("D9", CultureInfo.InvariantCulture).TrimEnd('0')}Z";
     }
 
-    private static bool IsZone(string text) =>
-        text[^1] == 'Z' || (text.Length >= 25 && text[^6] is '+' or '-' && text[^3] == ':');
+    [GeneratedRegex(@"^[0-9]{4}(-[0-9]{2}){2}T[0-9]{1,2}(:[0-9]{2}){2}([.,](?>[0-9]+))?(Z|[+-]([01][0-9]|2[0-4]):([0-5][0-9]|60))\z")]
+    private static partial Regex Form();
 }

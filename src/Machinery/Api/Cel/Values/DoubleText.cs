@@ -1,10 +1,28 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
 
 /// <summary>Doubles as Go prints them: with the fewest digits that read back as the same number.</summary>
-internal static class DoubleText
+internal static partial class DoubleText
 {
+    /// <summary>Reads what Go reads, including <c>Inf</c>, <c>1_000</c> and <c>0x1.8p4</c>. Null if the text is not a number.</summary>
+    public static double? Parse(string text)
+    {
+        const NumberStyles Style = NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent;
+        if (MisplacedUnderscore().IsMatch(text)) return null;
+        text = text.Replace("_", "", StringComparison.Ordinal);
+        if (double.TryParse(text, Style, CultureInfo.InvariantCulture, out var number)) return number;
+        if (OtherForm().Match(text) is not { Success: true, Groups: var parts }) return null;
+        var sign = text[0] == '-' ? -1 : 1;
+        if (!parts["power"].Success) return sign * double.PositiveInfinity;
+        var digits = (parts["whole"].Value + parts["fraction"].Value).TrimStart('0');
+        var kept = Math.Min(digits.Length, 16);
+        var power = double.Parse(parts["power"].ValueSpan, CultureInfo.InvariantCulture)
+            + (4 * (digits.Length - kept - parts["fraction"].Length));
+        return sign * Math.ScaleB(kept == 0 ? 0 : Convert.ToUInt64(digits[..kept], 16), (int)Math.Clamp(power, -2000, 2000));
+    }
+
     /// <summary>With an exponent where the number is large or small: <c>1e+06</c>.</summary>
     public static string General(double value)
     {
@@ -42,4 +60,11 @@ internal static class DoubleText
         significant = significant.TrimEnd('0');
         return (sign, significant, exponent);
     }
+
+    [GeneratedRegex("(?<![0-9A-Fa-fXx])_|_(?![0-9A-Fa-f])")]
+    private static partial Regex MisplacedUnderscore();
+
+    [GeneratedRegex(@"^[+-]?(inf|0x(?!\.?p)(?>(?<whole>[0-9a-f]*)\.?(?<fraction>[0-9a-f]*))p(?<power>[+-]?[0-9]+))\z",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex OtherForm();
 }
