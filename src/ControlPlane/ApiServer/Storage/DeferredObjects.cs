@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 using Mvccpb;
@@ -9,6 +10,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// that for every version, a few large objects would delay the changes of all other resources by minutes.</summary>
 internal static class DeferredObjects
 {
+    private const int LargeBytes = 16 * 1024;
+
     /// <summary>The caches of all versions get the same value, which is decrypted and scanned once.</summary>
     private static readonly ConditionalWeakTable<KeyValue, Scanned> Shared = new();
 
@@ -23,7 +26,9 @@ internal static class DeferredObjects
             Shared.TryAdd(kv, scanned = new Scanned(plain, ObjectCodec.Labels(plain.Value.Span)));
         }
         var (value, revision) = (scanned.Plain.Value, kv.ModRevision);
-        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, () => Read(resource, value.Span, revision))
+        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, () => value.Length > LargeBytes
+            ? LongWork.Decoding.InTurn(() => Read(resource, value.Span, revision))
+            : Read(resource, value.Span, revision))
         {
             EncryptionKey = scanned.Plain.Key,
         };

@@ -1,0 +1,54 @@
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>A kind of work that can take long in a small request, which has one seat and no spare thread. Such requests take turns, and
+/// the pool gets threads for those that wait, so that other requests and the responses of the store do not time out.</summary>
+internal sealed class LongWork(SemaphoreSlim turns)
+{
+    /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>
+    private const int Threads = 160;
+
+    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+    private static bool _hasThreads;
+
+    /// <summary>Work within other work, such as a variable of a policy, uses the same turn.</summary>
+    [ThreadStatic]
+    private static bool _hasTurn;
+
+    public static LongWork Expressions { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
+
+    public static LongWork Decoding { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
+
+    /// <summary>Adds the threads for a while, unless the pool has them.</summary>
+    public static void AddThreads()
+    {
+        if (!Interlocked.Exchange(ref _hasThreads, true))
+            _ = KeepThreadsAsync();
+    }
+
+    public T InTurn<T>(Func<T> work)
+    {
+        if (_hasTurn)
+            return work();
+        if (turns.CurrentCount <= 1)
+            AddThreads();
+        turns.Wait();
+        _hasTurn = true;
+        try
+        {
+            return work();
+        }
+        finally
+        {
+            _hasTurn = false;
+            turns.Release();
+        }
+    }
+
+    private static async Task KeepThreadsAsync()
+    {
+        SpareThreads.Change(Threads);
+        await Task.Delay(Period, TimeProvider.System);
+        SpareThreads.Change(-Threads);
+        Volatile.Write(ref _hasThreads, false);
+    }
+}
