@@ -1,0 +1,22 @@
+using MiniKube.Machinery.Api.Cel;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Rules and policies count as <see cref="LongWork"/> once they have cost much.</summary>
+internal static class ExpensiveExpressions
+{
+    /// <summary>Several milliseconds.</summary>
+    private const long HighCost = 200_000;
+
+    /// <param name="spent">What the earlier expressions of the object or the policy have cost.</param>
+    public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent)
+    {
+        CelOutcome outcome = spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
+        if (spent + outcome.Spent >= HighCost)
+            LongWork.AddThreads();
+        return outcome;
+    }
+
+    private static CelOutcome InTurn(CelProgram program, CelValue[] inputs, long costLimit) =>
+        LongWork.Expressions.InTurn(() => program.Evaluate(inputs, costLimit));
+}
