@@ -23,6 +23,9 @@ internal sealed class SnapshotTaker(
     private long _bytesSince;
     private long _lastSize;
 
+    /// <summary>The last snapshot that was restored or written. A crash can leave a newer file that the core does not know.</summary>
+    private ulong _knownIndex;
+
     /// <summary>
     /// No scheduled snapshot is taken before this index is applied: a member that is still reading its log would write what it has just
     /// read.
@@ -31,7 +34,7 @@ internal sealed class SnapshotTaker(
 
     public void Restored(ulong index, long size)
     {
-        _lastIndex = index;
+        _lastIndex = _knownIndex = index;
         _lastSize = size;
         _bytesSince = 0;
     }
@@ -59,8 +62,8 @@ internal sealed class SnapshotTaker(
 
     private void Take(IStateMachine machine, MembershipState members, SnapshotPoint point, bool throttled)
     {
-        if (!_running.IsCompleted || _stop.IsCancellationRequested || point.Index == 0 || point.Index == files.Indexes().LastOrDefault())
-            return;
+        if (!_running.IsCompleted || _stop.IsCancellationRequested || point.Index == 0) return;
+        if (point.Index == _knownIndex && files.Indexes().Contains(point.Index)) return;
         _lastIndex = point.Index;
         _bytesSince = 0;
         ISnapshotSource source = machine.CaptureSnapshot();
@@ -108,6 +111,7 @@ internal sealed class SnapshotTaker(
             metrics.Snapshots.Increment();
             ConsensusLog.SnapshotStored(log, point.Index, (long)options.Time.GetElapsedTime(began).TotalMilliseconds);
             disk.Enqueue(new DiskWork.MarkSnapshot(point, oldest));
+            _knownIndex = point.Index;
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {

@@ -81,6 +81,22 @@ public sealed class ConsensusHostTests
     }
 
     [Fact]
+    public async Task A_snapshot_file_that_the_log_does_not_know_is_replaced_for_a_follower()
+    {
+        await using var cluster = new TestCluster(3, snapshotCount: 100_000);
+        await cluster.StartAllAsync();
+        ConsensusHost leader = await cluster.LeaderAsync();
+        ulong behind = cluster.Hosts.Keys.First(id => id != leader.MemberId);
+        await cluster.StopAsync(behind);
+        for (int i = 0; i < 400; i++) await TestCluster.PutAsync(leader, $"v{i}");
+        string folder = Path.Combine(cluster.FolderOf(leader.MemberId), "member", "snap");
+        await File.WriteAllTextAsync(Path.Combine(folder, $"{leader.AppliedIndex:x16}.snap"), "left by a crash");
+        await cluster.StartAsync(cluster.Founders.Single(f => f.Id == behind), joins: false);
+        await TestCluster.EventuallyAsync(() => cluster.Machines[behind].Items.Count == 400);
+        Assert.True(cluster.Machines[behind].Restores > 0, "the log alone brought it up");
+    }
+
+    [Fact]
     public async Task A_restart_uses_both_snapshot_and_log()
     {
         await using var cluster = new TestCluster(1, snapshotCount: 30);
