@@ -15,7 +15,10 @@ public sealed class JsonBuffer : IDisposable
 
     private readonly ArrayBufferWriter<byte> _bytes = new();
 
-    private JsonBuffer() => Writer = new(_bytes, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true });
+    private JsonBuffer() => Writer = new(_bytes, Options);
+
+    /// <summary>Compact, with only the escapes that JSON requires.</summary>
+    public static JsonWriterOptions Options => new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
 
     public Utf8JsonWriter Writer { get; }
 

@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 public sealed class CacheFreshness(StoreFeed feed, StoreHealth store, RevisionReader revisions, TimeProvider time)
 {
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(800);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromMilliseconds(800);
 
     /// <summary>How long the watch may be interrupted before this is reported: longer than an election of the store.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(5);
@@ -47,7 +47,7 @@ public sealed class CacheFreshness(StoreFeed feed, StoreHealth store, RevisionRe
         try
         {
             long now = await AskAsync(cancellationToken);
-            if (feed.Absence == TimeSpan.Zero && await feed.WaitForAsync(now, Patience, cancellationToken))
+            if (feed.Absence == TimeSpan.Zero && await feed.WaitForAsync(now, CheckTimeout, cancellationToken))
                 return null;
             string what = feed.Absence == TimeSpan.Zero
                 ? "lags behind"
@@ -60,5 +60,5 @@ public sealed class CacheFreshness(StoreFeed feed, StoreHealth store, RevisionRe
         }
     }
 
-    private Task<long> AskAsync(CancellationToken cancellationToken) => revisions.CurrentAsync(Patience, time, cancellationToken);
+    private Task<long> AskAsync(CancellationToken cancellationToken) => revisions.CurrentAsync(CheckTimeout, time, cancellationToken);
 }

@@ -9,7 +9,7 @@ public sealed partial class CacheSet
     private static readonly TimeSpan KeyCheckInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>How long the changes of all kinds wait for a KMS plugin. Less than it takes for the feed to count as stalled.</summary>
-    private static readonly TimeSpan KeyPatience = TimeSpan.FromMilliseconds(750);
+    private static readonly TimeSpan KeyTimeout = TimeSpan.FromMilliseconds(750);
 
     private Task _overdueKeys = Task.CompletedTask;
 
@@ -43,7 +43,7 @@ public sealed partial class CacheSet
     {
         if (!Encryption.HasPlugins || !_overdueKeys.IsCompleted) return;
         Task keys = Task.WhenAll(changes.SelectMany(c => CachesOf(c).Take(1).Select(k => Encryption.FetchKeysAsync(k.Resource, [c.Kv]))));
-        await keys.WaitAsync(KeyPatience, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await keys.WaitAsync(KeyTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _overdueKeys = keys;
     }
 }

@@ -15,7 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 public sealed partial class CacheSet
 {
     private static readonly TimeSpan BookmarkInterval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan CatchUpPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RefillPause = TimeSpan.FromMilliseconds(250);
 
     private readonly Channel<bool> _unfilled =
@@ -73,7 +73,7 @@ public sealed partial class CacheSet
         try
         {
             long now = await _revisions.CurrentAsync(cancellationToken);
-            return await Feed.CatchUpAsync(now, CatchUpPatience, cancellationToken) ? null : Stale("the watch on the store lags behind");
+            return await Feed.CatchUpAsync(now, CatchUpTimeout, cancellationToken) ? null : Stale("the watch on the store lags behind");
         }
         catch (RpcException e) when (StoreErrors.IsTransient(e))
         {
@@ -93,7 +93,7 @@ public sealed partial class CacheSet
             await LoadAsync(cache, cancellationToken);
         if (cache.Snapshot().Revision >= revision)
             return;
-        if (!await Feed.WaitForAsync(revision, CatchUpPatience, cancellationToken))
+        if (!await Feed.WaitForAsync(revision, CatchUpTimeout, cancellationToken))
             throw ApiErrors.TooLargeResourceVersion(revision, cache.Snapshot().Revision, 1);
     }
 
@@ -102,7 +102,7 @@ public sealed partial class CacheSet
     {
         try
         {
-            await Feed.Started.WaitAsync(CatchUpPatience, _time, cancellationToken);
+            await Feed.Started.WaitAsync(CatchUpTimeout, _time, cancellationToken);
             await cache.EnsureLoadedAsync(cancellationToken);
         }
         catch (TimeoutException)

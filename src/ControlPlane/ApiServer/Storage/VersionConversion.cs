@@ -22,7 +22,7 @@ public static class VersionConversion
     /// <summary>Objects are sent together up to this size. The response can be read even if they become 25 times as large.</summary>
     private const int BatchBytes = 128 * 1024;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TurnTimeout = TimeSpan.FromSeconds(30);
 
     private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> Turns = new();
 
@@ -155,7 +155,7 @@ public static class VersionConversion
         CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        stop.CancelAfter(Patience);
+        stop.CancelAfter(TurnTimeout);
         try
         {
             return await turns.EnterAsync(ns, stop.Token);

@@ -23,15 +23,15 @@ internal interface ITurnLoop
 /// <summary>Wakes and runs one loop. It exists before the loop does, so that what feeds the loop can be given it. Thread-safe.</summary>
 internal interface ILoopThread
 {
-    /// <summary>Has a turn taken soon.</summary>
+    /// <summary>Schedules a turn.</summary>
     void Wake();
 
     /// <summary>
-    /// Has a turn taken now, on this thread unless another one is taking a turn: nothing urgent waits for a thread to wake up.
+    /// Takes a turn now, on this thread unless another one is taking a turn: nothing urgent waits for a thread to wake up.
     /// </summary>
     void TurnHere() => Wake();
 
-    /// <summary>Has a turn taken after the requests that are already waiting for a thread, so that their input shares it.</summary>
+    /// <summary>Schedules a turn after the requests that are already waiting for a thread, so that their input shares it.</summary>
     void TurnAfterQueuedWork() => Wake();
 
     /// <summary>Runs the loop until it is over or cancelled; the task fails with what a turn threw.</summary>

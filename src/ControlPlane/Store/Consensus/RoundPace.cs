@@ -3,7 +3,7 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// <summary>
 /// How long a leader's rounds take, from handing out the entries until a quorum has stored them, measured one round at a time. While rounds
 /// are short, proposals that arrive meanwhile wait and share the next one. With distant peers or slow disks that wait would be too long.
-/// Used by the core loop only.
+/// Only turns of the core loop change it.
 /// </summary>
 /// <remarks>Clients that get an answer usually write again at once. If the next round started without them, they would split into groups
 /// that each pay for a round. So it is delayed briefly, until as many entries are waiting as were uncommitted before. A client that writes

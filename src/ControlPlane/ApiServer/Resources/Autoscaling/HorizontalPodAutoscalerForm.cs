@@ -69,7 +69,7 @@ public static class HorizontalPodAutoscalerForm
         return obj;
     }
 
-    /// <summary>Takes back the changes of the annotations that belong to the part which a write in v1 cannot change.</summary>
+    /// <summary>Restores the annotations that this write cannot change: those of the spec, or those of the status.</summary>
     internal static void KeepOtherPart(JsonObject obj, JsonObject old, bool writesStatus)
     {
         foreach ((_, _, string annotation) in Kept.Where(k => k.Section == (writesStatus ? Spec : Status)))

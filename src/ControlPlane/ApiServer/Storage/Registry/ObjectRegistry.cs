@@ -64,7 +64,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, cancellationToken));
         if (resource.StoredAs is null)
-            obj.Set(bytes); // frees the document while the store is writing
+            obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
         try
         {

@@ -61,7 +61,7 @@ internal static partial class DoubleText
         return (sign, significant, exponent);
     }
 
-    [GeneratedRegex("(?<![0-9A-Fa-fXx])_|_(?![0-9A-Fa-f])")]
+    [GeneratedRegex("(?<![0-9A-Fa-fXx])_|_(?![0-9A-Fa-f])|^[^Xx]*(_[Ee]|[Ee]_)")]
     private static partial Regex MisplacedUnderscore();
 
     [GeneratedRegex(@"^[+-]?(inf|0x(?!\.?p)(?>(?<whole>[0-9a-f]*)\.?(?<fraction>[0-9a-f]*))p(?<power>[+-]?[0-9]+))\z",
