@@ -26,12 +26,12 @@ internal static class DeferredObjects
             Shared.TryAdd(kv, scanned = new Scanned(plain, ObjectCodec.Labels(plain.Value.Span)));
         }
         var (value, revision) = (scanned.Plain.Value, kv.ModRevision);
-        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, () => value.Length > LargeBytes
+        bool wasRead = false; // only an object that has grown much is read again
+        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, ReadInTurn) { EncryptionKey = scanned.Plain.Key };
+
+        (byte[] Json, string[] Fields) ReadInTurn() => value.Length > LargeBytes || Interlocked.Exchange(ref wasRead, true)
             ? LongWork.Decoding.InTurn(() => Read(resource, value.Span, revision))
-            : Read(resource, value.Span, revision))
-        {
-            EncryptionKey = scanned.Plain.Key,
-        };
+            : Read(resource, value.Span, revision);
     }
 
     private static (byte[] Json, string[] Fields) Read(ResourceDescriptor resource, ReadOnlySpan<byte> value, long revision)

@@ -37,6 +37,7 @@ internal sealed class EventWindow
 
     public void Add(CachedEvent change)
     {
+        change.Previous?.MarkOutdated();
         _bytes += change.Object.Size;
         while (_count > 0 && (_count >= MaxEvents || _bytes > MaxBytes))
             DropOldest();

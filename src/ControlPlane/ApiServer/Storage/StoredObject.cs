@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// selectors need. Immutable and shared by all readers.</summary>
 public sealed class StoredObject : ITypedObject
 {
-    private readonly Lazy<(byte[] Json, string[] Fields)>? _deferred;
+    private readonly DeferredJson? _deferred;
     private object? _typed;
 
     public StoredObject()
@@ -24,7 +24,7 @@ public sealed class StoredObject : ITypedObject
     {
         int slash = isNamespaced ? key.IndexOf('/') : -1;
         (Key, Namespace, Name) = (key, slash < 0 ? "" : string.Intern(key[..slash]), key[(slash + 1)..]);
-        (ResourceVersion, Labels, Size, _deferred) = (revision, labels, size, new(read));
+        (ResourceVersion, Labels, Size, _deferred) = (revision, labels, size, new(size, read));
         Json = null!;
         Fields = null!;
     }
@@ -47,7 +47,7 @@ public sealed class StoredObject : ITypedObject
 
     public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }
 
-    /// <summary>About the length of <see cref="Json"/>, without making it.</summary>
+    /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
     internal bool IsDeferred => _deferred is not null;
@@ -77,6 +77,9 @@ public sealed class StoredObject : ITypedObject
         _typed = decoded;
         return decoded;
     }
+
+    /// <summary>The object has been replaced or deleted, and is kept only for watches.</summary>
+    internal void MarkOutdated() => _deferred?.MarkOutdated();
 
     public static string KeyOf(string ns, string name) => ns.Length == 0 ? name : string.Concat(ns, "/", name);
 
