@@ -13,4 +13,4 @@ if (flags.Options is not { } options)
 }
 
 using ILoggerFactory logs = ComponentLogging.CreateFactory("mk-apiserver", options.Logging.Verbosity, options.Logging.Format);
-return await ComponentHost.RunAsync("mk-apiserver", logs, stop => ApiServerHost.RunAsync(options, logs, stop));
+return await ComponentHost.RunAsync("mk-apiserver", logs, stop => ApiServerHost.RunAsync(options, logs, stop), trimsAfterBursts: true);

@@ -18,8 +18,10 @@ public static class ComponentHost
     }
 
     /// <summary>Runs the body with a token that SIGTERM and SIGINT cancel. A second signal ends the process at once.</summary>
+    /// <param name="trimsAfterBursts">Whether the process may pause to collect a large heap: see <see cref="MemoryTrim"/>.</param>
     /// <returns>0 when the body ended or gave way to the signal; 1 when it failed.</returns>
-    public static async Task<int> RunAsync(string name, ILoggerFactory logs, Func<CancellationToken, Task> body)
+    public static async Task<int> RunAsync(string name, ILoggerFactory logs, Func<CancellationToken, Task> body,
+        bool trimsAfterBursts = false)
     {
         var log = logs.CreateLogger(name);
         using var stop = new CancellationTokenSource();
@@ -44,7 +46,7 @@ public static class ComponentHost
         {
             HostingLog.Started(log, name, FlagBinder.Version, Environment.ProcessId);
             using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop.Token);
-            var trim = MemoryTrim.RunAsync(TimeProvider.System, ended.Token);
+            var trim = MemoryTrim.RunAsync(TimeProvider.System, trimsAfterBursts, ended.Token);
             try
             {
                 await body(stop.Token);

@@ -11,23 +11,28 @@ public static partial class MemoryTrim
     private const long Quiet = 32L << 20; // allocated in an interval
     private const long Worthwhile = 16L << 20; // allocated since the last time
     private const long LargestHeap = 64L << 20; // beyond that a blocking collection costs more than the memory is worth
+    private const long Burst = 256L << 20; // the least growth for which a larger heap is collected
 
     /// <summary>Runs until cancelled.</summary>
-    public static async Task RunAsync(TimeProvider time, CancellationToken cancellationToken)
+    /// <param name="afterBursts">Also collects a large heap, if it has at least doubled since the last time.</param>
+    public static async Task RunAsync(TimeProvider time, bool afterBursts, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval, time);
         long trimmed = 0;
         long last = 0;
+        long kept = 0;
         try
         {
             while (await timer.WaitForNextTickAsync(cancellationToken).ConfigureAwait(false))
             {
                 var now = GC.GetTotalAllocatedBytes();
-                if (IsDue(now - last, now - trimmed, GC.GetTotalMemory(forceFullCollection: false)))
+                var heap = GC.GetTotalMemory(forceFullCollection: false);
+                kept = Math.Min(kept, heap);
+                if (IsDue(now - last, now - trimmed, heap) || (afterBursts && IsBurstOver(now - last, kept, heap)))
                 {
                     GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                     ReleaseNativeMemory();
-                    trimmed = now;
+                    (trimmed, kept) = (now, GC.GetTotalMemory(forceFullCollection: false));
                 }
 
                 last = now;
@@ -58,4 +63,6 @@ public static partial class MemoryTrim
     /// <summary>Sizes in bytes: allocated lately, allocated since the last collection made here, and the heap as it is.</summary>
     internal static bool IsDue(long lately, long sinceTrimmed, long heap) =>
         lately < Quiet && sinceTrimmed >= Worthwhile && heap <= LargestHeap;
+
+    internal static bool IsBurstOver(long lately, long kept, long heap) => lately < Quiet && heap - kept >= Math.Max(kept, Burst);
 }
