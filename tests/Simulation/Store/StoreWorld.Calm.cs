@@ -63,7 +63,7 @@ internal sealed partial class StoreWorld
         if (Ledger.Model.Alarms.Count > 0)
             throw new InvariantBrokenException(
                 $"there is enough space again, but these alarms remain: {string.Join(' ', Ledger.Model.Alarms)}");
-        Leases.CheckEnded(Ledger.Model.Leases, _calmSince, Queue.Now, LeaseGrace);
+        Leases.CheckEnded(Ledger.Model.Leases, Math.Max(_calmSince, leader.StartedAt), Queue.Now, LeaseGrace);
         foreach (Clients.WatchClient watcher in _watchers) watcher.CheckComplete(delivered);
         Ledger.CheckCompacted(_calmSince);
         History.Judge(Ledger.Model);

@@ -57,6 +57,9 @@ internal sealed class SimMember
     /// <summary>The services for clients; null until the process is ready for them.</summary>
     public Front? Front { get; private set; }
 
+    /// <summary>When its process was started. It counts the time of existing leases from then.</summary>
+    public long StartedAt { get; private set; }
+
     /// <summary>Why the member does not start from its damaged disk; it must be replaced.</summary>
     public string? Refuses { get; private set; }
 
@@ -75,6 +78,7 @@ internal sealed class SimMember
         Process = process;
         Clock = new ProcessClock(process, 0.98 + (_world.Random.NextDouble() * 0.04));
         _world.Trace.Note("starts", Id);
+        StartedAt = _world.Queue.Now;
         process.Run(() => _ = RunAsync(process, Clock));
     }
 
