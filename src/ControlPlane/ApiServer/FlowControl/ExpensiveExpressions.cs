@@ -2,7 +2,7 @@ using MiniKube.Machinery.Api.Cel;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Rules and policies count as <see cref="LongWork"/> once they have cost much.</summary>
+/// <summary>Rules and policies count as <see cref="LongWork"/> once their cost reaches <see cref="HighCost"/>.</summary>
 internal static class ExpensiveExpressions
 {
     /// <summary>Several milliseconds.</summary>

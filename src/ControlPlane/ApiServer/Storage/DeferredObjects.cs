@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
@@ -18,7 +19,7 @@ internal static class DeferredObjects
     private sealed record Scanned(Plaintext Plain, IReadOnlyDictionary<string, string> Labels);
 
     /// <param name="tail">The key after the resource's folder.</param>
-    public static StoredObject Of(ResourceDescriptor resource, string tail, KeyValue kv, StoreEncryption encryption)
+    public static StoredObject Of(ResourceDescriptor resource, string tail, KeyValue kv, StoreEncryption encryption, ILogger log)
     {
         if (!Shared.TryGetValue(kv, out Scanned? scanned))
         {
@@ -30,11 +31,12 @@ internal static class DeferredObjects
         return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, ReadInTurn) { EncryptionKey = scanned.Plain.Key };
 
         (byte[] Json, string[] Fields) ReadInTurn() => value.Length > LargeBytes || Interlocked.Exchange(ref wasRead, true)
-            ? LongWork.Decoding.InTurn(() => Read(resource, value.Span, revision))
-            : Read(resource, value.Span, revision);
+            ? LongWork.Decoding.InTurn(() => Read(resource, tail, value.Span, revision, log))
+            : Read(resource, tail, value.Span, revision, log);
     }
 
-    private static (byte[] Json, string[] Fields) Read(ResourceDescriptor resource, ReadOnlySpan<byte> value, long revision)
+    private static (byte[] Json, string[] Fields) Read(ResourceDescriptor resource, string tail, ReadOnlySpan<byte> value, long revision,
+        ILogger log)
     {
         try
         {
@@ -44,6 +46,7 @@ internal static class DeferredObjects
         catch (Exception e) when (e is not OutOfMemoryException)
         {
             // One bad value must not prevent the others from being listed. It is valid JSON, so it is served as it is stored.
+            StorageLog.ServedAsStored(log, resource.QualifiedResource, tail, e.GetType().Name); // the message could quote the object
             return (ObjectCodec.Read(resource with { StoredAs = null }, value, revision).Json,
                 [.. resource.Strategy.SelectableFields.Select(_ => "")]);
         }

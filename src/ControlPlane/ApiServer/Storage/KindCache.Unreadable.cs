@@ -36,7 +36,7 @@ public sealed partial class KindCache
     {
         try
         {
-            if (Resource.IsCustom) return new Decoded(DeferredObjects.Of(Resource, Tail(kv), kv, _encryption), null, false);
+            if (Resource.IsCustom) return new Decoded(DeferredObjects.Of(Resource, Tail(kv), kv, _encryption, _log), null, false);
             Plaintext plain = _encryption.Decrypt(Resource, kv);
             return new Decoded(ObjectCodec.Decode(Resource, Tail(kv), plain.Value.Span, kv.ModRevision, plain.Key), null, false);
         }

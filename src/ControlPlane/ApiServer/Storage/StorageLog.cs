@@ -35,4 +35,7 @@ internal static partial class StorageLog
 
     [LoggerMessage(10, LogLevel.Warning, "cannot read the changes from before the start, so clients have to list again: {Reason}")]
     public static partial void BackfillFailed(ILogger log, string reason);
+
+    [LoggerMessage(11, LogLevel.Error, "{Resource} {Name} cannot be pruned and defaulted, and is served as it is stored: {Reason}")]
+    public static partial void ServedAsStored(ILogger log, string resource, string name, string reason);
 }
