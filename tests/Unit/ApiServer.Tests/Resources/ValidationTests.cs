@@ -133,6 +133,7 @@ public sealed class ValidationTests
         var pod = new ApiObject(new JsonObject { ["spec"] = new JsonObject { ["containers"] = new JsonArray(container) } });
         var refusal = Assert.Throws<StatusException>(() => DocumentRules.Default(StoredObjects.Pods, pod));
         Assert.EndsWith("a list of 10001 items, limit is 10000", refusal.Message, StringComparison.Ordinal);
+        DocumentRules.Default(StoredObjects.Pods, pod.Copy(), old: pod);
     }
 
     [Fact]

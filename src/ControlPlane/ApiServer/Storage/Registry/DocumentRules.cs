@@ -56,7 +56,9 @@ public static class DocumentRules
         if (!extent.IsDecodable && HasGrown())
             throw ApiErrors.RequestEntityTooLarge(
                 $"the object has more than {ApiLimits.ObjectDepth} levels or {ApiLimits.ObjectValues} values with its defaults");
-        if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural)
+        // The server adds managedFields and finalizers after this check, so a stored list can be longer.
+        if (extent.LongestList is > ApiLimits.ListItems and var items && !resource.Schema.IsStructural
+            && items > JsonExtent.Of(old?.Document).LongestList)
             throw ApiErrors.RequestEntityTooLarge($"the object has a list of {items} items, limit is {ApiLimits.ListItems}");
         if (obj.Metadata.Name.Length > ApiLimits.NameLength)
             throw ApiErrors.Invalid(new GroupKind(resource.Group, resource.Kind), obj.Metadata.Name[..ApiLimits.NameLength],
@@ -68,6 +70,20 @@ public static class DocumentRules
 
         bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
+    }
+
+    /// <summary>A pod that cannot grow could not be evicted or deleted, and would keep showing an address that another pod has.</summary>
+    /// <exception cref="StatusException">413.</exception>
+    public static void KeepRoomForStatus(RequestContext c, ApiObject obj, ApiObject? old)
+    {
+        const int MostValues = ApiLimits.ObjectValues / 2;
+        if (c.Resource is not { Group: "", Resource: "pods" } || c.Subresource is "status" or "binding")
+            return;
+        if (Exceeds(ApiLimits.PodBytes, o => ObjectCodec.ToBytes(o).Length) || Exceeds(MostValues, o => JsonExtent.Of(o).Values))
+            throw ApiErrors.RequestEntityTooLarge($"a pod can have at most {ApiLimits.PodBytes} bytes and {MostValues} values");
+
+        bool Exceeds(int limit, Func<JsonObject, int> measure) =>
+            measure(obj.Document) is var size && size > limit && (old is null || size > measure(old.Document));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,
