@@ -154,6 +154,30 @@ public sealed class PodStatusTests
     }
 
     [Fact]
+    public void A_pod_cannot_make_its_status_too_large_to_be_stored()
+    {
+        var text = new string('\u0001', 4096);
+        Container[] many = [.. Enumerable.Range(0, 250).Select(i => Container($"c{i}", text) with
+        {
+            VolumeMounts = [new VolumeMount { Name = "v", MountPath = text }],
+        })];
+        var status = PodStatusBuilder.Build(Inputs(Pod(many), State([.. many.Select(c => Exited(c, 7) with { Message = text })])));
+        Assert.InRange(StatusPatch.Between(Pod(many), status)!.Length, 0, 256 * 1024);
+        Assert.Equal(7, status.ContainerStatuses![^1].State!.Terminated!.ExitCode);
+    }
+
+    [Fact]
+    public void Only_a_pod_that_has_ended_shows_an_address_that_it_has_lost()
+    {
+        var lost = Inputs(Pod(Main), State(Exited(Main, 1)) with { Sandboxes = [new SandboxRecord { Id = "dead" }] }) with
+        {
+            Previous = PodStatusBuilder.Build(Inputs(Pod(Main), State(Running(Main)))),
+        };
+        Assert.Null(PodStatusBuilder.Build(lost).PodIP);
+        Assert.Equal("10.244.1.5", PodStatusBuilder.Build(lost with { Terminated = true }).PodIP);
+    }
+
+    [Fact]
     public void Conditions_of_others_are_never_written_back()
     {
         static PodStatus Gate(string status) => new() { Conditions = [new PodCondition { Type = "x/y", Status = status }] };

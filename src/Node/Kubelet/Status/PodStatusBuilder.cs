@@ -11,9 +11,9 @@ public static class PodStatusBuilder
         var init = ContainerStatuses.OfInit(inputs);
         var main = ContainerStatuses.OfMain(inputs);
         var phase = Phase(inputs, init, main);
-        var addresses = Addresses(inputs);
+        var addresses = Addresses(inputs, phase);
         var hostIp = inputs.HostAddresses.Count > 0 ? inputs.HostAddresses[0] : null;
-        return new PodStatus
+        return StatusSize.Limit(new PodStatus
         {
             Phase = phase,
             Conditions = PodConditions.Build(inputs, phase, init, main),
@@ -31,7 +31,7 @@ public static class PodStatusBuilder
             AllocatedResources = pod.Spec?.Resources?.Requests,
             Resources = inputs.AppliedResources,
             ObservedGeneration = pod.Metadata?.Generation,
-        };
+        });
     }
 
     private static string Phase(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)
@@ -48,12 +48,12 @@ public static class PodStatusBuilder
     private static bool NeverRan(PodStatusInputs inputs) =>
         inputs.Failure is not null && inputs.Runtime.Containers.Count == 0 && inputs.Previous?.ContainerStatuses is not { Count: > 0 };
 
-    // A stopped pod keeps the address it was last seen with.
-    private static IReadOnlyList<string> Addresses(PodStatusInputs inputs)
+    // Only a pod that has ended keeps its last address. Another pod can get it, and Services and policies would confuse the two.
+    private static IReadOnlyList<string> Addresses(PodStatusInputs inputs, string phase)
     {
         if (inputs.Pod.Spec?.HostNetwork == true)
             return inputs.Runtime.Sandbox is null && inputs.Previous?.PodIP is null ? [] : inputs.HostAddresses;
         if (inputs.Runtime.Sandbox is { Addresses.Count: > 0 } sandbox) return sandbox.Addresses;
-        return inputs.Runtime.Sandbox is { Ready: true } ? [] : [.. (inputs.Previous?.PodIPs ?? []).Select(p => p.Ip)];
+        return PodPhase.IsTerminal(phase) ? [.. (inputs.Previous?.PodIPs ?? []).Select(p => p.Ip)] : [];
     }
 }
