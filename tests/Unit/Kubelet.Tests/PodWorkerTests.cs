@@ -228,6 +228,40 @@ public sealed class PodWorkerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_sandbox_that_has_died_is_stopped_to_release_its_address()
+    {
+        _world.Start(Pod(Container("main")));
+        await _world.SeeAsync(s => s.Phase == "Running");
+        await _world.Runtime.StopPodSandboxAsync((await _world.Runtime.ListPodSandboxesAsync("u-1", default))[0].Id, default);
+        _world.Worker.Wake();
+        await _world.SeeAsync(s => s.ContainerStatuses?[0].RestartCount == 1);
+        Assert.True(_world.Runtime.Calls.Count(c => c == "stop-sandbox") > 1);
+    }
+
+    [Fact]
+    public async Task A_pod_that_has_ended_with_its_sandbox_releases_its_address()
+    {
+        var pod = Pod(Container("main"));
+        var sandbox = SandboxConfig.Build(pod, 0, _world.Services().Node.Sandbox);
+        await _world.Runtime.StopPodSandboxAsync(await _world.Runtime.RunPodSandboxAsync(sandbox, "", default), default);
+        _world.Start(pod with { Status = new PodStatus { Phase = "Failed" } });
+        await _world.SeeAsync(s => s.Phase == "Failed");
+        Assert.Equal(2, _world.Runtime.Calls.Count(c => c == "stop-sandbox"));
+    }
+
+    [Theory]
+    [InlineData("fast")]
+    [InlineData("1")]
+    [InlineData("1e2000000000")]
+    public void A_bandwidth_that_the_runtime_rejects_is_not_given_to_it(string value)
+    {
+        var pod = Pod(Container("main"));
+        var annotations = new Dictionary<string, string> { ["kubernetes.io/egress-bandwidth"] = value };
+        pod = pod with { Metadata = pod.Metadata! with { Annotations = annotations } };
+        Assert.Throws<ContainerConfigException>(() => SandboxConfig.Build(pod, 0, _world.Services().Node.Sandbox));
+    }
+
+    [Fact]
     public async Task A_refused_pod_never_touches_the_runtime()
     {
         _world.Start(Pod(), new PodFailure("OutOfcpu", "Pod was rejected"));

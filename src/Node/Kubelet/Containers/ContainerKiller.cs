@@ -58,7 +58,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
             foreach (var record in running.Where(c => c.Name == name))
                 await KillOneAsync(pod, record, Math.Min(left, graceSeconds), cancellationToken);
         }
-        foreach (var sandbox in state.Sandboxes.Where(s => s.Ready)) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
+        // A sandbox whose process has died keeps its address until it is stopped.
+        foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
 
     private Task KillOneAsync(Pod pod, ContainerRecord record, long graceSeconds, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ public static class SandboxConfig
         config.Labels[RuntimeLabels.PodName] = pod.Name;
         config.Labels[RuntimeLabels.PodNamespace] = pod.Namespace;
         config.Labels[RuntimeLabels.PodUid] = pod.Uid;
-        foreach (var (key, value) in Shortest(pod.Annotations)) config.Annotations[key] = value;
+        foreach (var (key, value) in Shortest(pod.Annotations)) config.Annotations[key] = Checked(key, value);
         config.Annotations[RuntimeLabels.ConfigSource] = pod.Annotations.GetValueOrDefault(RuntimeLabels.ConfigSource, "api");
         if (!hostNetwork) config.PortMappings.AddRange(Ports(spec));
         return config;
@@ -51,6 +51,15 @@ public static class SandboxConfig
     }
 
     public static string LogDirectory(string logRoot, Pod pod) => Path.Combine(logRoot, $"{pod.Namespace}_{pod.Name}_{pod.Uid}");
+
+    // containerd also parses these to remove a sandbox, so an invalid one would leave a sandbox on the node for ever.
+    private static string Checked(string annotation, string value)
+    {
+        if (annotation is not ("kubernetes.io/ingress-bandwidth" or "kubernetes.io/egress-bandwidth")) return value;
+        return Quantity.TryParse(value, out var rate) && rate.Value is >= 1000 and <= 1_000_000_000_000_000
+            ? Amount.FromUnits(rate.Value).Text
+            : throw new ContainerConfigException($"annotation {annotation} must be a quantity between 1k and 1P");
+    }
 
     private static Cri.DNSConfig Dns(ResolverConfig resolver)
     {
