@@ -65,7 +65,12 @@ public sealed class PolicyRulesTests
     public void SelectedPodsAreClosedOthersAreOpenAndUnknownOnesWait()
     {
         var rules = Rules([Policy(new() { Ingress = [] })], Web, Pod("open", "10.244.1.3"), Pod("starting", null), Client);
-        Assert.Equal(["-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN", "-d 10.244.1.0/24 -j MK-NETPOL-INGRESS"],
+        Assert.Equal(
+            [
+                "-p tcp -m tcp ! --tcp-flags SYN,ACK SYN -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN",
+                "! -p tcp -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN",
+                "-d 10.244.1.0/24 -j MK-NETPOL-INGRESS",
+            ],
             rules.Mangle["MK-NETPOL"]);
         var pod = PolicyDirection.Ingress.PodChain(Web);
         Assert.Equal(
@@ -225,6 +230,23 @@ public sealed class PolicyRulesTests
         Assert.Equal(
             ["-d 10.244.1.2/32 -p tcp -m tcp --dport 8080 -j PEERS", "-d 10.244.1.9/32 -j ALLOW", "-d 10.244.1.2/32 -j ALLOW"],
             PolicyChains(Rules([policy], Web, client)));
+    }
+
+    [Fact]
+    public void AnOutdatedAddressOfAnotherPodDoesNotLiftAPolicy()
+    {
+        var (policy, web) = (Policy(new() { Ingress = [] }), Web.At([Web.Ip!]));
+        Assert.Equal(Rules([policy], web).Mangle["MK-NETPOL-INGRESS"],
+            Rules([policy], web, Pod("ended", Web.Ip, ns: "a")).Mangle["MK-NETPOL-INGRESS"]);
+    }
+
+    [Fact]
+    public void TheFlowsOfAReleasedAddressAreForgotten()
+    {
+        var released = new ReleasedAddresses("node-1");
+        Assert.Empty(released.Update([Web, Client]));
+        Assert.Empty(released.Update([Web]));
+        Assert.Equal(["-D --orig-src 10.244.1.2", "-D --reply-src 10.244.1.2"], released.Update([]).Select(a => string.Join(' ', a)));
     }
 
     [Fact]

@@ -31,6 +31,8 @@ public sealed class PolicyLoop : IDisposable
     private readonly SharedInformer<KubeNode> _nodes;
     private readonly WorkQueue<string> _queue;
     private readonly PodAddresses _addresses = new();
+    private readonly ReleasedAddresses _released;
+    private readonly FlowRemoval _flows;
     private SharedInformer<PolicyPod>? _pods;
     private SharedInformer<Namespace>? _namespaces;
     private KubeNode? _self;
@@ -42,6 +44,7 @@ public sealed class PolicyLoop : IDisposable
         (_options, _informers, _time, _log) = (options, informers, time, log);
         _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), ["mangle"]));
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
+        (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();
         _nodes = informers.For<KubeNode>();
         _policies.AddHandler(Changed, (_, _) => _queue.Add(Rules), Changed);
@@ -58,8 +61,8 @@ public sealed class PolicyLoop : IDisposable
         WatchAddresses();
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await ReconcileLoop.RunAsync(_queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log,
-            cancellationToken);
+        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
+            _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
     }
 
     public void Dispose() => _addresses.Dispose();
@@ -101,12 +104,16 @@ public sealed class PolicyLoop : IDisposable
         if (_nodes.Lister.Get(null, _options.NodeName) is { PodCidrs.Count: > 0 } self) _self = self;
         var (started, changed) = (_time.GetTimestamp(), 0);
         var tooLarge = new SortedSet<string>(StringComparer.Ordinal);
+        List<PolicyPod> addressed = [];
         foreach (var (family, iptables) in _iptables)
         {
             var objects = new PolicyObjects(family, pods, namespaces);
             var rules = PolicyRules.Build(policies, objects, _options.NodeName, RoutePlan.PodCidrs(_self, family), tooLarge);
             changed += await iptables.ApplyAsync(rules, cancellationToken);
+            addressed.AddRange(objects.Pods);
         }
+        var flows = _released.Update(addressed);
+        if (policies.Count > 0) _flows.Add(flows); // without policies, no pods are listed
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace);
         _tooLarge = tooLarge;

@@ -12,9 +12,14 @@ public sealed class PolicyObjects(IpFamily family, IEnumerable<PolicyPod> pods,
 {
     public IpFamily Family { get; } = family;
 
-    /// <summary>All pods that have an address of their own in the family, in a fixed order.</summary>
+    /// <summary>All pods that have an address of their own in the family, in a fixed order. The status of a pod can be outdated, so it
+    /// does not count if the runtime has given the address to another pod.</summary>
     public IReadOnlyList<PolicyPod> Pods { get; } =
-        [.. pods.Select(p => p.In(family)).OfType<PolicyPod>().OrderBy(p => p.Key, StringComparer.Ordinal)];
+    [
+        .. pods.Select(p => p.In(family)).OfType<PolicyPod>().GroupBy(p => p.Ip, StringComparer.Ordinal)
+            .SelectMany(same => same.Any(p => p.IsConfirmed) ? same.Where(p => p.IsConfirmed) : same)
+            .OrderBy(p => p.Key, StringComparer.Ordinal),
+    ];
 
     private ILookup<string, PolicyPod> ByNamespace => field ??= Pods.ToLookup(p => p.Namespace, StringComparer.Ordinal);
 

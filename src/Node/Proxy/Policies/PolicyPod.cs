@@ -43,12 +43,15 @@ public sealed class PolicyPod : IKubeObject
     public static PolicyPod Of(Pod pod) => new(pod);
 
     /// <summary>The same pod with other addresses than the API server knows.</summary>
-    public PolicyPod At(IReadOnlyList<string> ips) => new(this, (IpFamily.V4.First(ips), IpFamily.V6.First(ips)));
+    public PolicyPod At(IReadOnlyList<string> ips) => new(this, (IpFamily.V4.First(ips), IpFamily.V6.First(ips))) { IsConfirmed = true };
+
+    /// <summary>Whether the addresses come from the container runtime of this node.</summary>
+    public bool IsConfirmed { get; private init; }
 
     /// <summary>The pod as the rules of a family see it; null if it has no address there.</summary>
     public PolicyPod? In(IpFamily family) => family == IpFamily.V4
         ? _addresses.V4 is null ? null : this
-        : _addresses.V6 is null ? null : new(this, (null, _addresses.V6));
+        : _addresses.V6 is null ? null : new(this, (null, _addresses.V6)) { IsConfirmed = IsConfirmed };
 
     /// <summary>The name of a protocol in rules. TCP is the default.</summary>
     public static string Protocol(string? protocol) => (protocol ?? "TCP").ToLowerInvariant();

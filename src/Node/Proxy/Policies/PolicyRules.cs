@@ -58,7 +58,9 @@ public sealed class PolicyRules
         if (policies.Count == 0) return rules;
         if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
         if (podCidrs.Count == 0) return rules;
-        rules.Mangle.Add(Entry, new Rule { Match = "-m conntrack --ctstate RELATED,ESTABLISHED", Target = "RETURN" });
+        // A SYN is always checked: the kernel takes it for established if an earlier pod with the address had such a connection.
+        foreach (var packets in (string[])["-p tcp -m tcp ! --tcp-flags SYN,ACK SYN", "! -p tcp"])
+            rules.Mangle.Add(Entry, new Rule { Match = packets + " -m conntrack --ctstate RELATED,ESTABLISHED", Target = "RETURN" });
         foreach (var direction in (PolicyDirection[])[PolicyDirection.Egress, PolicyDirection.Ingress])
             builder.Add(direction, [.. policies.Where(direction.IsIn).OrderBy(p => p.Key, StringComparer.Ordinal)], podCidrs);
         return rules;
