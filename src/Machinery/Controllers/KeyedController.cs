@@ -86,6 +86,24 @@ public abstract class KeyedController(ControllerContext context, string name, in
         Queue.AddAfter(key, wait > TimeSpan.Zero ? wait : TimeSpan.FromMilliseconds(1));
     }
 
+    /// <summary>Acts on all objects before it throws the first refusal, so that one tenant's object does not block the others.</summary>
+    protected static async Task ForEachAsync<T>(IEnumerable<T> objects, Func<T, Task> act)
+    {
+        StatusException? refusal = null;
+        foreach (var item in objects)
+        {
+            try
+            {
+                await act(item);
+            }
+            catch (StatusException e)
+            {
+                refusal ??= e;
+            }
+        }
+        if (refusal is not null) throw refusal;
+    }
+
     /// <summary>Nothing can be created in a namespace that is being terminated, so there is no point in retrying.</summary>
     private async Task ReconcileUnlessNamespaceTerminatesAsync(string key, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Apps;
@@ -263,6 +264,19 @@ public sealed class ControllerFlowTests
                 },
             });
         await world.Api.UntilAsync(() => world.Pods.Count == 1, "a pod");
+    }
+
+    [Fact]
+    public async Task PodsThatCannotBeWrittenDoNotHideTheFailureOfTheirNode()
+    {
+        await using var world = new ControllerWorld();
+        var spec = new PodSpec { NodeName = "node-1", Containers = [new Container { Name = "c" }] };
+        foreach (var name in new[] { "a", "b", "c" })
+            await world.CreateAsync(new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = name }, Spec = spec });
+        world.Api.OnWrite = (type, _) => { if (type.Kind == "Pod") throw ApiErrors.RequestEntityTooLarge("refused"); };
+        var down = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = "False" }] };
+        await world.CreateAsync(new Node { Metadata = new ObjectMeta { Name = "node-1" }, Status = down });
+        await world.Api.UntilAsync(() => world.Api.All("nodes")[0]["spec"]?["taints"] is JsonArray { Count: > 0 }, "a taint");
     }
 
     [Fact]

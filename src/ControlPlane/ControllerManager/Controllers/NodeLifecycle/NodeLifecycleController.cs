@@ -65,8 +65,8 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAt(key, deadline);
         }
-        if (NodeConditionPlan.ReadyOf(node) != "True") await MarkPodsAsync(node, cancellationToken);
-        await TaintAsync(node, cancellationToken);
+        var marking = IsReady(node) ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
+        await Task.WhenAll(marking, TaintAsync(node, cancellationToken));
     }
 
     private async Task TaintAsync(Node node, CancellationToken cancellationToken)
@@ -102,9 +102,8 @@ public sealed class NodeLifecycleController : KeyedController
     }
 
     /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them.</summary>
-    private async Task MarkPodsAsync(Node node, CancellationToken cancellationToken)
-    {
-        foreach (var pod in _pods.OnNode(node.Name).Where(p => p.IsReady))
+    private Task MarkPodsAsync(Node node, CancellationToken cancellationToken) =>
+        ForEachAsync(_pods.OnNode(node.Name).Where(p => p.IsReady), async pod =>
         {
             try
             {
@@ -115,8 +114,7 @@ public sealed class NodeLifecycleController : KeyedController
             {
                 // The pod was deleted or changed. Its event enqueues the node again.
             }
-        }
-    }
+        });
 
     private void NodeAdded(Node node)
     {

@@ -41,7 +41,7 @@ public sealed class PodGcController : KeyedController
     {
         if (key == Count)
         {
-            foreach (var pod in PodGcPlan.Surplus(_pods.List(), _threshold)) await DeleteAsync(pod, cancellationToken);
+            await ForEachAsync(PodGcPlan.Surplus(_pods.List(), _threshold), pod => DeleteAsync(pod, cancellationToken));
         }
         else if (key.StartsWith(MissingNode, StringComparison.Ordinal))
         {
@@ -82,7 +82,7 @@ public sealed class PodGcController : KeyedController
             ["message"] = "PodGC: node no longer exists",
             ["lastTransitionTime"] = new Time(Now).ToString(),
         };
-        foreach (var pod in _pods.OnNode(node)) await EndAsync(pod, [condition.DeepClone()], cancellationToken);
+        await ForEachAsync(_pods.OnNode(node), pod => EndAsync(pod, [condition.DeepClone()], cancellationToken));
     }
 
     /// <summary>Sets the phase of the pod to Failed before deleting it, because its controller may wait for that.</summary>
