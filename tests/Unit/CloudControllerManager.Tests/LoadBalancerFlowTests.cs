@@ -100,6 +100,17 @@ public sealed class LoadBalancerFlowTests
     }
 
     [Fact]
+    public async Task AServiceCannotKeepItsAddressByRemovingTheFinalizer()
+    {
+        await using var world = new CloudWorld(new TestCloud());
+        await world.AddServiceAsync("web");
+        await world.Api.UntilAsync(() => world.AddressOf("web") == "web.example", "an address");
+        await world.PatchAsync<Service>("default", "web", """{"metadata":{"finalizers":null},"spec":{"type":"ClusterIP"}}""");
+        await world.EventAsync("DeletedLoadBalancer");
+        Assert.Equal("", world.AddressOf("web"));
+    }
+
+    [Fact]
     public async Task TheNextLeaderKnowsWhichAddressesAreTakenAndGivesAFreedOneToWhoWaits()
     {
         var file = Path.GetTempFileName();

@@ -41,7 +41,8 @@ public sealed class ServiceController : KeyedController
         {
             await DeleteForgottenAsync(key, service, cancellationToken);
             if (service is not null && LoadBalancerPlan.Wants(service)) await EnsureAsync(service, cancellationToken);
-            else if (service is not null && LoadBalancerPlan.NeedsCleanup(service)) await DeleteAsync(service, cancellationToken);
+            else if (service is not null && (LoadBalancerPlan.NeedsCleanup(service) || _ensured.ContainsKey(key)))
+                await DeleteAsync(service, cancellationToken);
             _failures.TryRemove(key, out _);
         }
         catch (CloudException e)
