@@ -52,12 +52,16 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         var running = state.Containers.Where(c => c.Phase is ContainerPhase.Running or ContainerPhase.Unknown).ToArray();
         await Task.WhenAll(
             running.Where(c => !sidecars.Contains(c.Name)).Select(c => KillOneAsync(pod, c, graceSeconds, cancellationToken)));
+        List<Task> stopping = [];
         foreach (var name in sidecars.Reverse())
         {
             var left = Math.Max(PodTarget.MinimumGrace, (long)(deadline - time.GetUtcNow()).TotalSeconds);
             foreach (var record in running.Where(c => c.Name == name))
-                await KillOneAsync(pod, record, Math.Min(left, graceSeconds), cancellationToken);
+                stopping.Add(KillOneAsync(pod, record, Math.Min(left, graceSeconds), cancellationToken));
+            // After the deadline they stop together. Otherwise each would extend the life of a pod that quotas no longer count.
+            if (time.GetUtcNow() < deadline) await Task.WhenAll(stopping);
         }
+        await Task.WhenAll(stopping);
         // A sandbox whose process has died keeps its address until it is stopped.
         foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
