@@ -178,6 +178,14 @@ public sealed class PodStatusTests
     }
 
     [Fact]
+    public void A_new_address_of_the_node_replaces_the_old_one()
+    {
+        static PodStatus At(string address) => new() { HostIPs = [new HostIP { Ip = address }] };
+        var patch = JsonNode.Parse(StatusPatch.Between(Pod(Main) with { Status = At("10.0.0.1") }, At("10.0.0.2"))!)!;
+        Assert.Equal("""[{"ip":"10.0.0.2"},{"$patch":"replace"}]""", patch["status"]!["hostIPs"]!.ToJsonString());
+    }
+
+    [Fact]
     public void Conditions_of_others_are_never_written_back()
     {
         static PodStatus Gate(string status) => new() { Conditions = [new PodCondition { Type = "x/y", Status = status }] };

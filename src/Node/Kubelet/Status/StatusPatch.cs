@@ -7,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Status;
 /// kubelet's own conditions, and explicit nulls for what is to go.</summary>
 public static class StatusPatch
 {
-    private static readonly string[] MergedByKey = ["podIPs"];
+    private static readonly string[] MergedByKey = ["podIPs", "hostIPs"];
 
     /// <returns>Null when nothing differs.</returns>
     public static byte[]? Between(Pod known, PodStatus wanted)
