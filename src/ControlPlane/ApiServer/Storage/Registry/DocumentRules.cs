@@ -79,6 +79,9 @@ public static class DocumentRules
         const int MostValues = ApiLimits.ObjectValues / 2;
         if (c.Resource is not { Group: "", Resource: "pods" } || c.Subresource is "status" or "binding")
             return;
+        // Most pods need not be serialized to tell: an escaped character has six bytes.
+        if (JsonExtent.Of(obj.Document) is { Bytes: <= ApiLimits.PodBytes / 6, Values: <= MostValues })
+            return;
         if (Exceeds(ApiLimits.PodBytes, o => ObjectCodec.ToBytes(o).Length) || Exceeds(MostValues, o => JsonExtent.Of(o).Values))
             throw ApiErrors.RequestEntityTooLarge($"a pod can have at most {ApiLimits.PodBytes} bytes and {MostValues} values");
 
