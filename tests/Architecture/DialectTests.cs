@@ -13,8 +13,8 @@ public sealed partial class DialectTests
     [Fact]
     public void Executables_do_not_use_ConfigureAwait_false() => Assert.Empty(Repository.SourceFiles()
         .Where(f => File.ReadAllText(f).Contains("ConfigureAwait(false)", StringComparison.Ordinal))
-        .Select(Repository.Relative)
-        .Where(f => !f.StartsWith("src/Machinery/", StringComparison.Ordinal)));
+        .Where(f => !Repository.Relative(f).StartsWith("src/Machinery/", StringComparison.Ordinal))
+        .Select(Repository.Relative));
 
     [GeneratedRegex(@"^ *public (?:(?!=>)[^;{])*\bCancellationToken (?!cancellationToken\b)[a-z]", RegexOptions.Multiline)]
     private static partial Regex OtherTokenName();

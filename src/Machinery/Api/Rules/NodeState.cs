@@ -7,7 +7,7 @@ public static class NodeState
 {
     extension(Node node)
     {
-        public bool IsReady => node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }) == true;
+        public bool IsReady => node.ReadyStatus == "True";
 
         /// <summary><c>True</c>, <c>False</c> or <c>Unknown</c>.</summary>
         public string ReadyStatus => node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready")?.Status ?? "Unknown";

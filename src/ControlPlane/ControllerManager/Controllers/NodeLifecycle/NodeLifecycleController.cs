@@ -43,7 +43,7 @@ public sealed class NodeLifecycleController : KeyedController
     {
         if (key == Waiting)
         {
-            foreach (var other in _nodes.List().Where(n => !IsReady(n) && !NodeTaintPlan.HasNoExecute(n))) Queue.Add(other.Name);
+            foreach (var other in _nodes.List().Where(n => !n.IsReady && !NodeTaintPlan.HasNoExecute(n))) Queue.Add(other.Name);
             return;
         }
         if (_nodes.Get(null, key) is not { } node)
@@ -56,7 +56,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             if (NodeConditionPlan.WhenSilent(node, Now) is { } conditions)
             {
-                if (node.ReadyStatus == "True")
+                if (node.IsReady)
                     Events.Event(node, "Normal", "NodeNotReady", $"Node {key} status is now: NodeNotReady");
                 node = await _writer.WriteConditionsAsync(node, conditions, cancellationToken);
             }
@@ -65,7 +65,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAt(key, deadline);
         }
-        var marking = IsReady(node) ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
+        var marking = node.IsReady ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
         await Task.WhenAll(marking, TaintAsync(node, cancellationToken));
     }
 
@@ -82,9 +82,9 @@ public sealed class NodeLifecycleController : KeyedController
     /// </summary>
     private bool MayEvict(Node node)
     {
-        if (node.ReadyStatus == "True") return false;
+        if (node.IsReady) return false;
         var nodes = _nodes.List();
-        var ready = nodes.Count(n => n.ReadyStatus == "True");
+        var ready = nodes.Count(n => n.IsReady);
         var pace = EvictionPace.For(ready, nodes.Count - ready, _options);
         if (ready == 0) return false;
         if (NodeTaintPlan.HasNoExecute(node)) return true;
@@ -128,10 +128,8 @@ public sealed class NodeLifecycleController : KeyedController
         _health.Reported(node, Grace);
         Queue.Add(node.Name);
         // The recovery of a node may allow evictions from others again.
-        if (IsReady(node) && (old is null || !IsReady(old))) Queue.Add(Waiting);
+        if (node.IsReady && (old is null || !old.IsReady)) Queue.Add(Waiting);
     }
-
-    private static bool IsReady(Node node) => node.ReadyStatus == "True";
 
     private void NodeGone(Node node)
     {
@@ -141,7 +139,7 @@ public sealed class NodeLifecycleController : KeyedController
 
     private void EnqueueIfNodeNotReady(Pod pod)
     {
-        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && node.ReadyStatus != "True")
+        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && !node.IsReady)
             Queue.Add(name);
     }
 }
