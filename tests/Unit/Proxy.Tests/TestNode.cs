@@ -6,7 +6,7 @@ namespace MiniKube.Proxy.Tests;
 /// <summary>A network namespace that lives as long as one test, and runs programs in it. Needs root.</summary>
 internal sealed class TestNode : ICommandRunner
 {
-    private readonly string _name = "mk-test-" + Guid.NewGuid().ToString("N")[..8];
+    private readonly string _name = "proxy-test-" + Guid.NewGuid().ToString("N")[..8];
     private readonly ProcessCommandRunner _machine = new();
 
     public async Task CreateAsync()
