@@ -5,7 +5,13 @@ public sealed partial class RaftNode
 {
     private const ulong TransferContext = 1;
 
+    /// <summary>Two pre-votes and two votes. Later ones get the whole timeout, in case they failed because they need that long.</summary>
+    private const int ShortCampaigns = 4;
+
     private bool _leaderUnreachable;
+
+    /// <summary>After the connection to the leader broke, this many more campaigns are repeated early if their votes are split.</summary>
+    private int _shortCampaigns;
 
     private enum CampaignKind
     {
@@ -47,8 +53,12 @@ public sealed partial class RaftNode
     {
         if (_config.ReadMode == ReadMode.Lease || !_config.PreVote) return;
         _leaderUnreachable = true;
-        _electionElapsed = Math.Max(_electionElapsed, _electionTimeout - 1 - _config.Random.Next(_config.ElectionTicks / 3 + 1));
+        _shortCampaigns = ShortCampaigns;
+        TimeOutSoon(minTicks: 1);
     }
+
+    private void TimeOutSoon(int minTicks) =>
+        _electionElapsed = Math.Max(_electionElapsed, _electionTimeout - minTicks - _config.Random.Next(_config.ElectionTicks / 3 + 1));
 
     /// <summary>The only voter does not have to wait for a leader.</summary>
     private void SkipElectionTimeoutIfAlone()
@@ -87,6 +97,12 @@ public sealed partial class RaftNode
     {
         if (kind == CampaignKind.PreVote) BecomePreCandidate();
         else BecomeCandidate();
+        if (_shortCampaigns > 0)
+        {
+            _shortCampaigns--;
+            TimeOutSoon(minTicks: 2);
+        }
+
         if (kind == CampaignKind.PreVote && _tracker.IsVoter(Id)) _tracker.RecordVote(Id, true);
         if (_tracker.CountVotes() == VoteResult.Won)
         {

@@ -12,6 +12,7 @@ public sealed partial class RaftNode
         Leader = message.From;
         _forwards = 0;
         _leaderUnreachable = false;
+        _shortCampaigns = 0;
         switch (message.Type)
         {
             case MessageType.Append: TakeAppend(message); break;

@@ -70,6 +70,7 @@ public sealed partial class RaftNode
     private void BecomeLeader()
     {
         Reset(Term);
+        _shortCampaigns = 0;
         Leader = Id;
         Role = RaftRole.Leader;
         if (_tracker.Find(Id) is { } self)

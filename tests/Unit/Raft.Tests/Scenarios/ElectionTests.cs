@@ -59,6 +59,24 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void A_split_vote_after_a_disconnection_is_repeated_before_the_election_timeout()
+    {
+        var group = new Group(3);
+        group.Elect(1);
+        group.Isolate(1);
+        foreach (ulong id in (ulong[])[2, 3])
+        {
+            group[id].ReportUnreachable(1);
+            group[id].Campaign();
+        }
+
+        group.Tick(1, 2, 3);
+        Assert.Equal((RaftRole.Candidate, RaftRole.Candidate), (group[2].Role, group[3].Role));
+        group.Tick(9, 2, 3);
+        Assert.Contains(RaftRole.Leader, new[] { group[2].Role, group[3].Role });
+    }
+
+    [Fact]
     public void One_broken_connection_does_not_depose_a_leader()
     {
         var group = new Group(3);
