@@ -16,8 +16,11 @@ internal sealed class RoundPace(TimeProvider time)
     /// <summary>With this many entries waiting, another round is worth its sync and messages although one is under way.</summary>
     public const int EntriesWorthARound = 16;
 
+    /// <summary>Clients can take longer than a round to write again, because the events of their writes are sent meanwhile.</summary>
+    private const int RoundsOfDelay = 3;
+
     private static readonly TimeSpan ShortRound = TimeSpan.FromMilliseconds(10);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(3);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromMilliseconds(8);
     private ulong _measured;
     private long _since;
     private TimeSpan _average;
@@ -27,8 +30,9 @@ internal sealed class RoundPace(TimeProvider time)
     public int MinEntriesForRound { get; private set; } = 1;
 
     /// <summary>What is left of the delay of the next round; null if there is none. Any thread can read it.</summary>
-    public TimeSpan? Delay =>
-        MinEntriesForRound == 1 ? null : (_average < LongestDelay ? _average : LongestDelay) - time.GetElapsedTime(_expectedSince);
+    public TimeSpan? Delay => MinEntriesForRound == 1 ? null : WholeDelay - time.GetElapsedTime(_expectedSince);
+
+    private TimeSpan WholeDelay => TimeSpan.FromTicks(Math.Min(_average.Ticks * RoundsOfDelay, LongestDelay.Ticks));
 
     /// <summary>See <see cref="MiniKube.Machinery.Raft.RaftNode.MinEntriesForFurtherRound"/>.</summary>
     public int MinEntriesForFurtherRound => _average < ShortRound ? EntriesWorthARound : 1;

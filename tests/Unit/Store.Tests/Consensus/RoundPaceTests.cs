@@ -65,9 +65,9 @@ public sealed class RoundPaceTests
     }
 
     [Theory]
-    [InlineData(1, 1)]
-    [InlineData(9, 3)]
-    public void The_delay_is_at_most_one_round_and_three_milliseconds(int round, int delay)
+    [InlineData(1, 3)]
+    [InlineData(9, 8)]
+    public void The_delay_is_at_most_three_rounds_and_eight_milliseconds(int round, int delay)
     {
         for (ulong i = 1; i <= 100; i++) Round(i, round);
         _pace.Expect(5);
