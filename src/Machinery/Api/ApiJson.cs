@@ -16,7 +16,7 @@ public static class ApiJson
     /// <summary>As <see cref="Reading"/>, for documents and nodes.</summary>
     public static readonly JsonDocumentOptions ReadingDocuments = new() { MaxDepth = ApiLimits.ReaderDepth };
 
-    /// <summary>The default options. A node that is created without any asks all its ancestors for theirs, again and again.</summary>
+    /// <summary>The default options. A node without options searches its ancestors for them on each access.</summary>
     public static JsonNodeOptions Nodes => default;
 
     /// <summary>For writing documents. Quotes and other characters stay readable; nothing of ours is embedded in HTML.</summary>
@@ -51,7 +51,7 @@ public static class ApiJson
         }
     }
 
-    /// <summary>The record of a document of which only the metadata has changed. The rest is shared with the earlier record.</summary>
+    /// <summary>Copies a record and replaces its metadata with that of the document. All other members are shared.</summary>
     /// <exception cref="JsonException">The metadata does not fit its type.</exception>
     public static ApiRecord WithMetadataOf(JsonObject document, ApiRecord earlier) =>
         ((RecordCodec)Codec.Of(earlier.GetType())).Refresh(earlier, document, "metadata");

@@ -25,7 +25,7 @@ public static class ApiLimits
     /// <summary>The items of any list in an object of a built-in kind. Many rules and components compare items with each other.</summary>
     public const int ListItems = 10_000;
 
-    /// <summary>The size that a user can give a pod, as it is stored. The rest of what the store accepts is for its status.</summary>
+    /// <summary>The maximum stored size of a pod that a user writes. It leaves room for the status.</summary>
     public const int PodBytes = 1024 * 1024;
 
     /// <summary>The volumes of a pod.</summary>

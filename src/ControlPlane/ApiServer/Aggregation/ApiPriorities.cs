@@ -11,7 +11,7 @@ internal static class ApiPriorities
     private const int Stable = 15;
     private const int Added = 1;
 
-    /// <summary>The values of Kubernetes. A built-in group that is not listed comes after these.</summary>
+    /// <summary>The priorities that Kubernetes uses. A built-in group that is not listed comes after these.</summary>
     private static readonly Dictionary<string, int> Groups = new(StringComparer.Ordinal)
     {
         [""] = First,

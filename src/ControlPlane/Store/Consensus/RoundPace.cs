@@ -44,7 +44,7 @@ internal sealed class RoundPace(TimeProvider time)
         MinEntriesForRound = (int)Math.Min(entries, (ulong)MinEntriesForFurtherRound);
     }
 
-    /// <summary>Ends the delay if its time is over.</summary>
+    /// <summary>Ends the delay if it has elapsed.</summary>
     public void Expire()
     {
         if (Delay <= TimeSpan.Zero) MinEntriesForRound = 1;

@@ -187,7 +187,7 @@ public static class BuiltInResources
     public static ResourceType? ForKind(string apiVersion, string kind) =>
         All.FirstOrDefault(r => r.Kind == kind && r.ApiVersion == apiVersion);
 
-    /// <summary>Creates the row of a namespaced kind. A kind that only the API server uses has its row there.</summary>
+    /// <summary>Creates the row of a namespaced kind. The API server also calls it for kinds that only it uses.</summary>
     public static ResourceType Namespaced<T>(string plural, params string[] shortNames)
     {
         var schema = SchemaRegistry.For<T>();

@@ -22,7 +22,7 @@ internal abstract class Codec(Type itemType)
     /// <exception cref="NotSupportedException">The type is not part of the API.</exception>
     public static Codec Of(Type type) => Codecs.GetOrAdd(type, Create);
 
-    /// <summary>Whether the exception of a read means that a value does not fit its type.</summary>
+    /// <summary>Whether an exception indicates that a value does not match its type.</summary>
     public static bool IsMismatch(Exception e) => e is InvalidOperationException or FormatException;
 
     /// <summary>Reads the value that begins at the current token, which is not <c>null</c>, and stops at its last token.</summary>

@@ -18,7 +18,7 @@ public sealed class GarbageCollector : KeyedController
     private const int LongestQueueOfGroup = 100_000;
     private static readonly TimeSpan Unseen = TimeSpan.FromMinutes(1);
 
-    /// <summary>The time in which a new monitor usually lists its resource.</summary>
+    /// <summary>How long a new monitor usually takes to list its resource.</summary>
     private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
