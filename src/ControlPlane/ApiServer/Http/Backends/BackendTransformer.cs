@@ -1,12 +1,16 @@
 using System.Net;
 using Microsoft.AspNetCore.Http;
+using MiniKube.Machinery.Api.Errors;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
-/// <summary>Drops the body of a 204 or 205 response. Otherwise Kestrel would fail the request and log an error.</summary>
+/// <summary>The base of all forwarded requests.</summary>
 internal abstract class BackendTransformer : HttpTransformer
 {
+    public virtual StatusException Unreachable(string? reason) => ApiErrors.ServiceUnavailable($"error trying to reach service: {reason}");
+
+    /// <summary>Drops the body of a 204 or 205 response. Otherwise Kestrel would fail the request and log an error.</summary>
     /// <returns>Whether the body is to be copied.</returns>
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken)

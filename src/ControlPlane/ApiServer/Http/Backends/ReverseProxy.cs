@@ -8,8 +8,8 @@ using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
-/// <summary>Forwards requests unchanged, including protocol upgrades, and returns the responses.</summary>
-public static class ReverseProxy
+/// <summary>Forwards requests, including protocol upgrades, and returns the responses.</summary>
+internal static class ReverseProxy
 {
     private static readonly ForwarderRequestConfig Config = new()
     {
@@ -32,26 +32,33 @@ public static class ReverseProxy
             http.Response.Redirect($"{path.Prefix}/{path.Query}", permanent: true);
             return;
         }
+        await SendUntilDrainingAsync(context, http, backend, client, new ProxyTransformer(path, host), cancellationToken);
+    }
+
+    /// <inheritdoc cref="SendAsync"/>
+    public static async Task SendUntilDrainingAsync(RequestContext context, HttpContext http, string backend, HttpMessageInvoker client,
+        BackendTransformer transformer, CancellationToken cancellationToken)
+    {
         IHttpForwarder forwarder = context.Services.GetRequiredService<IHttpForwarder>();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken,
             context.Services.GetRequiredService<ServerLifetime>().Draining);
-        await SendAsync(forwarder, http, backend, client, new ProxyTransformer(path, host), stop.Token);
+        await SendAsync(forwarder, http, backend, client, transformer, stop.Token);
     }
 
     /// <exception cref="StatusException">400: the target is not escaped; 503: the backend cannot be reached; or what the transformer has
     /// thrown.</exception>
     public static async Task SendAsync(IHttpForwarder forwarder, HttpContext http, string backend, HttpMessageInvoker client,
-        HttpTransformer transformer, CancellationToken cancellationToken)
+        BackendTransformer transformer, CancellationToken cancellationToken)
     {
         // HTTP/2 allows other characters. In their place, HttpClient would send what an earlier request has left in its buffer.
         if (http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.AsSpan().ContainsAnyExceptInRange('!', '~'))
             throw ApiErrors.BadRequest("spaces, control and non-ASCII characters in the URL of a proxied request must be escaped");
         ForwarderError error = await forwarder.SendAsync(http, backend, client, Config, transformer, cancellationToken);
         if (error != ForwarderError.None && !http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
-            throw Refusal(http.GetForwarderErrorFeature()?.Exception);
+            throw Refusal(http.GetForwarderErrorFeature()?.Exception, transformer);
     }
 
-    private static StatusException Refusal(Exception? fault)
+    private static StatusException Refusal(Exception? fault, BackendTransformer transformer)
     {
         for (Exception? e = fault; e is not null; e = e.InnerException)
         {
@@ -60,6 +67,6 @@ public static class ReverseProxy
             if (e is BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge })
                 return ApiErrors.RequestEntityTooLarge(e.Message);
         }
-        return ApiErrors.ServiceUnavailable($"error trying to reach service: {fault?.InnerException?.Message ?? fault?.Message}");
+        return transformer.Unreachable(fault?.InnerException?.Message ?? fault?.Message);
     }
 }

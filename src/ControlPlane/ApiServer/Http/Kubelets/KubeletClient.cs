@@ -41,26 +41,6 @@ public sealed class KubeletClient : IDisposable
         return string.Create(CultureInfo.InvariantCulture, $"https://{host}:{port}");
     }
 
-    /// <summary>Sends a request and returns once the response headers have arrived. The caller disposes the response.</summary>
-    /// <exception cref="StatusException">500: the kubelet cannot be reached.</exception>
-    public async Task<HttpResponseMessage> SendAsync(string node, HttpRequestMessage request, CancellationToken cancellationToken)
-    {
-        request.Headers.Host = node;
-        try
-        {
-            return await Invoker.SendAsync(request, cancellationToken);
-        }
-        catch (HttpRequestException e) when (e.InnerException is StatusException refusal)
-        {
-            throw refusal;
-        }
-        catch (HttpRequestException e)
-        {
-            throw ApiErrors.InternalError(
-                $"error dialing backend: {e.InnerException?.Message ?? e.Message} ({request.RequestUri?.Authority})", e);
-        }
-    }
-
     public void Dispose() => Invoker.Dispose();
 
     private static string? Address(NodeStatus? status, string type) => status?.Addresses?.FirstOrDefault(a => a.Type == type)?.Address;

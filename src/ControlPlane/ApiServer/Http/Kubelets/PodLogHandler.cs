@@ -1,6 +1,6 @@
+using System.Net;
 using System.Text;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
@@ -26,16 +26,8 @@ public sealed class PodLogHandler : ISubresourceHandler
         if (string.IsNullOrEmpty(pod.Spec?.NodeName) && !upgrade)
             return SubresourceResult.Responded; // nothing runs yet: an empty log
         PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
-        using var call = new HttpRequestMessage(HttpMethod.Get, target.Url("containerLogs", container, Query(http.Request.Query)));
-        ServerLifetime lifetime = request.Context.Services.GetRequiredService<ServerLifetime>();
-        using CancellationTokenSource stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.Draining);
-        using HttpResponseMessage answer = await target.SendAsync(request.Context, call, stop.Token);
-        if (!answer.IsSuccessStatusCode)
-            throw await KubeletAnswers.ErrorAsync(answer, cancellationToken);
-        if (upgrade)
-            await LogSocket.StreamAsync(answer, http, stop.Token);
-        else
-            await KubeletAnswers.StreamAsync(answer, http.Response, stop.Token);
+        string url = target.Url("containerLogs", container, Query(http.Request.Query));
+        await target.ForwardAsync(request, new LogRequest(target.Node, url), cancellationToken);
         return SubresourceResult.Responded;
     }
 
@@ -61,5 +53,20 @@ public sealed class PodLogHandler : ISubresourceHandler
             if (ListQuery.Text(query, name) is { Length: > 0 } value)
                 text.Append(text.Length > 0 ? "&" : "").Append(name).Append('=').Append(Uri.EscapeDataString(value));
         return text.ToString();
+    }
+
+    private sealed class LogRequest(string node, string url) : KubeletRequest(node, url, HttpStatusCode.OK)
+    {
+        protected override async ValueTask<bool> AcceptAsync(HttpContext http, HttpResponseMessage answer,
+            CancellationToken cancellationToken)
+        {
+            if (WebSocketUpgrade.IsWanted(http))
+            {
+                await LogSocket.StreamAsync(answer, http, cancellationToken);
+                return false;
+            }
+            await http.Response.Body.FlushAsync(cancellationToken); // the first line may be hours away
+            return true;
+        }
     }
 }

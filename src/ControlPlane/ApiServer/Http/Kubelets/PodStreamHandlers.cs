@@ -22,8 +22,7 @@ public sealed class PodSessionHandler(string endpoint) : ISubresourceHandler
     {
         IQueryCollection query = request.Http.Request.Query;
         var (target, container) = await FindAsync(request.Context, ListQuery.Text(query, "container"), cancellationToken);
-        await UpgradeProxy.RunAsync(request.Context, request.Http, target, target.Url(endpoint, container, Query(query)),
-            cancellationToken);
+        await SessionRequest.RunAsync(request, target, target.Url(endpoint, container, Query(query)), cancellationToken);
         return SubresourceResult.Responded;
     }
 
@@ -62,7 +61,7 @@ public sealed class PodPortForwardHandler : ISubresourceHandler
         Pod pod = await PodTarget.PodAsync(request.Context, cancellationToken);
         PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
         string ports = string.Join('&', request.Http.Request.Query["ports"].Select(p => $"ports={Uri.EscapeDataString(p ?? "")}"));
-        await UpgradeProxy.RunAsync(request.Context, request.Http, target, target.Url("portForward", null, ports), cancellationToken);
+        await SessionRequest.RunAsync(request, target, target.Url("portForward", null, ports), cancellationToken);
         return SubresourceResult.Responded;
     }
 }

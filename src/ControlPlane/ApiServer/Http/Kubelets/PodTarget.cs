@@ -1,5 +1,6 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -60,9 +61,13 @@ public sealed record PodTarget(string Namespace, string Name, string Node, strin
         return query.Length > 0 ? $"{path}?{query}" : path;
     }
 
-    /// <summary>
-    /// Sends a request to the pod's kubelet and returns once the response headers have arrived. The caller disposes the response.
-    /// </summary>
-    public Task<HttpResponseMessage> SendAsync(RequestContext context, HttpRequestMessage request, CancellationToken cancellationToken) =>
-        context.Services.GetRequiredService<KubeletClient>().SendAsync(Node, request, cancellationToken);
+    /// <summary>Forwards a request to the pod's kubelet, until one side closes its connection or this server shuts down.</summary>
+    /// <exception cref="StatusException">500: the kubelet cannot be reached; or the error of the kubelet.</exception>
+    internal async Task ForwardAsync(SubresourceRequest request, KubeletRequest forwarded, CancellationToken cancellationToken)
+    {
+        HttpMessageInvoker client = request.Context.Services.GetRequiredService<KubeletClient>().Invoker;
+        await ReverseProxy.SendUntilDrainingAsync(request.Context, request.Http, Kubelet, client, forwarded, cancellationToken);
+        if (forwarded.Error is { } error)
+            throw error;
+    }
 }
