@@ -48,7 +48,7 @@ public static class SchedulerApp
         Profile? ProfileOf(PodInfo pod) => profiles.GetValueOrDefault(pod.SchedulerName);
         using var queue = new SchedulingQueue(new PrioritySort(), ProfileOf, configuration.Queue, time);
         var writer = new PreemptionWriter(client, informers.For<PodDisruptionBudget>().Lister, recorder, metrics, time, log);
-        var signal = new StorageSignal();
+        var (cache, signal) = (new ClusterCache(time), new StorageSignal());
         var namespaces = informers.For<Namespace>().Lister;
         var context = new PluginContext
         {
@@ -56,7 +56,7 @@ public static class SchedulerApp
             Preemption = writer,
             Nominated = queue.Nominated,
             NamespaceLabels = name => namespaces.Get(name)?.Labels ?? ImmutableDictionary<string, string>.Empty,
-            Storage = new StorageWatch(queue, signal).Attach(informers),
+            Storage = new StorageWatch(cache.Storage, queue, signal).Attach(informers),
             Volumes = new VolumeWriter(client),
             StorageChanges = signal,
             Time = time,
@@ -65,7 +65,7 @@ public static class SchedulerApp
         var parts = new SchedulingParts
         {
             Queue = queue,
-            Cache = new ClusterCache(time),
+            Cache = cache,
             Profiles = profiles,
             Waiting = new WaitingPods(time),
             Status = status,

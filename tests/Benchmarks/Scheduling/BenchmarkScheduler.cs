@@ -106,9 +106,7 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
         NamespaceLabels = _ => new Dictionary<string, string>(),
         Storage = new StorageObjects
         {
-            Claims = new AssumedObjects<PersistentVolumeClaim>(new ObjectCache<PersistentVolumeClaim>()),
-            Volumes = new AssumedObjects<PersistentVolume>(new ObjectCache<PersistentVolume>()),
-            Classes = new ObjectCache<StorageClass>(),
+            Cache = new StorageCache(),
             Drivers = new ObjectCache<CSIDriver>(),
             Nodes = new ObjectCache<CSINode>(),
             Capacities = new ObjectCache<CSIStorageCapacity>(),

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
@@ -14,21 +15,18 @@ internal sealed class FakeStorage : IVolumeWriter
 {
     private readonly ObjectCache<PersistentVolumeClaim> _claims = new();
     private readonly ObjectCache<PersistentVolume> _volumes = new();
-    private readonly ObjectCache<StorageClass> _classes = new();
     private readonly ObjectCache<CSIDriver> _drivers = new();
     private readonly ObjectCache<CSINode> _nodes = new();
     private readonly ObjectCache<CSIStorageCapacity> _capacities = new();
     private readonly ObjectCache<VolumeAttachment> _attachments = new();
     private int _version;
 
-    public FakeStorage()
+    public FakeStorage(StorageCache cache)
     {
         _attachments.AddIndex(StorageObjects.ByNode, a => [a.Spec!.NodeName]);
         Objects = new StorageObjects
         {
-            Claims = new AssumedObjects<PersistentVolumeClaim>(_claims),
-            Volumes = new AssumedObjects<PersistentVolume>(_volumes),
-            Classes = _classes,
+            Cache = cache,
             Drivers = _drivers,
             Nodes = _nodes,
             Capacities = _capacities,
@@ -40,7 +38,7 @@ internal sealed class FakeStorage : IVolumeWriter
 
     public StorageSignal Signal { get; } = new();
 
-    /// <summary>Tells the queue about changes.</summary>
+    /// <summary>Tells the cache and the queue about changes.</summary>
     public StorageWatch? Watch { get; set; }
 
     /// <summary>False if nobody binds claims.</summary>
@@ -63,11 +61,7 @@ internal sealed class FakeStorage : IVolumeWriter
         Watch?.Changed(ClusterEvent.Volume, volume);
     }
 
-    public void Put(StorageClass storageClass)
-    {
-        _classes.Set(storageClass);
-        Watch?.Changed(ClusterEvent.StorageClass, storageClass);
-    }
+    public void Put(StorageClass storageClass) => Watch?.Changed(ClusterEvent.StorageClass, storageClass);
 
     public void Put(CSINode node)
     {

@@ -29,7 +29,8 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         Queue = new SchedulingQueue(new PrioritySort(), p => _profiles.GetValueOrDefault(p.SchedulerName), configuration.Queue, Time);
         Cache = new ClusterCache(Time);
         Waiting = new WaitingPods(Time);
-        Storage.Watch = new StorageWatch(Queue, Storage.Signal);
+        Storage = new FakeStorage(Cache.Storage);
+        Storage.Watch = new StorageWatch(Cache.Storage, Queue, Storage.Signal);
         var context = Context();
         foreach (var profile in configuration.Profiles)
             _profiles[profile.SchedulerName] = ProfileBuilder.Build(profile, context, plugins);
@@ -52,7 +53,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
 
     public FakeTimeProvider Time { get; } = new();
 
-    public FakeStorage Storage { get; } = new();
+    public FakeStorage Storage { get; }
 
     public SchedulingQueue Queue { get; }
 
@@ -141,7 +142,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         _slots.Dispose();
     }
 
-    private PluginContext Context() => new()
+    public PluginContext Context() => new()
     {
         Binder = this,
         Preemption = this,

@@ -19,7 +19,9 @@ public sealed class ClusterCache(TimeProvider time)
     private ClusterSnapshot _snapshot = ClusterSnapshot.Empty;
     private bool _nodesChanged;
 
-    /// <summary>The current nodes.</summary>
+    public StorageCache Storage { get; } = new();
+
+    /// <summary>The current nodes and storage.</summary>
     public ClusterSnapshot Snapshot()
     {
         lock (_gate)
@@ -29,7 +31,7 @@ public sealed class ClusterCache(TimeProvider time)
             else if (_changed.Count > 0) _snapshot = _snapshot.With(_changed.Select(name => _nodes[name]));
             _nodesChanged = false;
             _changed.Clear();
-            return _snapshot;
+            return _snapshot = _snapshot.With(Storage.Latest);
         }
     }
 

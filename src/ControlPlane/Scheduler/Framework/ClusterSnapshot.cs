@@ -3,8 +3,8 @@ using System.Collections.Immutable;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
-/// <summary>The nodes as of the start of a scheduling cycle, in the order of their names. Immutable; snapshots of the same set of nodes
-/// share their index, so that taking one costs a copy of references.</summary>
+/// <summary>The nodes, in the order of their names, and the storage as of the start of a scheduling cycle. Immutable; snapshots of the same
+/// set of nodes share their index, so that taking one costs a copy of references.</summary>
 public sealed class ClusterSnapshot
 {
     private readonly NodeInfo[] _nodes;
@@ -25,6 +25,8 @@ public sealed class ClusterSnapshot
 
     public IReadOnlyList<NodeInfo> Nodes => _nodes;
 
+    public StorageSnapshot Storage { get; private init; } = StorageSnapshot.Empty;
+
     /// <summary>The nodes that have pods with affinity or anti-affinity, in any order.</summary>
     public IEnumerable<NodeInfo> NodesWithAffinity => _withAffinity.Select(i => _nodes[i]);
 
@@ -43,6 +45,9 @@ public sealed class ClusterSnapshot
             withAffinity = node.PodsWithAffinity.Count > 0 ? withAffinity.Add(at) : withAffinity.Remove(at);
         }
 
-        return new ClusterSnapshot(nodes, _index, withAffinity);
+        return new ClusterSnapshot(nodes, _index, withAffinity) { Storage = Storage };
     }
+
+    public ClusterSnapshot With(StorageSnapshot storage) =>
+        ReferenceEquals(storage, Storage) ? this : new ClusterSnapshot(_nodes, _index, _withAffinity) { Storage = storage };
 }

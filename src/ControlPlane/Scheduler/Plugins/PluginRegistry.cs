@@ -22,7 +22,7 @@ public static class PluginRegistry
         new(NodePorts.PluginName, _ => new NodePorts()),
         new(NodeResourcesFit.PluginName, c => new NodeResourcesFit(c.ArgumentsOf(NodeResourcesFit.PluginName, FitArguments.Default)),
             ReadArguments: NodeResourcesFit.ReadArguments),
-        new(VolumeRestrictions.PluginName, c => new VolumeRestrictions(c.Storage)),
+        new(VolumeRestrictions.PluginName, _ => new VolumeRestrictions()),
         new(NodeVolumeLimits.PluginName, c => new NodeVolumeLimits(c.Storage)),
         new(VolumeBinding.PluginName, c => new VolumeBinding(c), ReadArguments: VolumeBinding.ReadArguments),
         new(VolumeZone.PluginName, c => new VolumeZone(c.Storage)),

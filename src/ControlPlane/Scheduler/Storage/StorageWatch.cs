@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Meta;
@@ -7,18 +8,19 @@ using MiniKube.Machinery.Client.Informers;
 
 namespace MiniKube.ControlPlane.Scheduler.Storage;
 
-/// <summary>Tells the queue, and plugins that wait for a volume, what changed in storage.</summary>
-public sealed class StorageWatch(SchedulingQueue queue, StorageSignal signal)
+/// <summary>Tells the cache, the queue, and plugins that wait for a volume, what changed in storage.</summary>
+public sealed class StorageWatch(StorageCache cache, SchedulingQueue queue, StorageSignal signal)
 {
     /// <summary>Reads storage from informers, and applies their events.</summary>
     public StorageObjects Attach(InformerFactory informers)
     {
         informers.For<VolumeAttachment>().AddIndex(StorageObjects.ByNode, a => [a.Spec?.NodeName ?? ""]);
+        Watch<PersistentVolumeClaim>(informers, ClusterEvent.Claim);
+        Watch<PersistentVolume>(informers, ClusterEvent.Volume);
+        Watch<StorageClass>(informers, ClusterEvent.StorageClass);
         return new StorageObjects
         {
-            Claims = new AssumedObjects<PersistentVolumeClaim>(Watch<PersistentVolumeClaim>(informers, ClusterEvent.Claim)),
-            Volumes = new AssumedObjects<PersistentVolume>(Watch<PersistentVolume>(informers, ClusterEvent.Volume)),
-            Classes = Watch<StorageClass>(informers, ClusterEvent.StorageClass),
+            Cache = cache,
             Drivers = Watch<CSIDriver>(informers, ClusterEvent.CsiDriver),
             Nodes = Watch<CSINode>(informers, ClusterEvent.CsiNode),
             Capacities = Watch<CSIStorageCapacity>(informers, ClusterEvent.StorageCapacity),
@@ -27,8 +29,9 @@ public sealed class StorageWatch(SchedulingQueue queue, StorageSignal signal)
     }
 
     /// <summary>An object of storage was added, changed or deleted.</summary>
-    public void Changed(ClusterEvent what, IKubeObject subject)
+    public void Changed(ClusterEvent what, IKubeObject subject, bool isDeleted = false)
     {
+        cache.Update(s => s.With(subject, isDeleted));
         queue.Note(new ClusterChange(what, Storage: subject));
         signal.Set();
     }
@@ -37,7 +40,8 @@ public sealed class StorageWatch(SchedulingQueue queue, StorageSignal signal)
         where T : class, IKubeObject
     {
         var informer = informers.For<T>();
-        informer.AddHandler(added => Changed(what, added), (_, after) => Changed(what, after), deleted => Changed(what, deleted));
+        informer.AddHandler(added => Changed(what, added), (_, after) => Changed(what, after),
+            deleted => Changed(what, deleted, isDeleted: true));
         return informer.Lister;
     }
 }

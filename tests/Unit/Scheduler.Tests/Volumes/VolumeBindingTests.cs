@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 using MiniKube.ControlPlane.Scheduler.Queue;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -33,6 +34,21 @@ public sealed class VolumeBindingTests : IDisposable
         await LaterAsync();
         Assert.Equal("b", _world.Bound["p"]);
         Assert.Empty(Storage.Writes);
+    }
+
+    [Fact]
+    public void A_cycle_sees_the_storage_of_its_snapshot()
+    {
+        Storage.Put(Make.Volume("pv", node: "b"));
+        Storage.Bind(Make.Claim("data"), "pv");
+        var before = _world.Cache.Snapshot();
+        Storage.Watch!.Changed(ClusterEvent.Claim, Make.Claim("data"), isDeleted: true);
+
+        Assert.Equal(PreFilterResult.Continue, PreFilter(before));
+        Assert.NotEqual(PreFilterResult.Continue, PreFilter(_world.Cache.Snapshot()));
+
+        PreFilterResult PreFilter(ClusterSnapshot snapshot) =>
+            new VolumeBinding(_world.Context()).PreFilter(new CycleState(), PodInfo.Of(Make.Pod("p").Using("data")), snapshot);
     }
 
     [Fact]

@@ -26,20 +26,20 @@ public sealed class NodeVolumeLimits(StorageObjects storage) : IPreFilterPlugin,
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
-        var volumes = VolumesOf(pod).ToHashSet();
+        var volumes = VolumesOf(pod, snapshot.Storage).ToHashSet();
         if (volumes.Count == 0) return PreFilterResult.Skip;
-        state.Write(PluginName, volumes);
+        state.Write(PluginName, new Wanted(volumes, snapshot.Storage));
         return PreFilterResult.Continue;
     }
 
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
-        if (state.Read<HashSet<CsiVolume>>(PluginName) is not { } wanted) return PluginStatus.Success;
+        if (state.Read<Wanted>(PluginName) is not var (wanted, snapshot)) return PluginStatus.Success;
         var drivers = storage.Nodes.Get(node.Name)?.Spec?.Drivers ?? [];
         if (wanted.Any(v => drivers.All(d => d.Name != v.Driver) && IsNeeded(v.Driver))) return PluginStatus.Unresolvable(NoDriver);
         var limits = drivers.Where(d => d.Allocatable?.Count is not null && wanted.Any(v => v.Driver == d.Name)).ToList();
         if (limits.Count == 0) return PluginStatus.Success;
-        var attached = node.PodsWithClaims.SelectMany(VolumesOf).Concat(AttachedTo(node.Name)).ToHashSet();
+        var attached = node.PodsWithClaims.SelectMany(p => VolumesOf(p, snapshot)).Concat(AttachedTo(node.Name, snapshot)).ToHashSet();
         return limits.TrueForAll(d => Fits(d, wanted, attached)) ? PluginStatus.Success : PluginStatus.Unschedulable(Reason);
     }
 
@@ -51,18 +51,20 @@ public sealed class NodeVolumeLimits(StorageObjects storage) : IPreFilterPlugin,
 
     private bool IsNeeded(string driver) => storage.Drivers.Get(driver)?.Spec?.PreventPodSchedulingIfMissing == true;
 
-    private IEnumerable<CsiVolume> AttachedTo(string node) => storage.Attachments.ByIndex(StorageObjects.ByNode, node)
+    private IEnumerable<CsiVolume> AttachedTo(string node, StorageSnapshot snapshot) => storage.Attachments
+        .ByIndex(StorageObjects.ByNode, node)
         .Select(a => a.Spec?.Source?.PersistentVolumeName)
-        .Select(name => name is null ? null : Of(storage.Volumes.Get(null, name)))
+        .Select(name => name is null ? null : Of(snapshot.Volumes.Get(name)))
         .OfType<CsiVolume>();
 
-    private IEnumerable<CsiVolume> VolumesOf(PodInfo pod) => PodClaims.Existing(storage, pod).Select(Of).OfType<CsiVolume>();
+    private IEnumerable<CsiVolume> VolumesOf(PodInfo pod, StorageSnapshot snapshot) =>
+        PodClaims.Existing(snapshot, pod).Select(c => Of(c, snapshot)).OfType<CsiVolume>();
 
     // A claim without a volume counts for the driver that will create one.
-    private CsiVolume? Of(PersistentVolumeClaim claim)
+    private CsiVolume? Of(PersistentVolumeClaim claim, StorageSnapshot snapshot)
     {
-        if (!string.IsNullOrEmpty(claim.Spec?.VolumeName)) return Of(storage.Volumes.Get(null, claim.Spec.VolumeName));
-        return storage.Classes.Get(claim.StorageClass)?.Provisioner is { } driver && storage.Drivers.Get(driver) is not null
+        if (!string.IsNullOrEmpty(claim.Spec?.VolumeName)) return Of(snapshot.Volumes.Get(claim.Spec.VolumeName));
+        return snapshot.Classes.Get(claim.StorageClass)?.Provisioner is { } driver && storage.Drivers.Get(driver) is not null
             ? new CsiVolume(driver, claim.Key)
             : null;
     }
@@ -71,4 +73,6 @@ public sealed class NodeVolumeLimits(StorageObjects storage) : IPreFilterPlugin,
         volume?.Spec?.Csi is { } csi ? new CsiVolume(csi.Driver, csi.VolumeHandle) : null;
 
     private sealed record CsiVolume(string Driver, string Handle);
+
+    private sealed record Wanted(HashSet<CsiVolume> Volumes, StorageSnapshot Snapshot);
 }

@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -10,12 +9,12 @@ namespace MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 internal static class PodClaims
 {
     /// <summary>The claims of the pod, or why one of them cannot be used.</summary>
-    public static (IReadOnlyList<PersistentVolumeClaim> Claims, string? Problem) Find(StorageObjects storage, PodInfo pod)
+    public static (IReadOnlyList<PersistentVolumeClaim> Claims, string? Problem) Find(StorageSnapshot storage, PodInfo pod)
     {
         var claims = new List<PersistentVolumeClaim>(pod.Claims.Count);
         foreach (var wanted in pod.Claims)
         {
-            var claim = storage.Claims.Get(pod.Namespace, wanted.Name);
+            var claim = storage.Claims.Get($"{pod.Namespace}/{wanted.Name}");
             if (Problem(claim, wanted, pod) is { } problem) return ([], problem);
             claims.Add(claim!);
         }
@@ -24,8 +23,8 @@ internal static class PodClaims
     }
 
     /// <summary>The claims that exist.</summary>
-    public static IEnumerable<PersistentVolumeClaim> Existing(StorageObjects storage, PodInfo pod) =>
-        pod.Claims.Select(c => storage.Claims.Get(pod.Namespace, c.Name)).OfType<PersistentVolumeClaim>();
+    public static IEnumerable<PersistentVolumeClaim> Existing(StorageSnapshot storage, PodInfo pod) =>
+        pod.Claims.Select(c => storage.Claims.Get($"{pod.Namespace}/{c.Name}")).OfType<PersistentVolumeClaim>();
 
     private static string? Problem(PersistentVolumeClaim? claim, PodClaim wanted, PodInfo pod)
     {

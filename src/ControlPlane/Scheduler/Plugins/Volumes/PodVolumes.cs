@@ -36,8 +36,8 @@ internal sealed class PodVolumes
         IReadOnlyCollection<PersistentVolumeClaim> unbound)
     {
         (_storage, Snapshot) = (storage, snapshot);
-        _bound = [.. bound.Select(c => storage.Volumes.Get(null, c.Spec!.VolumeName!))];
-        var volumes = unbound.Count == 0 ? [] : storage.Volumes.List().ToList();
+        _bound = [.. bound.Select(c => snapshot.Storage.Volumes.Get(c.Spec!.VolumeName!))];
+        var volumes = unbound.Count == 0 ? [] : snapshot.Storage.Volumes.List().ToList();
         _unbound = [.. unbound.OrderBy(c => c.RequestedStorage).Select(c => (c, Candidates(c, volumes)))];
     }
 
@@ -94,7 +94,8 @@ internal sealed class PodVolumes
 
     private string? WhyNotProvisioned(PersistentVolumeClaim claim, Node node)
     {
-        if (_storage.Classes.Get(claim.StorageClass) is not { Provisioner: not ("" or NoProvisioner) } storageClass) return NoneAvailable;
+        if (Snapshot.Storage.Classes.Get(claim.StorageClass) is not { Provisioner: not ("" or NoProvisioner) } storageClass)
+            return NoneAvailable;
         if (!storageClass.Allows(node)) return NoneAvailable;
         return HasRoom(claim, storageClass, node) ? null : NotEnoughStorage;
     }

@@ -39,10 +39,10 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
-        var (claims, problem) = PodClaims.Find(_storage, pod);
+        var (claims, problem) = PodClaims.Find(snapshot.Storage, pod);
         if (problem is not null) return new PreFilterResult(PluginStatus.Unresolvable(problem));
         var unbound = claims.Where(c => !c.IsFullyBound).ToList();
-        if (!unbound.TrueForAll(WaitsForConsumer)) return new PreFilterResult(PluginStatus.Unresolvable(Immediate));
+        if (!unbound.TrueForAll(c => WaitsForConsumer(c, snapshot))) return new PreFilterResult(PluginStatus.Unresolvable(Immediate));
         state.Write(PluginName, new PodVolumes(_storage, snapshot, claims.Where(c => c.IsFullyBound), unbound));
         return PreFilterResult.Continue;
     }
@@ -62,16 +62,14 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
         var (plan, reasons) = volumes.PlanFor(found);
         if (plan is null) return PluginStatus.Unresolvable([.. reasons]);
         state.Write(PlanNote, plan);
-        foreach (var volume in plan.Reserved) _storage.Volumes.Assume(volume);
-        foreach (var claim in plan.Provisioned) _storage.Claims.Assume(claim);
+        _storage.Cache.Update(s => s with { Volumes = s.Volumes.Assume(plan.Reserved), Claims = s.Claims.Assume(plan.Provisioned) });
         return PluginStatus.Success;
     }
 
     public void Unreserve(CycleState state, PodInfo pod, string node)
     {
         if (state.Read<VolumePlan>(PlanNote) is not { } plan) return;
-        foreach (var volume in plan.Reserved) _storage.Volumes.Forget(volume);
-        foreach (var claim in plan.Provisioned) _storage.Claims.Forget(claim);
+        _storage.Cache.Update(s => s with { Volumes = s.Volumes.Forget(plan.Reserved), Claims = s.Claims.Forget(plan.Provisioned) });
     }
 
     public PluginStatus PreBindPreFlight(CycleState state, PodInfo pod, string node) =>
@@ -85,7 +83,7 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
         {
             foreach (var volume in plan.Reserved) await _context.Volumes.ReserveAsync(volume, cancellationToken);
             foreach (var claim in plan.Provisioned) await _context.Volumes.ProvisionAsync(claim, cancellationToken);
-            await WaitAsync(new VolumeProgress(_storage, plan), cancellationToken);
+            await WaitAsync(plan, cancellationToken);
             Unreserve(state, pod, node);
             return PluginStatus.Success;
         }
@@ -95,14 +93,14 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
         }
     }
 
-    private async Task WaitAsync(VolumeProgress progress, CancellationToken cancellationToken)
+    private async Task WaitAsync(VolumePlan plan, CancellationToken cancellationToken)
     {
         var (time, signal) = (_context.Time, _context.StorageChanges);
         var until = time.GetUtcNow() + _context.ArgumentsOf(PluginName, DefaultTimeout);
         while (true)
         {
             var next = signal.Next;
-            if (progress.IsComplete()) return;
+            if (new VolumeProgress(_storage.Cache.Latest, plan).IsComplete()) return;
             var left = until - time.GetUtcNow();
             if (left <= TimeSpan.Zero) throw new VolumeBindingException("context deadline exceeded");
             await next.WaitAsync(left, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -110,9 +108,9 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
         }
     }
 
-    private bool WaitsForConsumer(PersistentVolumeClaim claim) =>
+    private static bool WaitsForConsumer(PersistentVolumeClaim claim, ClusterSnapshot snapshot) =>
         string.IsNullOrEmpty(claim.Spec?.VolumeName)
-        && _storage.Classes.Get(claim.StorageClass)?.WaitsForFirstConsumer == true;
+        && snapshot.Storage.Classes.Get(claim.StorageClass)?.WaitsForFirstConsumer == true;
 
     private static EventHint[] HintsFor(StorageObjects storage) =>
     [
@@ -125,9 +123,9 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     ];
 
     private static bool HasClass(StorageObjects storage, PodInfo pod, string name) =>
-        PodClaims.Existing(storage, pod).Any(c => c.StorageClass == name);
+        PodClaims.Existing(storage.Cache.Latest, pod).Any(c => c.StorageClass == name);
 
     private static bool MayUse(StorageObjects storage, PodInfo pod, PersistentVolume volume) =>
-        PodClaims.Existing(storage, pod).Any(c => c.Spec?.VolumeName == volume.Name
+        PodClaims.Existing(storage.Cache.Latest, pod).Any(c => c.Spec?.VolumeName == volume.Name
             || (volume.Spec?.ClaimRef is null ? c.StorageClass == volume.StorageClass : volume.IsReservedFor(c)));
 }

@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.Scheduler.Storage;
+using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 
 /// <summary>How far the volume binder and the provisioners are with a plan that was written.</summary>
-internal sealed class VolumeProgress(StorageObjects storage, VolumePlan plan)
+internal sealed class VolumeProgress(StorageSnapshot storage, VolumePlan plan)
 {
     /// <summary>Whether all claims of the plan are bound.</summary>
     /// <exception cref="VolumeBindingException">They never will be.</exception>
@@ -14,7 +14,7 @@ internal sealed class VolumeProgress(StorageObjects storage, VolumePlan plan)
 
     private bool IsTaken(PersistentVolume reserved)
     {
-        var volume = storage.Volumes.Reported.Get(reserved.Name)
+        var volume = storage.Volumes.Reported.GetValueOrDefault(reserved.Name)
             ?? throw new VolumeBindingException($"failed to check binding: persistentvolume \"{reserved.Name}\" not found");
         var claim = reserved.Spec!.ClaimRef!;
         if (Reported(claim.Namespace, claim.Name).IsFullyBound) return true;
@@ -33,13 +33,13 @@ internal sealed class VolumeProgress(StorageObjects storage, VolumePlan plan)
         // A provisioner that cannot create a volume for the node removes the annotation, so that another node is chosen.
         if (claim.Annotations.GetValueOrDefault(VolumeAnnotations.SelectedNode) != plan.Node.Name)
             throw new VolumeBindingException($"provisioning failed for PVC \"{claim.Name}\"");
-        if (!claim.IsFullyBound || storage.Volumes.Reported.Get(claim.Spec!.VolumeName!) is not { } volume) return false;
+        if (!claim.IsFullyBound || storage.Volumes.Reported.GetValueOrDefault(claim.Spec!.VolumeName!) is not { } volume) return false;
         return volume.IsReachableFrom(plan.Node)
             ? true
             : throw new VolumeBindingException($"pv \"{volume.Name}\" node affinity doesn't match node \"{plan.Node.Name}\"");
     }
 
-    private PersistentVolumeClaim Reported(string? ns, string? name) => storage.Claims.Reported.Get(ns, name ?? "")
+    private PersistentVolumeClaim Reported(string? ns, string? name) => storage.Claims.Reported.GetValueOrDefault($"{ns}/{name}")
         ?? throw new VolumeBindingException($"failed to check binding: persistentvolumeclaim \"{name}\" not found");
 }
 

@@ -1,12 +1,11 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
-using MiniKube.ControlPlane.Scheduler.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 
 /// <summary>Allows only one pod in the cluster to use a claim with the access mode ReadWriteOncePod.</summary>
-public sealed class VolumeRestrictions(StorageObjects storage) : IPreFilterPlugin, IFilterPlugin, IEventHintPlugin
+public sealed class VolumeRestrictions : IPreFilterPlugin, IFilterPlugin, IEventHintPlugin
 {
     public const string PluginName = "VolumeRestrictions";
     public const string Reason = "node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode";
@@ -23,7 +22,7 @@ public sealed class VolumeRestrictions(StorageObjects storage) : IPreFilterPlugi
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
-        var (claims, problem) = PodClaims.Find(storage, pod);
+        var (claims, problem) = PodClaims.Find(snapshot.Storage, pod);
         if (problem is not null) return new PreFilterResult(PluginStatus.Unresolvable(problem));
         var exclusive = claims.Where(c => c.Spec?.AccessModes?.Contains("ReadWriteOncePod") == true).DistinctBy(c => c.Name).ToList();
         if (exclusive.Count == 0) return PreFilterResult.Skip;

@@ -28,16 +28,16 @@ public sealed class VolumeZone(StorageObjects storage) : IPreFilterPlugin, IFilt
     [
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
         new(ClusterEvent.Volume,
-            (pod, change) => PodClaims.Existing(storage, pod).Any(c => c.Spec?.VolumeName == change.Storage?.Metadata?.Name)),
+            (pod, change) => PodClaims.Existing(storage.Cache.Latest, pod).Any(c => c.Spec?.VolumeName == change.Storage?.Metadata?.Name)),
         new(ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
     ];
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
     {
         if (pod.Claims.Count == 0) return PreFilterResult.Skip;
-        var places = PodClaims.Existing(storage, pod)
+        var places = PodClaims.Existing(snapshot.Storage, pod)
             .Where(c => !string.IsNullOrEmpty(c.Spec?.VolumeName))
-            .Select(c => storage.Volumes.Get(null, c.Spec!.VolumeName!))
+            .Select(c => snapshot.Storage.Volumes.Get(c.Spec!.VolumeName!))
             .OfType<PersistentVolume>()
             .SelectMany(v => Topology.Select(t => (Topology: t, Values: Value(v.Labels, t))))
             .Where(p => p.Values is not null)
