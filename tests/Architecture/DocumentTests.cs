@@ -15,9 +15,6 @@ public sealed partial class DocumentTests
 
         // Custom resources have no records.
         "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs",
-
-        // Converts a stored document between two versions in place. In between, it fits neither record.
-        "src/ControlPlane/ApiServer/Resources/Autoscaling/HorizontalPodAutoscalerForm.cs",
     ];
 
     [Fact]

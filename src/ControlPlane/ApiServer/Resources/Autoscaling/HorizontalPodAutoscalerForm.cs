@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 
@@ -11,121 +12,124 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 /// client of v1 can change an object without losing anything. Objects are stored as v2.</summary>
 public static class HorizontalPodAutoscalerForm
 {
-    private const string Spec = "spec";
-    private const string Status = "status";
     private const string Folder = "horizontalpodautoscalers";
     private const string V1 = "autoscaling/v1";
     private const string V2 = "autoscaling/v2";
     private const string Prefix = "autoscaling.alpha.kubernetes.io/";
+    private const string Metrics = Prefix + "metrics";
+    private const string Behavior = Prefix + "behavior";
+    private const string CurrentMetrics = Prefix + "current-metrics";
+    private const string Conditions = Prefix + "conditions";
+    private const string Cpu = "cpu";
     private const int DefaultUtilization = 80;
 
-    // The member that v2 has, where, and the annotation that it is kept in.
-    private static readonly (string Section, string Member, string Annotation)[] Kept =
-    [
-        (Spec, "metrics", Prefix + "metrics"),
-        (Spec, "behavior", Prefix + "behavior"),
-        (Status, "currentMetrics", Prefix + "current-metrics"),
-        (Status, "conditions", Prefix + "conditions"),
-    ];
-
     /// <summary>For v1, which is another view of the stored objects.</summary>
-    public static StoredForm OfV1 { get; } = new(Folder, ToV2, ToV1);
+    public static StoredForm OfV1 { get; } = new(Folder, ToV2, obj => IsV1(obj) ? obj : ToV1(obj));
 
-    /// <summary>For v2. Objects may have been stored as v1 by an earlier server.</summary>
-    public static StoredForm OfV2 { get; } = new(Folder, obj => obj, obj => (string?)obj["apiVersion"] == V1 ? ToV2(obj) : obj);
+    /// <summary>For v2.</summary>
+    public static StoredForm OfV2 { get; } = new(Folder, obj => obj, obj => IsV1(obj) ? ToV2(obj) : obj);
 
-    public static HorizontalPodAutoscaler ToV2(HorizontalPodAutoscalerV1 obj) =>
-        ApiJson.FromDocument<HorizontalPodAutoscaler>(ToV2(ApiJson.ToDocument(obj)));
+    public static JsonObject ToV1(JsonObject obj) => ApiJson.ToDocument(ToV1(ApiJson.FromDocument<HorizontalPodAutoscaler>(obj)));
 
-    public static JsonObject ToV1(JsonObject obj)
+    public static JsonObject ToV2(JsonObject obj) => ApiJson.ToDocument(ToV2(ApiJson.FromDocument<HorizontalPodAutoscalerV1>(obj)));
+
+    public static HorizontalPodAutoscaler ToV2(HorizontalPodAutoscalerV1 obj) => new()
     {
-        obj["apiVersion"] = V1;
-        foreach ((_, _, string annotation) in Kept)
-            (obj["metadata"]?["annotations"] as JsonObject)?.Remove(annotation); // in v2 it is only a text, which nothing has checked
-        Move(obj, Spec, "metrics", "targetCPUUtilizationPercentage", "target");
-        Move(obj, Status, "currentMetrics", "currentCPUUtilizationPercentage", "current");
-        foreach ((string section, string member, string annotation) in Kept)
-            if (obj[section] is JsonObject part && part.Remove(member, out JsonNode? value)
-                && value is not (null or JsonArray { Count: 0 }))
-                Annotations(obj)[annotation] = value.ToJsonString();
-        if (obj[Status] is JsonObject status && status["currentReplicas"] is null)
-            status["currentReplicas"] = 0;
-        return obj;
-    }
-
-    public static JsonObject ToV2(JsonObject obj)
-    {
-        obj["apiVersion"] = V2;
-        foreach ((string section, string member, string annotation) in Kept)
-            if (obj["metadata"]?["annotations"] is JsonObject annotations && annotations.Remove(annotation, out JsonNode? text)
-                && Parse(text, section, member) is { } value)
-                Section(obj, section)[member] = value;
-        if (obj["metadata"]?["annotations"] is JsonObject { Count: 0 })
-            obj["metadata"]!.AsObject().Remove("annotations");
-        Return(obj, Spec, "metrics", "targetCPUUtilizationPercentage", "target");
-        Return(obj, Status, "currentMetrics", "currentCPUUtilizationPercentage", "current");
-        if (obj[Spec] is JsonObject spec && spec["metrics"] is not JsonArray { Count: > 0 })
-            spec["metrics"] = new JsonArray(Cpu("target", DefaultUtilization));
-        return obj;
-    }
+        ApiVersion = V2,
+        Kind = obj.Kind,
+        Metadata = Annotated(obj.Metadata, [(Metrics, null), (Behavior, null), (CurrentMetrics, null), (Conditions, null)]),
+        Spec = obj.Spec is null ? null : ToV2(obj.Spec, obj.Annotations),
+        Status = obj.Status is null ? null : ToV2(obj.Status, obj.Annotations),
+    };
 
     /// <summary>Restores the annotations that this write cannot change: those of the spec, or those of the status.</summary>
-    internal static void KeepOtherPart(JsonObject obj, JsonObject old, bool writesStatus)
+    internal static HorizontalPodAutoscalerV1 KeepOtherPart(HorizontalPodAutoscalerV1 obj, ObjectMeta? old, bool writesStatus)
     {
-        foreach ((_, _, string annotation) in Kept.Where(k => k.Section == (writesStatus ? Spec : Status)))
-        {
-            if (old["metadata"]?["annotations"]?[annotation] is { } before)
-                Annotations(obj)[annotation] = before.DeepClone();
-            else
-                (obj["metadata"]?["annotations"] as JsonObject)?.Remove(annotation);
-        }
+        string[] kept = writesStatus ? [Metrics, Behavior] : [CurrentMetrics, Conditions];
+        return obj with { Metadata = Annotated(obj.Metadata, kept.Select(name => (name, old?.Annotations?.GetValueOrDefault(name)))) };
     }
+
+    /// <summary>Objects may have been stored as v1 by an earlier server.</summary>
+    private static bool IsV1(JsonObject obj) => (string?)obj["apiVersion"] == V1;
 
     /// <summary>The first metric for the utilization of CPU is a member of its own in v1.</summary>
-    private static void Move(JsonObject obj, string section, string list, string member, string value)
+    private static HorizontalPodAutoscalerV1 ToV1(HorizontalPodAutoscaler obj)
     {
-        if (obj[section]?[list] is not JsonArray metrics)
-            return;
-        foreach (JsonNode? metric in metrics)
+        List<MetricSpec> metrics = [.. obj.Spec?.Metrics ?? []];
+        MetricSpec? cpu = metrics.Find(m => m.Resource is { Name: Cpu, Target.AverageUtilization: not null });
+        if (cpu is not null) metrics.Remove(cpu);
+        return new HorizontalPodAutoscalerV1
         {
-            if (metric?["resource"] is not JsonObject resource || (string?)resource["name"] != "cpu"
-                || resource[value]?["averageUtilization"] is not JsonValue utilization)
-                continue;
-            obj[section]![member] = utilization.DeepClone();
-            if (section == Spec)
-                metrics.Remove(metric); // the status has more than the utilization
-            return;
-        }
+            ApiVersion = V1,
+            Kind = obj.Kind,
+            Metadata = Annotated(obj.Metadata,
+            [
+                (Metrics, Text(metrics)), (Behavior, Text(obj.Spec?.Behavior)),
+                (CurrentMetrics, Text(obj.Status?.CurrentMetrics)), (Conditions, Text(obj.Status?.Conditions)),
+            ]),
+            Spec = obj.Spec is null ? null : ToV1(obj.Spec, cpu),
+            Status = obj.Status is null ? null : ToV1(obj.Status),
+        };
     }
 
-    private static void Return(JsonObject obj, string section, string list, string member, string value)
+    private static HorizontalPodAutoscalerSpecV1 ToV1(HorizontalPodAutoscalerSpec spec, MetricSpec? cpu) => new()
     {
-        if (obj[section] is not JsonObject part || !part.Remove(member, out JsonNode? utilization) || utilization is null)
-            return;
-        if (part[list] is not JsonArray metrics)
-            part[list] = metrics = [];
-        else if (section == Status)
-            return;
-        metrics.Insert(0, Cpu(value, (int)utilization));
+        ScaleTargetRef = spec.ScaleTargetRef is { } t ? new() { ApiVersion = t.ApiVersion, Kind = t.Kind, Name = t.Name } : null,
+        MinReplicas = spec.MinReplicas,
+        MaxReplicas = spec.MaxReplicas,
+        TargetCPUUtilizationPercentage = cpu?.Resource?.Target?.AverageUtilization,
+    };
+
+    private static HorizontalPodAutoscalerStatusV1 ToV1(HorizontalPodAutoscalerStatus status) => new()
+    {
+        ObservedGeneration = status.ObservedGeneration,
+        LastScaleTime = status.LastScaleTime,
+        CurrentReplicas = status.CurrentReplicas ?? 0,
+        DesiredReplicas = status.DesiredReplicas,
+        CurrentCPUUtilizationPercentage = status.CurrentMetrics?.Select(m => m.Resource)
+            .FirstOrDefault(r => r is { Name: Cpu, Current.AverageUtilization: not null })?.Current?.AverageUtilization,
+    };
+
+    private static HorizontalPodAutoscalerSpec ToV2(HorizontalPodAutoscalerSpecV1 spec, IReadOnlyDictionary<string, string> annotations)
+    {
+        IReadOnlyList<MetricSpec> others = Parse<HorizontalPodAutoscalerSpec>(annotations, Metrics, "metrics")?.Metrics ?? [];
+        int? utilization = spec.TargetCPUUtilizationPercentage ?? (others.Count == 0 ? DefaultUtilization : null);
+        var cpu = new ResourceMetricSource { Name = Cpu, Target = new() { Type = "Utilization", AverageUtilization = utilization } };
+        return new HorizontalPodAutoscalerSpec
+        {
+            ScaleTargetRef = spec.ScaleTargetRef is { } t ? new() { ApiVersion = t.ApiVersion, Kind = t.Kind, Name = t.Name } : null,
+            MinReplicas = spec.MinReplicas,
+            MaxReplicas = spec.MaxReplicas,
+            Metrics = utilization is null ? others : [new() { Type = "Resource", Resource = cpu }, .. others],
+            Behavior = Parse<HorizontalPodAutoscalerSpec>(annotations, Behavior, "behavior")?.Behavior,
+        };
     }
 
-    private static JsonObject Cpu(string value, int utilization)
+    private static HorizontalPodAutoscalerStatus ToV2(HorizontalPodAutoscalerStatusV1 status,
+        IReadOnlyDictionary<string, string> annotations)
     {
-        var amount = new JsonObject { ["averageUtilization"] = utilization };
-        if (value == "target")
-            amount["type"] = "Utilization";
-        return new JsonObject { ["type"] = "Resource", ["resource"] = new JsonObject { ["name"] = "cpu", [value] = amount } };
+        var cpu = new ResourceMetricStatus { Name = Cpu, Current = new() { AverageUtilization = status.CurrentCPUUtilizationPercentage } };
+        return new HorizontalPodAutoscalerStatus
+        {
+            ObservedGeneration = status.ObservedGeneration,
+            LastScaleTime = status.LastScaleTime,
+            CurrentReplicas = status.CurrentReplicas,
+            DesiredReplicas = status.DesiredReplicas,
+            CurrentMetrics = Parse<HorizontalPodAutoscalerStatus>(annotations, CurrentMetrics, "currentMetrics")?.CurrentMetrics
+                ?? (status.CurrentCPUUtilizationPercentage is null ? null : [new() { Type = "Resource", Resource = cpu }]),
+            Conditions = Parse<HorizontalPodAutoscalerStatus>(annotations, Conditions, "conditions")?.Conditions,
+        };
     }
 
-    /// <summary>The member that an annotation contains. Null if a client has written something else there.</summary>
-    private static JsonNode? Parse(JsonNode? text, string section, string member)
+    /// <summary>A record with only the member that an annotation contains. Null if a client has written something else there.</summary>
+    private static T? Parse<T>(IReadOnlyDictionary<string, string> annotations, string annotation, string member)
+        where T : ApiRecord
     {
+        if (!annotations.TryGetValue(annotation, out string? text)) return null;
         try
         {
-            JsonNode? value = JsonTree.Parse(Encoding.UTF8.GetBytes((string?)text ?? "null"));
-            var partial = new JsonObject { [section] = new JsonObject { [member] = value } };
-            JsonObject decoded = StrictDecoder.Decode(partial, SchemaRegistry.For<HorizontalPodAutoscaler>()).Object;
-            return decoded[section]?[member]?.DeepClone();
+            var partial = new JsonObject { [member] = JsonTree.Parse(Encoding.UTF8.GetBytes(text)) };
+            return ApiJson.FromDocument<T>(StrictDecoder.Decode(partial, SchemaRegistry.For<T>()).Object);
         }
         catch (Exception e) when (e is JsonException or DecodeException)
         {
@@ -133,14 +137,20 @@ public static class HorizontalPodAutoscalerForm
         }
     }
 
-    private static JsonObject Annotations(JsonObject obj) => Section(Section(obj, "metadata"), "annotations");
+    private static string? Text(ApiRecord? record) => record is null ? null : Encoding.UTF8.GetString(ApiJson.Serialize(record));
 
-    private static JsonObject Section(JsonObject obj, string name)
+    private static string? Text(IReadOnlyList<ApiRecord>? list) => list is null or [] ? null : $"[{string.Join(',', list.Select(Text))}]";
+
+    /// <param name="changes">An annotation without a text is removed.</param>
+    private static ObjectMeta? Annotated(ObjectMeta? metadata, IEnumerable<(string Name, string? Text)> changes)
     {
-        if (obj[name] is JsonObject existing)
-            return existing;
-        var created = new JsonObject();
-        obj[name] = created;
-        return created;
+        if (metadata is null) return null;
+        Dictionary<string, string> annotations = metadata.Annotations?.ToDictionary() ?? [];
+        foreach ((string name, string? text) in changes)
+        {
+            if (text is null) annotations.Remove(name);
+            else annotations[name] = text;
+        }
+        return metadata with { Annotations = annotations.Count == 0 ? null : annotations };
     }
 }

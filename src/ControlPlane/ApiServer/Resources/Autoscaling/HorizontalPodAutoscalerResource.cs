@@ -98,21 +98,17 @@ public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<Horizontal
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         base.PrepareForUpdate(c, obj, old);
-        HorizontalPodAutoscalerForm.KeepOtherPart(obj.Edit(), old.Document, writesStatus: false);
+        KeepOtherPart(obj, old, writesStatus: false);
     }
 
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         base.PrepareForSubresourceUpdate(c, subresource, obj, old);
-        HorizontalPodAutoscalerForm.KeepOtherPart(obj.Edit(), old.Document, writesStatus: true);
+        KeepOtherPart(obj, old, writesStatus: true);
     }
 
-    protected override HorizontalPodAutoscalerV1 PrepareForCreate(RequestContext c, HorizontalPodAutoscalerV1 obj)
-    {
-        var created = ApiObject.Of(obj);
-        HorizontalPodAutoscalerForm.KeepOtherPart(created.Edit(), [], writesStatus: false);
-        return created.As<HorizontalPodAutoscalerV1>();
-    }
+    protected override HorizontalPodAutoscalerV1 PrepareForCreate(RequestContext c, HorizontalPodAutoscalerV1 obj) =>
+        HorizontalPodAutoscalerForm.KeepOtherPart(obj, null, writesStatus: false);
 
     /// <summary>Annotations contain what v1 has no members for, so the rules are those of v2.</summary>
     protected override void Validate(RequestContext c, HorizontalPodAutoscalerV1 obj, FieldErrors errors)
@@ -122,4 +118,7 @@ public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<Horizontal
         else
             HorizontalPodAutoscalerStrategy.Check(HorizontalPodAutoscalerForm.ToV2(obj), errors);
     }
+
+    private static void KeepOtherPart(ApiObject obj, ApiObject old, bool writesStatus) => obj.Set(HorizontalPodAutoscalerForm.KeepOtherPart(
+        obj.As<HorizontalPodAutoscalerV1>(), old.As<HorizontalPodAutoscalerV1>().Metadata, writesStatus));
 }
