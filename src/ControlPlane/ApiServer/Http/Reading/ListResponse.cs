@@ -19,6 +19,9 @@ public static class ListResponse
     /// </summary>
     private const int WholeBytes = 1024 * 1024;
 
+    /// <summary>A piece and one more object. From 85,000 bytes on, only a collection of the whole heap would free the buffer.</summary>
+    private const int PieceCapacity = BodySender.PieceBytes + (16 * 1024);
+
     public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
@@ -79,7 +82,7 @@ public static class ListResponse
             : null;
         if (gzip is null && parts.IsExact)
             http.Response.ContentLength = parts.Head.Length + parts.ItemBytes + parts.End.Length;
-        var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, 2 * BodySender.PieceBytes));
+        var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, PieceCapacity));
         piece.Write(parts.Head.Span);
         for (int i = 0; i < page.Items.Count; i++)
         {

@@ -15,6 +15,8 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 {
     private const int MinTimeoutSeconds = 1800;
 
+    private readonly WatchRounds _rounds = new(time);
+
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
@@ -108,7 +110,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         return watcher;
     }
 
-    private static async Task PumpAsync(CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache, CancellationToken stop)
+    private async Task PumpAsync(CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache, CancellationToken stop)
     {
         try
         {
@@ -117,6 +119,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
                 while (watcher.TryRead(out WatchItem item))
                     await output.WriteAsync(item);
                 await output.FlushAsync();
+                await _rounds.AfterSendAsync();
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
