@@ -98,7 +98,8 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
             var changes = requests.WatchAsync(null, options with { ResourceVersion = list.ResourceVersion }, cancellationToken);
             await foreach (var change in changes)
             {
-                if (change.Type != WatchEventType.Deleted && CertificateOf(change.Object) is { } issued) return issued;
+                if (change.Type == WatchEventType.Deleted) break;
+                if (CertificateOf(change.Object) is { } issued) return issued;
             }
         }
     }
