@@ -25,6 +25,7 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
 {
     private readonly TimeSpan _latency;
     private readonly int _pods;
+    private readonly ClusterCache _cache = new(TimeProvider.System);
     private readonly SchedulingQueue _queue;
     private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<string, long> _added = new();
@@ -40,7 +41,7 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
         var parts = new SchedulingParts
         {
             Queue = _queue,
-            Cache = new ClusterCache(TimeProvider.System),
+            Cache = _cache,
             Profiles = profiles,
             Waiting = new WaitingPods(TimeProvider.System),
             Status = this,
@@ -106,7 +107,7 @@ internal sealed class BenchmarkScheduler : IPodBinder, IPreemptionWriter, IPodSt
         NamespaceLabels = _ => new Dictionary<string, string>(),
         Storage = new StorageObjects
         {
-            Cache = new StorageCache(),
+            Cache = _cache.Storage,
             Drivers = new ObjectCache<CSIDriver>(),
             Nodes = new ObjectCache<CSINode>(),
             Capacities = new ObjectCache<CSIStorageCapacity>(),

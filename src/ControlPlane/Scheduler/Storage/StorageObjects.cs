@@ -10,7 +10,7 @@ public sealed record StorageObjects
     /// <summary>The index of <see cref="Attachments"/> by node.</summary>
     public const string ByNode = "node";
 
-    /// <summary>For event hints and binding cycles. A scheduling cycle reads these objects from its snapshot.</summary>
+    /// <summary>That of the <see cref="ClusterCache"/>, for event hints and binding. A scheduling cycle reads its snapshot.</summary>
     public required StorageCache Cache { get; init; }
 
     public required ILister<CSIDriver> Drivers { get; init; }

@@ -57,6 +57,23 @@ public sealed class AutoscalerAnnotationsTests
     public void An_annotation_that_was_written_in_v2_does_not_become_a_metric() => Assert.Single(
         HorizontalPodAutoscalerForm.ToV2(HorizontalPodAutoscalerForm.ToV1(WithMetrics("[{},{}]")))["spec"]!["metrics"]!.AsArray());
 
+    [Fact]
+    public void Nothing_is_lost_on_the_way_through_v1()
+    {
+        var stored = JsonNode.Parse("""
+            {"apiVersion":"autoscaling/v2","kind":"HorizontalPodAutoscaler","metadata":{"name":"web"},"newer":1,
+             "spec":{"scaleTargetRef":{"kind":"Deployment","name":"web","newer":2},"minReplicas":1,"maxReplicas":3,"newer":3,
+              "metrics":[{"type":"Resource","resource":{"name":"cpu","target":{"type":"Utilization","averageUtilization":50}}},
+               {"type":"Resource","resource":{"name":"memory","target":{"type":"AverageValue","averageValue":"1Gi"}}}],
+              "behavior":{"scaleUp":{"selectPolicy":"Min"}}},
+             "status":{"observedGeneration":2,"lastScaleTime":"2026-01-01T00:00:00Z","currentReplicas":1,"desiredReplicas":2,"newer":4,
+              "currentMetrics":[{"type":"Resource","resource":{"name":"cpu","current":{"averageValue":"1","averageUtilization":90}}}],
+              "conditions":[{"type":"AbleToScale","status":"True","lastTransitionTime":"2026-01-01T00:00:00Z"}]}}
+            """)!.AsObject();
+        JsonObject back = HorizontalPodAutoscalerForm.ToV2(HorizontalPodAutoscalerForm.ToV1(stored));
+        Assert.True(JsonNode.DeepEquals(stored, back), back.ToJsonString());
+    }
+
     private static JsonObject WithMetrics(string metrics) => new()
     {
         ["apiVersion"] = "autoscaling/v1",

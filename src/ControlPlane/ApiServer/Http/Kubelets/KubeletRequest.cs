@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
 /// <summary>Turns a client's request for a log or a session into one to a kubelet. It is sent with this server's credentials, and the node
-/// is not trusted, so only the headers that a subclass copies pass in either direction.</summary>
+/// is not trusted, so no headers pass in either direction except Connection, Upgrade and those that a subclass copies.</summary>
 /// <param name="expected">Any other status becomes an <see cref="Error"/>.</param>
 internal abstract class KubeletRequest(string node, string url, HttpStatusCode expected) : BackendTransformer
 {
@@ -22,7 +22,7 @@ internal abstract class KubeletRequest(string node, string url, HttpStatusCode e
     public override ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest, string destinationPrefix,
         CancellationToken cancellationToken)
     {
-        httpContext.Request.Body = Stream.Null;
+        httpContext.Request.Body = Stream.Null; // the forwarder would send it along
         (proxyRequest.Method, proxyRequest.RequestUri, proxyRequest.Headers.Host) = (HttpMethod.Get, _url, node);
         Prepare(httpContext.Request.Headers, proxyRequest);
         return ValueTask.CompletedTask;
@@ -33,7 +33,7 @@ internal abstract class KubeletRequest(string node, string url, HttpStatusCode e
     {
         if (proxyResponse is null)
             return false;
-        httpContext.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = null;
+        httpContext.Features.GetRequiredFeature<IHttpResponseFeature>().ReasonPhrase = null; // the forwarder has copied the node's text
         if (proxyResponse.StatusCode == expected)
             return await AcceptAsync(httpContext, proxyResponse, cancellationToken);
         Error = await ErrorAsync(proxyResponse, cancellationToken);
@@ -50,7 +50,8 @@ internal abstract class KubeletRequest(string node, string url, HttpStatusCode e
     {
     }
 
-    /// <returns>Whether the forwarder is to copy the body, or to join the upgraded connections.</returns>
+    /// <returns>Whether the forwarder is to copy the body, or to join the upgraded connections. False if this method has sent the whole
+    /// response.</returns>
     protected abstract ValueTask<bool> AcceptAsync(HttpContext http, HttpResponseMessage answer, CancellationToken cancellationToken);
 
     private static async Task<StatusException> ErrorAsync(HttpResponseMessage answer, CancellationToken cancellationToken)

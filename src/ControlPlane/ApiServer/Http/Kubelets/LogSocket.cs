@@ -13,13 +13,18 @@ internal static class LogSocket
     private const string Base64 = "base64.binary.k8s.io";
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>Forwards the body as it arrives, until one side closes the connection.</summary>
+    /// <returns>Empty if the client offers no subprotocol.</returns>
     /// <exception cref="StatusException">400: the client offers only subprotocols that are not supported.</exception>
-    public static async Task StreamAsync(HttpResponseMessage answer, HttpContext http, CancellationToken cancellationToken)
+    public static string ChooseProtocol(HttpContext http)
     {
         IReadOnlyList<string> offers = WebSocketUpgrade.Offers(http);
-        string protocol = offers.Count == 0 ? "" : offers.FirstOrDefault(o => o is Binary or Base64)
+        return offers.Count == 0 ? "" : offers.FirstOrDefault(o => o is Binary or Base64)
             ?? throw ApiErrors.BadRequest($"unable to upgrade: supported protocols are {Binary}, {Base64}");
+    }
+
+    /// <summary>Forwards the body as it arrives, until one side closes the connection.</summary>
+    public static async Task StreamAsync(HttpResponseMessage answer, HttpContext http, string protocol, CancellationToken cancellationToken)
+    {
         using WebSocket socket = await WebSocketUpgrade.AcceptAsync(http, protocol);
         try
         {

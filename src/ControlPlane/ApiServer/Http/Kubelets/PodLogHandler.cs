@@ -27,7 +27,8 @@ public sealed class PodLogHandler : ISubresourceHandler
             return SubresourceResult.Responded; // nothing runs yet: an empty log
         PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
         string url = target.Url("containerLogs", container, Query(http.Request.Query));
-        await target.ForwardAsync(request, new LogRequest(target.Node, url), cancellationToken);
+        string? protocol = upgrade ? LogSocket.ChooseProtocol(http) : null;
+        await target.ForwardAsync(request, new LogRequest(target.Node, url, protocol), cancellationToken);
         return SubresourceResult.Responded;
     }
 
@@ -55,17 +56,19 @@ public sealed class PodLogHandler : ISubresourceHandler
         return text.ToString();
     }
 
-    private sealed class LogRequest(string node, string url) : KubeletRequest(node, url, HttpStatusCode.OK)
+    /// <param name="protocol">That of the client's WebSocket; null for a plain response.</param>
+    private sealed class LogRequest(string node, string url, string? protocol) : KubeletRequest(node, url, HttpStatusCode.OK)
     {
         protected override async ValueTask<bool> AcceptAsync(HttpContext http, HttpResponseMessage answer,
             CancellationToken cancellationToken)
         {
-            if (WebSocketUpgrade.IsWanted(http))
+            if (protocol is not null)
             {
-                await LogSocket.StreamAsync(answer, http, cancellationToken);
+                await LogSocket.StreamAsync(answer, http, protocol, cancellationToken);
                 return false;
             }
-            await http.Response.Body.FlushAsync(cancellationToken); // the first line may be hours away
+            // The first line may be hours away. Once the headers are sent, the forwarder cannot handle an exception from here.
+            await http.Response.Body.FlushAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return true;
         }
     }

@@ -19,7 +19,7 @@ public static class ListResponse
     /// </summary>
     private const int WholeBytes = 1024 * 1024;
 
-    /// <summary>A piece and one more object. From 85,000 bytes on, only a collection of the whole heap would free the buffer.</summary>
+    /// <summary>Room for a piece and a usual object, but too small for the large object heap.</summary>
     private const int PieceCapacity = BodySender.PieceBytes + (16 * 1024);
 
     public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)

@@ -20,7 +20,9 @@ internal sealed class WatchRounds(TimeProvider time)
             TimeSpan left = Round - time.GetElapsedTime(_began);
             if (left <= TimeSpan.Zero || _end?.IsCompleted == true)
                 (_began, _sends, _end) = (time.GetTimestamp(), 0, null);
-            return ++_sends <= SendsPerRound ? Task.CompletedTask : _end ??= Task.Delay(left, time);
+            if (++_sends <= SendsPerRound)
+                return Task.CompletedTask;
+            return _end ??= Task.Delay(left, time);
         }
     }
 }

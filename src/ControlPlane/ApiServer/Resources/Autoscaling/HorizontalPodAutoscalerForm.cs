@@ -37,16 +37,19 @@ public static class HorizontalPodAutoscalerForm
     {
         ApiVersion = V2,
         Kind = obj.Kind,
-        Metadata = Annotated(obj.Metadata, [(Metrics, null), (Behavior, null), (CurrentMetrics, null), (Conditions, null)]),
-        Spec = obj.Spec is null ? null : ToV2(obj.Spec, obj.Annotations),
-        Status = obj.Status is null ? null : ToV2(obj.Status, obj.Annotations),
+        UnknownFields = obj.UnknownFields,
+        Metadata = ChangeAnnotations(obj.Metadata, [(Metrics, null), (Behavior, null), (CurrentMetrics, null), (Conditions, null)]),
+        Spec = obj.Spec is null ? null : SpecToV2(obj.Spec, obj.Annotations),
+        Status = obj.Status is null && !obj.Annotations.Keys.Any(name => name is CurrentMetrics or Conditions)
+            ? null
+            : StatusToV2(obj.Status ?? new(), obj.Annotations),
     };
 
     /// <summary>Restores the annotations that this write cannot change: those of the spec, or those of the status.</summary>
     internal static HorizontalPodAutoscalerV1 KeepOtherPart(HorizontalPodAutoscalerV1 obj, ObjectMeta? old, bool writesStatus)
     {
         string[] kept = writesStatus ? [Metrics, Behavior] : [CurrentMetrics, Conditions];
-        return obj with { Metadata = Annotated(obj.Metadata, kept.Select(name => (name, old?.Annotations?.GetValueOrDefault(name)))) };
+        return obj with { Metadata = ChangeAnnotations(obj.Metadata, kept.Select(a => (a, old?.Annotations?.GetValueOrDefault(a)))) };
     }
 
     /// <summary>Objects may have been stored as v1 by an earlier server.</summary>
@@ -62,50 +65,55 @@ public static class HorizontalPodAutoscalerForm
         {
             ApiVersion = V1,
             Kind = obj.Kind,
-            Metadata = Annotated(obj.Metadata,
+            UnknownFields = obj.UnknownFields,
+            Metadata = ChangeAnnotations(obj.Metadata,
             [
                 (Metrics, Text(metrics)), (Behavior, Text(obj.Spec?.Behavior)),
                 (CurrentMetrics, Text(obj.Status?.CurrentMetrics)), (Conditions, Text(obj.Status?.Conditions)),
             ]),
-            Spec = obj.Spec is null ? null : ToV1(obj.Spec, cpu),
-            Status = obj.Status is null ? null : ToV1(obj.Status),
+            Spec = obj.Spec is null ? null : SpecToV1(obj.Spec, cpu),
+            Status = obj.Status is null ? null : StatusToV1(obj.Status),
         };
     }
 
-    private static HorizontalPodAutoscalerSpecV1 ToV1(HorizontalPodAutoscalerSpec spec, MetricSpec? cpu) => new()
+    private static HorizontalPodAutoscalerSpecV1 SpecToV1(HorizontalPodAutoscalerSpec spec, MetricSpec? cpu) => new()
     {
-        ScaleTargetRef = spec.ScaleTargetRef is { } t ? new() { ApiVersion = t.ApiVersion, Kind = t.Kind, Name = t.Name } : null,
+        ScaleTargetRef = Retyped<CrossVersionObjectReference>(spec.ScaleTargetRef),
         MinReplicas = spec.MinReplicas,
         MaxReplicas = spec.MaxReplicas,
+        UnknownFields = spec.UnknownFields,
         TargetCPUUtilizationPercentage = cpu?.Resource?.Target?.AverageUtilization,
     };
 
-    private static HorizontalPodAutoscalerStatusV1 ToV1(HorizontalPodAutoscalerStatus status) => new()
+    private static HorizontalPodAutoscalerStatusV1 StatusToV1(HorizontalPodAutoscalerStatus status) => new()
     {
         ObservedGeneration = status.ObservedGeneration,
         LastScaleTime = status.LastScaleTime,
         CurrentReplicas = status.CurrentReplicas ?? 0,
         DesiredReplicas = status.DesiredReplicas,
+        UnknownFields = status.UnknownFields,
         CurrentCPUUtilizationPercentage = status.CurrentMetrics?.Select(m => m.Resource)
             .FirstOrDefault(r => r is { Name: Cpu, Current.AverageUtilization: not null })?.Current?.AverageUtilization,
     };
 
-    private static HorizontalPodAutoscalerSpec ToV2(HorizontalPodAutoscalerSpecV1 spec, IReadOnlyDictionary<string, string> annotations)
+    private static HorizontalPodAutoscalerSpec SpecToV2(HorizontalPodAutoscalerSpecV1 spec,
+        IReadOnlyDictionary<string, string> annotations)
     {
         IReadOnlyList<MetricSpec> others = Parse<HorizontalPodAutoscalerSpec>(annotations, Metrics, "metrics")?.Metrics ?? [];
         int? utilization = spec.TargetCPUUtilizationPercentage ?? (others.Count == 0 ? DefaultUtilization : null);
         var cpu = new ResourceMetricSource { Name = Cpu, Target = new() { Type = "Utilization", AverageUtilization = utilization } };
         return new HorizontalPodAutoscalerSpec
         {
-            ScaleTargetRef = spec.ScaleTargetRef is { } t ? new() { ApiVersion = t.ApiVersion, Kind = t.Kind, Name = t.Name } : null,
+            ScaleTargetRef = Retyped<ScaleTargetReference>(spec.ScaleTargetRef),
             MinReplicas = spec.MinReplicas,
             MaxReplicas = spec.MaxReplicas,
+            UnknownFields = spec.UnknownFields,
             Metrics = utilization is null ? others : [new() { Type = "Resource", Resource = cpu }, .. others],
             Behavior = Parse<HorizontalPodAutoscalerSpec>(annotations, Behavior, "behavior")?.Behavior,
         };
     }
 
-    private static HorizontalPodAutoscalerStatus ToV2(HorizontalPodAutoscalerStatusV1 status,
+    private static HorizontalPodAutoscalerStatus StatusToV2(HorizontalPodAutoscalerStatusV1 status,
         IReadOnlyDictionary<string, string> annotations)
     {
         var cpu = new ResourceMetricStatus { Name = Cpu, Current = new() { AverageUtilization = status.CurrentCPUUtilizationPercentage } };
@@ -115,6 +123,7 @@ public static class HorizontalPodAutoscalerForm
             LastScaleTime = status.LastScaleTime,
             CurrentReplicas = status.CurrentReplicas,
             DesiredReplicas = status.DesiredReplicas,
+            UnknownFields = status.UnknownFields,
             CurrentMetrics = Parse<HorizontalPodAutoscalerStatus>(annotations, CurrentMetrics, "currentMetrics")?.CurrentMetrics
                 ?? (status.CurrentCPUUtilizationPercentage is null ? null : [new() { Type = "Resource", Resource = cpu }]),
             Conditions = Parse<HorizontalPodAutoscalerStatus>(annotations, Conditions, "conditions")?.Conditions,
@@ -137,12 +146,15 @@ public static class HorizontalPodAutoscalerForm
         }
     }
 
+    private static T? Retyped<T>(ApiRecord? record)
+        where T : ApiRecord => record is null ? null : ApiJson.FromDocument<T>(ApiJson.ToDocument(record));
+
     private static string? Text(ApiRecord? record) => record is null ? null : Encoding.UTF8.GetString(ApiJson.Serialize(record));
 
     private static string? Text(IReadOnlyList<ApiRecord>? list) => list is null or [] ? null : $"[{string.Join(',', list.Select(Text))}]";
 
     /// <param name="changes">An annotation without a text is removed.</param>
-    private static ObjectMeta? Annotated(ObjectMeta? metadata, IEnumerable<(string Name, string? Text)> changes)
+    private static ObjectMeta? ChangeAnnotations(ObjectMeta? metadata, IEnumerable<(string Name, string? Text)> changes)
     {
         if (metadata is null) return null;
         Dictionary<string, string> annotations = metadata.Annotations?.ToDictionary() ?? [];

@@ -119,6 +119,9 @@ public sealed class HorizontalPodAutoscalerV1Strategy : TypedStrategy<Horizontal
             HorizontalPodAutoscalerStrategy.Check(HorizontalPodAutoscalerForm.ToV2(obj), errors);
     }
 
-    private static void KeepOtherPart(ApiObject obj, ApiObject old, bool writesStatus) => obj.Set(HorizontalPodAutoscalerForm.KeepOtherPart(
-        obj.As<HorizontalPodAutoscalerV1>(), old.As<HorizontalPodAutoscalerV1>().Metadata, writesStatus));
+    private static void KeepOtherPart(ApiObject obj, ApiObject old, bool writesStatus)
+    {
+        var (now, before) = (obj.As<HorizontalPodAutoscalerV1>(), old.As<HorizontalPodAutoscalerV1>());
+        obj.Set(HorizontalPodAutoscalerForm.KeepOtherPart(now, before.Metadata, writesStatus));
+    }
 }
