@@ -62,15 +62,40 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         {
             switch (channel)
             {
-                case ChannelSocket.Stdin when _stdin is { } id: await spdy.SendAsync(id, data, fin: false, cancellationToken); break;
+                case ChannelSocket.Stdin when _stdin is { } id: await PassOnAsync(id, data, fin: false, cancellationToken); break;
                 case ChannelSocket.Resize when _resize is { } id:
-                    foreach (var size in _sizes.Read(data.Span)) await spdy.SendAsync(id, size, fin: false, cancellationToken);
+                    foreach (var size in _sizes.Read(data.Span)) await PassOnAsync(id, size, fin: false, cancellationToken);
                     break;
                 case ChannelSocket.Close when data.Length > 0 && data.Span[0] == ChannelSocket.Stdin && _stdin is { } id:
-                    await spdy.SendAsync(id, default, fin: true, cancellationToken);
+                    await PassOnAsync(id, default, fin: true, cancellationToken);
                     _stdin = null;
                     break;
             }
+        }
+    }
+
+    private async Task PassOnAsync(uint stream, ReadOnlyMemory<byte> data, bool fin, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await spdy.SendAsync(stream, data, fin, cancellationToken);
+        }
+        catch (IOException)
+        {
+            (_stdin, _resize) = (null, null); // the command has ended, but its output may still be on the way
+        }
+    }
+
+    /// <summary>A runtime that has not read all input resets the connection instead of closing it.</summary>
+    private async Task<SpdyFrame?> NextFrameAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await spdy.ReceiveAsync(cancellationToken);
+        }
+        catch (IOException)
+        {
+            return null;
         }
     }
 
@@ -79,7 +104,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     {
         var open = _channels.Keys.ToHashSet();
         using var verdict = new MemoryStream();
-        while (open.Count > 0 && await spdy.ReceiveAsync(cancellationToken) is { } frame)
+        while (open.Count > 0 && await NextFrameAsync(cancellationToken) is { } frame)
         {
             if (_channels.TryGetValue(frame.StreamId, out var channel) && frame.Payload.Length > 0)
             {
