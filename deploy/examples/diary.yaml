@@ -1,5 +1,6 @@
 # Two pods that keep their data. Each writes a line into its own volume whenever it starts, and shows all lines in its log.
-# Delete a pod, and the next one with the same name continues: kubectl delete pod diary-0 && kubectl logs diary-0
+# Delete a pod, and the next one with the same name continues:
+#   kubectl delete pod diary-0 && kubectl rollout status statefulset/diary && kubectl logs diary-0
 apiVersion: v1
 kind: Service
 metadata:
