@@ -51,10 +51,7 @@ public sealed partial class RaftNode
     /// A leader that is no longer a voter accepts no proposals. It continues only until a quorum of the others has echoed a heartbeat that
     /// told them of its removal.
     /// </summary>
-    private void BeginRetirement()
-    {
-        _retireBeat = _wantedBeat = _beat + 1;
-    }
+    private void BeginRetirement() => _retireBeat = _wantedBeat = _beat + 1;
 
     private void MaybeRetire(ulong confirmedBeat)
     {

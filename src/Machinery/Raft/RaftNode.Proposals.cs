@@ -73,10 +73,7 @@ public sealed partial class RaftNode
         foreach (Entry entry in message.Entries.Span) ProposeAsLeader(entry.Type, entry.Data);
     }
 
-    private void AppendOwn(EntryType type, ReadOnlyMemory<byte> data)
-    {
-        _log.Append(new Entry(Term, _log.LastIndex + 1, type, data));
-    }
+    private void AppendOwn(EntryType type, ReadOnlyMemory<byte> data) => _log.Append(new Entry(Term, _log.LastIndex + 1, type, data));
 
     private void SendTimeoutNow(ulong target) =>
         Send(new Message { Type = MessageType.TimeoutNow, From = Id, To = target, Term = Term });

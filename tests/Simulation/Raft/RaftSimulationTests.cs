@@ -37,7 +37,7 @@ public sealed class RaftSimulationTests
     [Fact]
     public void A_healthy_cluster_serves_many_operations()
     {
-        World world = World.Run(new SimulationSettings { Seed = 1, ChaosEvery = 0, MaxDelay = 2, MaxDiskMillis = 1 });
+        var world = World.Run(new SimulationSettings { Seed = 1, ChaosEvery = 0, MaxDelay = 2, MaxDiskMillis = 1 });
         Assert.True(world.History.Writes > 300, $"{world.History.Writes} writes");
         Assert.True(world.History.Reads > 100, $"{world.History.Reads} reads");
     }

@@ -24,7 +24,7 @@ internal sealed partial class World
         _settings = settings;
         _random = new Random(settings.Seed * 7919 + 17);
         _trace = trace;
-        RecoveredState first = RecoveredState.Bootstrap(
+        var first = RecoveredState.Bootstrap(
             Enumerable.Range(1, settings.Founders).Select(i => ((ulong)i, ReadOnlyMemory<byte>.Empty)));
         for (ulong id = 1; id <= (ulong)settings.Founders; id++) AddNode(id, first);
     }

@@ -58,7 +58,7 @@ public sealed class Batch(int first, int count, Func<int, StoreSettings> setting
     {
         try
         {
-            StoreWorld world = StoreWorld.Run(settings);
+            var world = StoreWorld.Run(settings);
             Interlocked.Add(ref _events, world.Queue.Count);
             Interlocked.Add(ref _answers, world.Answers);
             Interlocked.Add(ref _virtualMicros, world.Queue.Now);

@@ -48,7 +48,7 @@ internal sealed class AvailabilityCheck(TimeProvider time)
     private async Task<byte[]> ReadAnyAsync(AggregatedApi api, string url, int attempts, CancellationToken cancellationToken)
     {
         using var rest = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task slow = Task.Delay(Stagger, time, rest.Token);
+        var slow = Task.Delay(Stagger, time, rest.Token);
         Task<byte[]> first = ReadAsync(api, url, rest.Token);
         await Task.WhenAny(first, slow);
         Task<byte[]>[] requests = first.IsCompletedSuccessfully || attempts == 1

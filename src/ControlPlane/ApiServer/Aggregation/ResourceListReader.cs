@@ -21,7 +21,7 @@ internal static class ResourceListReader
             throw new JsonException($"the response has more than {MaxTokens} values");
         try
         {
-            using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
+            using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
             JsonElement root = document.RootElement;
             if (Text(root, "kind") is not ("APIResourceList" or "") || Text(root, "groupVersion") != $"{group}/{version}")
                 throw new JsonException($"the response is not the APIResourceList of {group}/{version}");

@@ -27,7 +27,7 @@ internal static class CustomResourceDescriptors
         if (spec.Conversion is { Strategy: ConversionRules.Webhook, Webhook: { ClientConfig: { } client } webhook })
             converter = new WebhookConverter(definition.Status!.AcceptedNames!.Kind, storedVersion, webhook.ConversionReviewVersions,
                 clients.For(client));
-        Dictionary<string, ResourceType> types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf))
+        var types = spec.Versions.Select(v => TypeOf(definition, v, schemaOf))
             .ToDictionary(t => t.ApiVersion, StringComparer.Ordinal);
         ResourceDescriptor[] unserved = [.. spec.Versions.Where(v => !v.Served).Select(v => Describe(v, []))];
         return [.. spec.Versions.Where(v => v.Served || v.Storage).Select(v => Describe(v, unserved))];

@@ -27,7 +27,7 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
         {
             if (definitions.LastChange <= _applied)
                 return;
-            Dictionary<string, Entry> next = KnownDefinition.All(definitions)
+            var next = KnownDefinition.All(definitions)
                 .Where(d => d.Object.Status.Has(DefinitionStatus.Established))
                 .ToDictionary(d => d.Name, Update, StringComparer.Ordinal);
             var (before, now) = (DescriptorsOf(_entries), DescriptorsOf(next));

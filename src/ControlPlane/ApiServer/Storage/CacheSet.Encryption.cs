@@ -42,7 +42,7 @@ public sealed partial class CacheSet
     private async ValueTask FetchKeysAsync(IReadOnlyList<Event> changes)
     {
         if (!Encryption.HasPlugins || !_overdueKeys.IsCompleted) return;
-        Task keys = Task.WhenAll(changes.SelectMany(c => CachesOf(c).Take(1).Select(k => Encryption.FetchKeysAsync(k.Resource, [c.Kv]))));
+        var keys = Task.WhenAll(changes.SelectMany(c => CachesOf(c).Take(1).Select(k => Encryption.FetchKeysAsync(k.Resource, [c.Kv]))));
         await keys.WaitAsync(KeyTimeout, _time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _overdueKeys = keys;
     }

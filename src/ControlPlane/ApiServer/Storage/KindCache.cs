@@ -137,7 +137,7 @@ public sealed partial class KindCache
         long atLeast = Math.Max(_feed.Revision, _missing);
         await Task.Yield();
         var (items, unreadable, revision) = await ReadNowAsync(atLeast);
-        SortedObjects sorted = SortedObjects.From(items);
+        var sorted = SortedObjects.From(items);
         lock (_gate)
         {
             if (_gaps != gapsBefore)

@@ -54,7 +54,7 @@ public static class ObjectCodec
     {
         if (resource.StoredAs is { } form)
             obj = form.ToStored((JsonObject)obj.DeepClone());
-        using JsonBuffer text = JsonBuffer.Rent();
+        using var text = JsonBuffer.Rent();
         WriteWithoutVersion(text.Writer, obj, "metadata");
         return text.Written.ToArray();
     }
@@ -79,7 +79,7 @@ public static class ObjectCodec
 
     public static byte[] ToBytes(JsonObject obj)
     {
-        using JsonBuffer text = JsonBuffer.Of(obj);
+        using var text = JsonBuffer.Of(obj);
         return text.Written.ToArray();
     }
 

@@ -85,7 +85,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     /// <param name="lease">0 for none.</param>
     public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken)
     {
-        ByteString id = ByteString.CopyFromUtf8(key);
+        var id = ByteString.CopyFromUtf8(key);
         var put = new RequestOp { RequestPut = new PutRequest { Key = id, Value = UnsafeByteOperations.UnsafeWrap(value), Lease = lease } };
         return await WriteAsync(id, expected, put, cancellationToken);
     }
@@ -107,7 +107,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     /// <summary>Deletes if the key's mod revision is still <paramref name="expected"/>.</summary>
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
-        ByteString id = ByteString.CopyFromUtf8(key);
+        var id = ByteString.CopyFromUtf8(key);
         return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } },
             cancellationToken);
     }

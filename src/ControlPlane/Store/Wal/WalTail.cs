@@ -16,7 +16,7 @@ internal static class WalTail
     private static bool HasMissingSector(ReadOnlySpan<byte> segment, int bad)
     {
         if (segment.Length - bad < Frame.HeaderSize) return true;
-        Frame frame = Frame.ReadHeader(segment[bad..]);
+        var frame = Frame.ReadHeader(segment[bad..]);
         int end = bad + (frame.IsPlausible(segment.Length - bad) ? frame.Size : Frame.HeaderSize);
         for (int at = bad; at < end;)
         {
@@ -38,7 +38,7 @@ internal static class WalTail
             if (skip < 0) return false;
             at += skip & ~7;
             if (at > segment.Length - Frame.HeaderSize) return false;
-            Frame frame = Frame.ReadHeader(segment[at..]);
+            var frame = Frame.ReadHeader(segment[at..]);
             if (frame.Durable <= bad || frame.Durable > at || !frame.IsPlausible(segment.Length - at)) continue;
             if (Frame.IsValid(segment[at..], brokenChecksum, out _)) return true;
             if (Frame.IsValid(segment[(at + frame.Size)..], frame.Checksum, out _)) return true;

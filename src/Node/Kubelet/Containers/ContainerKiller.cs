@@ -66,10 +66,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
 
-    private Task KillOneAsync(Pod pod, ContainerRecord record, long graceSeconds, CancellationToken cancellationToken)
-    {
-        return KillAsync(pod, pod.Spec.FindContainer(record.Name), record, $"Stopping container {record.Name}", graceSeconds, cancellationToken);
-    }
+    private Task KillOneAsync(Pod pod, ContainerRecord record, long graceSeconds, CancellationToken cancellationToken) =>
+        KillAsync(pod, pod.Spec.FindContainer(record.Name), record, $"Stopping container {record.Name}", graceSeconds, cancellationToken);
 
     private async Task RunPreStopAsync(Pod pod, Container spec, ContainerRecord record, LifecycleHandler hook, TimeSpan timeout,
         CancellationToken cancellationToken)

@@ -23,10 +23,8 @@ public static class ContainerStatuses
         Build(inputs, inputs.Pod.Spec?.Containers ?? [], init: false, inputs.Previous?.ContainerStatuses);
 
     private static IReadOnlyList<ContainerStatus> Build(PodStatusInputs inputs, IEnumerable<Container> containers, bool init,
-        IReadOnlyList<ContainerStatus>? previous)
-    {
-        return [.. containers.Select(c => Build(inputs, c, init, previous?.FirstOrDefault(s => s.Name == c.Name)))];
-    }
+        IReadOnlyList<ContainerStatus>? previous) =>
+        [.. containers.Select(c => Build(inputs, c, init, previous?.FirstOrDefault(s => s.Name == c.Name)))];
 
     private static ContainerStatus Build(PodStatusInputs inputs, Container container, bool init, ContainerStatus? previous)
     {

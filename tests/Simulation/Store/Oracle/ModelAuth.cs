@@ -155,7 +155,7 @@ internal sealed record ModelAuth(
             [.. roles.Where(Roles.ContainsKey)
                 .SelectMany(r => Roles[r])
                 .Where(p => p.PermType == type || p.PermType == Permission.Types.Type.Readwrite)];
-        KeyRange wanted = KeyRange.Of(key, end);
+        var wanted = KeyRange.Of(key, end);
         for (byte[]? at = wanted.From; at is not null && (wanted.End is null || Compare(at, wanted.End) < 0);)
         {
             byte[] from = at;

@@ -103,7 +103,7 @@ internal sealed partial class StoreModel
     /// <summary>The keys of a range at a revision, in order.</summary>
     public IEnumerable<ModelVersion> Select(ByteString key, ByteString end, long revision)
     {
-        KeyRange range = KeyRange.Of(key, end);
+        var range = KeyRange.Of(key, end);
         foreach (string name in _keys.Keys)
             if (range.Contains(System.Text.Encoding.UTF8.GetBytes(name)) && Find(name, revision) is { } found) yield return found;
     }

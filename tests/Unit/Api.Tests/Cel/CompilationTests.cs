@@ -20,10 +20,8 @@ public sealed class CompilationTests
     [InlineData("self.all(x.y, true)", "ERROR: <input>:1:11: argument is not an identifier\n | self.all(x.y, true)\n | ..........^")]
     [InlineData("duration('1x') > duration('1s')", "ERROR: <input>:1:10: invalid duration argument\n | duration('1x') > duration('1s')\n | .........^")]
     [InlineData("namespace == ''", "ERROR: <input>:1:1: reserved identifier: namespace\n | namespace == ''\n | ^")]
-    public void Errors_show_the_place(string expression, string expected)
-    {
+    public void Errors_show_the_place(string expression, string expected) =>
         Assert.Equal(expected, Environment.Compile(expression).Message);
-    }
 
     [Theory]
     [InlineData("(", ")")]

@@ -83,10 +83,8 @@ public sealed class DocumentTests
     [InlineData("self.spec.free.x == 1", "undefined field 'x'")]
     [InlineData("self.metadata.labels == {}", "undefined field 'labels'")]
     [InlineData("self.spec.name > 1", "found no matching overload for '_>_' applied to '(string, int)'")]
-    public void What_rules_cannot_see(string expression, string error)
-    {
+    public void What_rules_cannot_see(string expression, string error) =>
         Assert.Contains(error, Environment.Compile(expression).Message, StringComparison.Ordinal);
-    }
 
     [Theory]
     [InlineData("self.spec.name == 'a'", 4, 4)]

@@ -55,7 +55,7 @@ public sealed class UnusualSchemaTests
         new SchemaRules(new DefinitionBudget(), errors)
             .CheckRoot(ApiJson.Deserialize<JSONSchemaProps>(Encoding.UTF8.GetBytes(json)), FieldPath.Root, hasStatus: false);
         SchemaNode schema = OpenApiSchemaReader.ReadKind(JsonElement.Parse(json), new("example.com", "v1", "Thing"), "");
-        RuleTree? rules = RuleTree.Build(schema, FieldPath.Root, errors);
+        var rules = RuleTree.Build(schema, FieldPath.Root, errors);
         Assert.Empty(errors);
         Assert.Empty(Check(valid));
         Assert.NotEmpty(Check(invalid));

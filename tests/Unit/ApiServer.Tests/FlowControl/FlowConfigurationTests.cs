@@ -48,7 +48,7 @@ public sealed class FlowConfigurationTests
     [Fact]
     public void Levels_get_their_share_and_lend_a_part_of_it()
     {
-        Dictionary<string, LevelLimits> limits = FlowConfiguration.Limits(DefaultLevels.All, 600).ToDictionary(l => l.Name);
+        var limits = FlowConfiguration.Limits(DefaultLevels.All, 600).ToDictionary(l => l.Name);
         Assert.Equal((98, 73), (limits["node-high"].Nominal, limits["node-high"].Min));
         Assert.Equal((245, 24), (limits["workload-low"].Nominal, limits["workload-low"].Min));
         Assert.Equal(0, limits["exempt"].Nominal);

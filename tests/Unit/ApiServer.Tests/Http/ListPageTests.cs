@@ -26,7 +26,7 @@ public sealed class ListPageTests
         string? from = null;
         do
         {
-            ListPage page = ListPage.Cut(filter, All, from, 9, 2);
+            var page = ListPage.Cut(filter, All, from, 9, 2);
             from = page.Continue is null ? null : ContinueToken.Decode(page.Continue).Start;
             told.Add(string.Join(' ', page.Items.Select(i => i.Key))
                 + (from is null ? "" : page.Remaining is { } left ? $", {left} more" : ", more"));

@@ -140,7 +140,7 @@ public sealed class RequestSharesTests
     [Fact]
     public void EveryCertificateOfAUserHasItsOwnShare()
     {
-        using CertificateAuthority authority = CertificateAuthority.Create("ca");
+        using var authority = CertificateAuthority.Create("ca");
         var authenticator = new ClientCertificateAuthenticator(() => [authority.Certificate], TimeProvider.System);
         UserInfo Proxy() =>
             authenticator.Authenticate(authority.Issue(new CertificateSpec { CommonName = "system:kube-proxy" }).ToX509()).User!;

@@ -158,7 +158,7 @@ public sealed class ServiceAllocationTests
     [Fact]
     public async Task A_full_range_says_so_and_its_last_address_is_still_given()
     {
-        ServiceNetwork tiny = ServiceNetwork.Parse("10.96.0.0/30", "30000-30000");
+        var tiny = ServiceNetwork.Parse("10.96.0.0/30", "30000-30000");
 
         await CreateAsync(Service("a", new()), tiny);
         await CreateAsync(Service("b", new() { ["type"] = "NodePort" }), tiny);

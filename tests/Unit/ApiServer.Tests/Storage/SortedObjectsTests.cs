@@ -34,7 +34,7 @@ public sealed class SortedObjectsTests
     [Fact]
     public void AHeldValueDoesNotChange()
     {
-        SortedObjects before = SortedObjects.From([StoredObjects.ConfigMap("a", "x"), StoredObjects.ConfigMap("a", "y")]);
+        var before = SortedObjects.From([StoredObjects.ConfigMap("a", "x"), StoredObjects.ConfigMap("a", "y")]);
         SortedObjects after = before.With(StoredObjects.ConfigMap("a", "z")).Without("a/x");
 
         Assert.Equal(["a/x", "a/y"], before.Range().Select(o => o.Key));
@@ -58,7 +58,7 @@ public sealed class SortedObjectsTests
     [InlineData(1000)]
     public void ARangeStartsInTheMiddleOfLeaves(int count)
     {
-        SortedObjects sorted = SortedObjects.From([.. Enumerable.Range(0, count).Select(i => StoredObjects.ConfigMap("n", $"o{i:D5}"))]);
+        var sorted = SortedObjects.From([.. Enumerable.Range(0, count).Select(i => StoredObjects.ConfigMap("n", $"o{i:D5}"))]);
         for (int from = 0; from < count; from += 61)
             Assert.Equal(count - from, sorted.Range($"n/o{from:D5}").Count());
     }

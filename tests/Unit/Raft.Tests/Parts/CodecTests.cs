@@ -63,7 +63,7 @@ public sealed class CodecTests
             Steps = [new(ConfChangeType.AddLearner, ulong.MaxValue), new(ConfChangeType.Remove, 3)],
             Context = new byte[] { 9, 8 },
         };
-        ConfChange back = ConfChange.Decode(change.Encode());
+        var back = ConfChange.Decode(change.Encode());
         Assert.Equal(change.Transition, back.Transition);
         Assert.Equal(change.Steps.AsEnumerable(), back.Steps.AsEnumerable());
         Assert.Equal(new byte[] { 9, 8 }, back.Context.ToArray());

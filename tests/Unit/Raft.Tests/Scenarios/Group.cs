@@ -13,7 +13,7 @@ internal sealed class Group
 
     public Group(int members, Func<RaftConfig, RaftConfig>? configure = null)
     {
-        RecoveredState first = RecoveredState.Bootstrap(Enumerable.Range(1, members).Select(i => ((ulong)i, ReadOnlyMemory<byte>.Empty)));
+        var first = RecoveredState.Bootstrap(Enumerable.Range(1, members).Select(i => ((ulong)i, ReadOnlyMemory<byte>.Empty)));
         for (ulong id = 1; id <= (ulong)members; id++) Add(id, first, configure);
         Work();
     }

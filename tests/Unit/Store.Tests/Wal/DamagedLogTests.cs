@@ -17,7 +17,7 @@ public sealed class DamagedLogTests
         {
             var random = new Random(seed);
             var disk = new MemoryWalDisk();
-            using WriteAheadLog log = WriteAheadLog.Create(disk, Options, new WalOwner(1, 1), RecoveredState.Empty);
+            using var log = WriteAheadLog.Create(disk, Options, new WalOwner(1, 1), RecoveredState.Empty);
             ulong index = 0;
             for (int batch = random.Next(1, 30); batch > 0; batch--)
             {
@@ -118,7 +118,7 @@ public sealed class DamagedLogTests
         var disk = new MemoryWalDisk();
         var random = new Random(3);
         last = 0;
-        using WriteAheadLog log = WriteAheadLog.Create(disk, Options, new WalOwner(1, 1), RecoveredState.Empty);
+        using var log = WriteAheadLog.Create(disk, Options, new WalOwner(1, 1), RecoveredState.Empty);
         while (log.SegmentCount < 4)
         {
             AppendSome(log, random, ref last);

@@ -65,7 +65,7 @@ public sealed class WalReaderTests
 
     private IReadOnlyList<Entry> Reopened(int count, int size, out WriteAheadLog again)
     {
-        using (WriteAheadLog log = WriteAheadLog.Create(_disk, Options, new WalOwner(7, 11), RecoveredState.Empty))
+        using (var log = WriteAheadLog.Create(_disk, Options, new WalOwner(7, 11), RecoveredState.Empty))
         {
             for (ulong i = 1; i <= (ulong)count; i++)
             {

@@ -13,7 +13,7 @@ public sealed class WriteAheadLogTests
     [Fact]
     public void A_new_log_returns_its_initial_state()
     {
-        RecoveredState first = RecoveredState.Bootstrap([(1, default), (2, default)]);
+        var first = RecoveredState.Bootstrap([(1, default), (2, default)]);
         WriteAheadLog.Create(_disk, Options, Owner, first).Dispose();
         WalContents contents = Reopen(out _);
         Assert.Equal(Owner, contents.Owner);
@@ -41,7 +41,7 @@ public sealed class WriteAheadLogTests
     public void Both_halves_of_a_large_segment_are_read()
     {
         WalOptions large = Options with { FirstSegmentBytes = 17 << 20 };
-        using (WriteAheadLog log = WriteAheadLog.Create(_disk, large, Owner, RecoveredState.Empty))
+        using (var log = WriteAheadLog.Create(_disk, large, Owner, RecoveredState.Empty))
         {
             for (ulong i = 1; i <= 10; i++) log.Append([EntryAt(i, 1, 1 << 20)]);
             log.Flush(sync: true);
@@ -154,7 +154,7 @@ public sealed class WriteAheadLogTests
     public async Task Freeing_space_replaces_the_current_segment_by_a_smaller_one()
     {
         _disk.FreeBytes = 3 << 20;
-        using (WriteAheadLog log = WriteAheadLog.Create(_disk, Options with { SegmentBytes = 4 << 20 }, Owner, RecoveredState.Empty))
+        using (var log = WriteAheadLog.Create(_disk, Options with { SegmentBytes = 4 << 20 }, Owner, RecoveredState.Empty))
         {
             for (ulong i = 1; i <= 100; i++) Write(log, EntryAt(i, 1, 5000));
             await log.SettleAsync();

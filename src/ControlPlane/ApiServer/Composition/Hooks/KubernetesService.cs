@@ -46,7 +46,7 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
     private async Task EnsureAsync<T>(ResourceDescriptor resource, string ns, T wanted, CancellationToken cancellationToken)
         where T : class
     {
-        ApiObject obj = ApiObject.Of(wanted);
+        var obj = ApiObject.Of(wanted);
         if (await reader.GetFreshAsync(resource, ns, Service, cancellationToken) is null)
         {
             try

@@ -23,7 +23,7 @@ public static class ServiceHooks
     {
         if (options.ControlPlaneEndpoint.Length == 0)
             return (null, options.SecurePort);
-        IPEndPoint endpoint = IPEndPoint.Parse(options.ControlPlaneEndpoint);
+        var endpoint = IPEndPoint.Parse(options.ControlPlaneEndpoint);
         return (endpoint.Address.ToString(), endpoint.Port);
     }
 }

@@ -62,7 +62,7 @@ internal static class ConversionReviews
     {
         ApiObject now, was = new(original);
         // An object at the limits may grow in another version. If that failed, one user could break the lists of all namespaces.
-        JsonExtent extent = JsonExtent.Of(original);
+        var extent = JsonExtent.Of(original);
         var (depth, values) = (Math.Max(ApiLimits.ObjectDepth, 2 * extent.Depth), Math.Max(ApiLimits.ObjectValues, 2 * extent.Values));
         try
         {

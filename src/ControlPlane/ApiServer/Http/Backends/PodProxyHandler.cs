@@ -15,7 +15,7 @@ public sealed class PodProxyHandler : BackendProxyHandler
 
     protected override async ValueTask<string> LocateAsync(RequestContext context, CancellationToken cancellationToken)
     {
-        BackendName target = BackendName.Parse(context.Name, "pod");
+        var target = BackendName.Parse(context.Name, "pod");
         StoredObject found =
             await context.Objects.FindAsync(context.Objects.Resource("", "pods"), context.Namespace, target.Name, cancellationToken)
                 ?? throw ApiErrors.NotFound(new GroupResource("", "pods"), target.Name);

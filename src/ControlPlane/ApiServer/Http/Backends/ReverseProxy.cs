@@ -25,7 +25,7 @@ internal static class ReverseProxy
     public static async Task ForwardAsync(RequestContext context, HttpContext http, string backend, string? host,
         HttpMessageInvoker client, CancellationToken cancellationToken)
     {
-        ProxyPath path = ProxyPath.Of(http);
+        var path = ProxyPath.Of(http);
         if (path.Rest.Length == 0 && http.Request.Method is "GET" or "HEAD" && http.Request.Headers.Upgrade.Count == 0)
         {
             // So that the relative links of a page lead to the backend.

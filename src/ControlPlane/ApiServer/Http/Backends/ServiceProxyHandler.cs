@@ -13,7 +13,7 @@ public sealed class ServiceProxyHandler : BackendProxyHandler
 {
     protected override async ValueTask<string> LocateAsync(RequestContext context, CancellationToken cancellationToken)
     {
-        BackendName target = BackendName.Parse(context.Name, "service");
+        var target = BackendName.Parse(context.Name, "service");
         StoredObject found =
             await context.Objects.FindAsync(context.Objects.Resource("", "services"), context.Namespace, target.Name, cancellationToken)
                 ?? throw ApiErrors.NotFound(new GroupResource("", "services"), target.Name);

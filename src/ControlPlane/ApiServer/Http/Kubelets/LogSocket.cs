@@ -30,7 +30,7 @@ internal static class LogSocket
         {
             await using Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken);
             await CopyAsync(body, socket, protocol == Base64, cancellationToken);
-            using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             timeout.CancelAfter(CloseTimeout);
             await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, "", timeout.Token);
         }

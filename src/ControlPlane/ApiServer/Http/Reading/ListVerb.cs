@@ -49,7 +49,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor)
     private async ValueTask<ListPage> ContinueAsync(KindCache cache, ObjectFilter filter, ListQuery query,
         CancellationToken cancellationToken)
     {
-        ContinueToken token = ContinueToken.Decode(query.Continue);
+        var token = ContinueToken.Decode(query.Continue);
         if (query.ResourceVersion is not ("" or "0"))
             throw ApiErrors.BadRequest("specifying resource version is not allowed when using continue");
         if (token.Revision < 0)

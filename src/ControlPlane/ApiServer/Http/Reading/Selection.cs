@@ -13,7 +13,7 @@ public static class Selection
     {
         try
         {
-            FieldSelector fields = FieldSelector.Parse(query.FieldSelector);
+            var fields = FieldSelector.Parse(query.FieldSelector);
             if (request.Context.Name.Length > 0)
                 fields = FieldSelector.Parse(
                     string.Join(',', new[] { query.FieldSelector, $"metadata.name={request.Context.Name}" }.Where(f => f.Length > 0)));
@@ -31,7 +31,7 @@ public static class Selection
     public static void Check(ListQuery query)
     {
         var errors = new List<FieldError>();
-        FieldPath match = FieldPath.Of("resourceVersionMatch");
+        var match = FieldPath.Of("resourceVersionMatch");
         bool matches = query.ResourceVersionMatch.Length > 0;
         if (query.Watch)
             CheckWatch(query, matches, match, errors);

@@ -27,7 +27,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         KindCache cache = caches.For(request.Resource);
         long? since = query.Revision;
         await FreshenAsync(request, cache, query, since);
-        TimeSpan timeout =
+        var timeout =
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token);

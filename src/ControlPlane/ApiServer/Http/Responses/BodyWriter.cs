@@ -74,7 +74,7 @@ public static class BodyWriter
 
     private static byte[] Indent(ReadOnlyMemory<byte> json)
     {
-        using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
+        using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
         var buffer = new ArrayBufferWriter<byte>(json.Length * 2);
         using (var writer = new Utf8JsonWriter(buffer, JsonText.Indented))
             document.WriteTo(writer);

@@ -58,7 +58,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
             var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
             return scale => Applied(scale, config);
         }
-        PatchBody patch = PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);
+        var patch = PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);
         return scale =>
             new ApiObject(BodyDecoder.Decode(patch.Apply(scale.Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }

@@ -32,7 +32,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
         // its merge keys are those of the built-in types
         if (schema.IsStructural && ObjectBody.MediaType(request) == PatchMediaTypes.StrategicMerge)
             throw ApiErrors.UnsupportedMediaType(PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.ApplyYaml);
-        PatchBody patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
         return new UpdateRequest
         {
             Namespace = request.Context.Namespace,

@@ -12,7 +12,7 @@ internal static class IssuedCertificates
 {
     public static void Validate(CertificateSigningRequest request, CertificateSigningRequest old, FieldErrors errors)
     {
-        FieldPath at = FieldPath.Of("status", "certificate");
+        var at = FieldPath.Of("status", "certificate");
         byte[] now = request.Status?.Certificate ?? [];
         byte[] before = old.Status?.Certificate ?? [];
         if (now.AsSpan().SequenceEqual(before))

@@ -30,7 +30,7 @@ internal static class SigningRequestConditions
 
     public static void Validate(CertificateSigningRequest request, CertificateSigningRequest old, bool isApproval, FieldErrors errors)
     {
-        FieldPath at = FieldPath.Of("status", "conditions");
+        var at = FieldPath.Of("status", "conditions");
         IReadOnlyList<CertificateSigningRequestCondition> conditions = request.Status?.Conditions ?? [];
         for (int i = 0; i < conditions.Count; i++)
             Check(conditions, i, at.Index(i), errors);

@@ -24,8 +24,8 @@ public sealed class ConfigMapStrategy : TypedStrategy<ConfigMap>
 {
     protected override void Validate(RequestContext c, ConfigMap obj, FieldErrors errors)
     {
-        FieldPath data = FieldPath.Of("data");
-        FieldPath binary = FieldPath.Of("binaryData");
+        var data = FieldPath.Of("data");
+        var binary = FieldPath.Of("binaryData");
         foreach (string key in obj.Data?.Keys ?? [])
         {
             errors.Rule(data.Key(key), key, NameRules.ConfigKey(key));

@@ -23,7 +23,7 @@ public sealed class PodTable : TablePrinter<Pod>
 
     protected override void Print(Pod pod, TableCells cells)
     {
-        PodState state = PodState.Of(pod);
+        var state = PodState.Of(pod);
         cells.Add(pod.Name);
         cells.Add($"{state.Ready}/{state.Total}");
         cells.Add(state.Reason);

@@ -37,7 +37,7 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
 
     protected override void Validate(RequestContext c, EndpointSlice obj, FieldErrors errors)
     {
-        FieldPath endpoints = FieldPath.Of("endpoints");
+        var endpoints = FieldPath.Of("endpoints");
         IReadOnlyList<Endpoint> all = obj.Endpoints ?? [];
         if (all.Count > MaxEndpoints)
             errors.Add(FieldError.TooMany(endpoints, all.Count, MaxEndpoints));

@@ -25,7 +25,7 @@ internal static class RoleRules
     /// <param name="kinds">The kinds of roles that may be bound.</param>
     public static void Reference(RoleRef? role, string[] kinds, FieldErrors errors)
     {
-        FieldPath at = FieldPath.Of("roleRef");
+        var at = FieldPath.Of("roleRef");
         if (role is null)
             return;
         if (!string.IsNullOrEmpty(role.ApiGroup) && role.ApiGroup != Group)

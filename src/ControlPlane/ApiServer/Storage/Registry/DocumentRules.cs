@@ -50,7 +50,7 @@ public static class DocumentRules
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
         if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
-        JsonExtent extent = JsonExtent.Of(obj.Document);
+        var extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
         if (!extent.IsDecodable && HasGrown())

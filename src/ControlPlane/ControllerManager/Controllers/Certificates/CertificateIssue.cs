@@ -43,7 +43,7 @@ public static class CertificateIssue
     {
         if (seconds is not { } wanted)
             return longest;
-        TimeSpan duration = TimeSpan.FromSeconds(wanted);
+        var duration = TimeSpan.FromSeconds(wanted);
         return duration > longest ? longest : duration < Shortest ? Shortest : duration;
     }
 

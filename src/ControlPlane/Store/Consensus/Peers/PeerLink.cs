@@ -175,7 +175,7 @@ internal sealed partial class PeerLink : IAsyncDisposable
     /// <exception cref="PeerRefusedException">The members have no protocol version in common.</exception>
     private void Accept(PeerHello answer)
     {
-        ProtocolRange theirs = ProtocolRange.Of(answer);
+        var theirs = ProtocolRange.Of(answer);
         Protocol = theirs;
         if (_options.Protocol.Refuse(Name, theirs) is { } refusal) throw new PeerRefusedException(refusal);
         _isConnected = true;

@@ -10,7 +10,7 @@ public static partial class YamlText
 {
     public static string From(ReadOnlyMemory<byte> json)
     {
-        using JsonDocument document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
+        using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
         var text = new StringWriter();
         var emitter = new Emitter(text,
             new EmitterSettings(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024));
