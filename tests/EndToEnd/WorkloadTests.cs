@@ -140,6 +140,7 @@ public sealed class WorkloadTests(LocalClusterFixture cluster)
         (await cluster.MkAsync("rollout status deployment web")).MustSucceed().MustSay("successfully rolled out");
         (await cluster.MkAsync("auth whoami")).MustSucceed().MustSay("kubernetes-admin");
         (await cluster.MkAsync($"exec {await FirstPodAsync()} -- hostname")).MustSucceed().MustSay("web-");
+        (await cluster.MkAsync($"exec {await FirstPodAsync()} -- sh -c 'while echo tick; do sleep 1; done' | head -1")).MustSay("tick");
         (await cluster.MkAsync("store status")).MustSucceed().MustSay("leader").MustSay("follower");
         (await cluster.MkAsync("get nothing")).MustFail().MustSay("the server doesn't have a resource type \"nothing\"");
     }

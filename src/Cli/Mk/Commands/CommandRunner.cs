@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.ComponentModel;
+using System.Net.WebSockets;
 using System.Security.Cryptography;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
@@ -32,7 +34,7 @@ public static class CommandRunner
         }
         catch (Exception e)
             when (e is CommandException or ClusterException or KubeConfigException or IOException or UnauthorizedAccessException
-                or Win32Exception or CryptographicException)
+                or Win32Exception or CryptographicException or WebSocketException)
         {
             return await FailAsync("error: " + e.Message);
         }
@@ -47,6 +49,10 @@ public static class CommandRunner
         catch (OperationCanceledException)
         {
             return 130;
+        }
+        catch (OutputClosedException)
+        {
+            return 141; // as if ended by SIGPIPE
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.WebSockets;
 using System.Runtime.InteropServices;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 
@@ -64,7 +65,6 @@ public static class RemoteCommand
     private static async Task<Status?> ReceiveAsync(WebSocket socket, CancellationToken cancellationToken)
     {
         var buffer = new byte[64 * 1024];
-        await using var output = Console.OpenStandardOutput();
         await using var error = Console.OpenStandardError();
         using var message = new MemoryStream();
         Status? status = null;
@@ -78,8 +78,7 @@ public static class RemoteCommand
             switch (bytes.Span[0])
             {
                 case Output:
-                    await output.WriteAsync(bytes[1..], cancellationToken);
-                    await output.FlushAsync(cancellationToken);
+                    await StandardOutput.WriteAsync(bytes[1..], cancellationToken);
                     break;
                 case ErrorOutput:
                     await error.WriteAsync(bytes[1..], cancellationToken);

@@ -102,8 +102,7 @@ public sealed class GetCommand(TimeProvider time)
     {
         if (!path.StartsWith('/')) throw new CommandException("--raw must be a path from the server's root, such as /version");
         using var stream = await session.StreamAsync(path, "application/json, */*", cancellationToken);
-        await using var standard = Console.OpenStandardOutput();
-        await stream.Body.CopyToAsync(standard, cancellationToken);
+        await StandardOutput.CopyAsync(stream.Body, cancellationToken);
         return 0;
     }
 

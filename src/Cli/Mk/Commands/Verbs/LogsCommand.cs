@@ -1,4 +1,5 @@
 using System.CommandLine;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -79,16 +80,15 @@ public sealed class LogsCommand(TimeProvider time)
             (await PodsAsync(session, arguments, cancellationToken))
                 .SelectMany(p => Containers(p, arguments).Select(c => (Pod: p, Container: c)))
                 .ToList();
-        await using var output = Console.OpenStandardOutput();
         using var turn = new SemaphoreSlim(1);
         var copies =
-            streams.Select(s => (Func<Task>)(() => CopyAsync(session, s.Pod, s.Container, arguments, output, turn, cancellationToken)));
+            streams.Select(s => (Func<Task>)(() => CopyAsync(session, s.Pod, s.Container, arguments, turn, cancellationToken)));
         if (arguments.GetValue(_follow)) await Task.WhenAll(copies.Select(c => c()));
         else foreach (var copy in copies) await copy();
         return 0;
     }
 
-    private async Task CopyAsync(ApiSession session, Pod pod, string chosen, ParseResult arguments, Stream output, SemaphoreSlim turn,
+    private async Task CopyAsync(ApiSession session, Pod pod, string chosen, ParseResult arguments, SemaphoreSlim turn,
         CancellationToken cancellationToken)
     {
         using var stream = await session.StreamAsync(Path(session, pod.Name, chosen, arguments), "*/*", cancellationToken);
@@ -96,7 +96,7 @@ public sealed class LogsCommand(TimeProvider time)
             && (arguments.GetValue(_selector) is not null || arguments.GetValue(_allContainers)), arguments.GetValue(_prefix));
         if (!many && !named)
         {
-            await stream.Body.CopyToAsync(output, cancellationToken);
+            await StandardOutput.CopyAsync(stream.Body, cancellationToken);
             return;
         }
 
@@ -108,8 +108,7 @@ public sealed class LogsCommand(TimeProvider time)
             await turn.WaitAsync(cancellationToken);
             try
             {
-                await output.WriteAsync(bytes, cancellationToken);
-                await output.FlushAsync(cancellationToken);
+                await StandardOutput.WriteAsync(bytes, cancellationToken);
             }
             finally
             {
