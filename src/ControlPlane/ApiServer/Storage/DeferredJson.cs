@@ -4,9 +4,6 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// outdated object that defaults have made much larger is kept only until the next garbage collection. Failures are not kept.</summary>
 internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] Fields)> read)
 {
-    private const int MostGrowthFactor = 2;
-    private const int MostAddedBytes = 4 * 1024;
-
     private readonly Lock _gate = new();
     private Func<(byte[] Json, string[] Fields)>? _read = read;
     private volatile Content? _kept;
@@ -33,7 +30,7 @@ internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] 
                 return content;
             var (json, fields) = _read!();
             _kept = content = new Content(json, fields);
-            if (json.Length > (MostGrowthFactor * storedBytes) + MostAddedBytes)
+            if (StoredObject.HasGrownMuch(storedBytes, json.Length))
                 _grown = new(content);
             else if (_grown is null)
                 _read = null; // releases the stored value

@@ -81,6 +81,9 @@ public sealed class StoredObject : ITypedObject
     /// <summary>The object has been replaced or deleted, and is kept only for watches.</summary>
     internal void MarkOutdated() => _deferred?.MarkOutdated();
 
+    /// <summary>Whether defaults or a conversion have added more than the limits for the stored size allow for.</summary>
+    internal static bool HasGrownMuch(int storedBytes, int bytes) => bytes > (2 * storedBytes) + 4096;
+
     public static string KeyOf(string ns, string name) => ns.Length == 0 ? name : string.Concat(ns, "/", name);
 
     public override string ToString() => $"{Key}@{ResourceVersion}";

@@ -14,8 +14,6 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public static class VersionConversion
 {
-    private const int MostGrowthFactor = 2;
-    private const int MostAddedBytes = 4 * 1024;
     private const int SmallBytes = 32 * 1024;
     private const int SmallAtOnce = 32;
 
@@ -168,7 +166,7 @@ public static class VersionConversion
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
     private static bool MayKeep(StoredObject obj, StoredObject converted) =>
-        converted.Json.Length <= (MostGrowthFactor * obj.Json.Length) + MostAddedBytes;
+        !StoredObject.HasGrownMuch(obj.Json.Length, converted.Json.Length);
 
     /// <summary>All watches that wait for an object share one conversion. It does not end with the request that was first.</summary>
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,
