@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api;
@@ -74,7 +75,15 @@ public static class ObjectCodec
         metadata["resourceVersion"] = revision.ToString(CultureInfo.InvariantCulture);
     }
 
-    public static JsonObject Parse(ReadOnlySpan<byte> json) => JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
+    public static JsonObject Parse(ReadOnlySpan<byte> json) =>
+        json.Length > ParserThreads.LargeBytes ? ParseLarge(json.ToArray()) : ParseOnThisThread(json);
+
+#pragma warning disable VSTHRD002 // the task needs no thread of the pool
+    private static JsonObject ParseLarge(byte[] json) => ParserThreads.RunAsync(() => ParseOnThisThread(json)).GetAwaiter().GetResult();
+#pragma warning restore VSTHRD002
+
+    private static JsonObject ParseOnThisThread(ReadOnlySpan<byte> json) =>
+        JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
         ?? throw new JsonException("the stored value is not a JSON object");
 
     public static byte[] ToBytes(JsonObject obj)

@@ -162,6 +162,15 @@ public sealed class CustomObjectTests
         Assert.InRange(workers, 150, int.MaxValue);
     }
 
+    [Fact]
+    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_it()
+    {
+        byte[] json = Thing($"\"spec\":[{string.Join(',', new int[150_000])}]").Json;
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal("Thing", (string?)new ApiObject(json).Document["kind"]);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * json.Length);
+    }
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>
