@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
@@ -76,7 +77,7 @@ internal static class CustomResourceDescriptors
         JsonObject ReadWithoutWebhook(JsonObject obj)
         {
             if (VersionOf(obj) is { } own && !ReferenceEquals(own, type))
-                Defaulter.Apply(obj, own.Schema!);
+                ExpensiveDefaults.Apply(obj, own.Schema!);
             return Read(obj, type);
         }
     }
@@ -127,7 +128,7 @@ internal static class CustomResourceDescriptors
     private static JsonObject Read(JsonObject obj, ResourceType type)
     {
         Pruner.Prune(obj, type.Schema!);
-        Defaulter.Apply(obj, type.Schema!);
+        ExpensiveDefaults.Apply(obj, type.Schema!);
         return With(obj, type.ApiVersion);
     }
 

@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -169,6 +170,34 @@ public sealed class CustomObjectTests
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal("Thing", (string?)new ApiObject(json).Document["kind"]);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * json.Length);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_small_object_with_many_defaults_waits_for_its_turn(bool isRead)
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
+        ApiObject Default(int items)
+        {
+            var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", items))}]");
+            if (isRead) things.StoredAs!.FromStored(obj.Document);
+            else DocumentRules.Default(things, obj);
+            return obj;
+        }
+
+        using var turns = new Barrier(Environment.ProcessorCount + 1);
+        Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
+            Task.Run(() => LongWork.Decoding.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
+        turns.SignalAndWait();
+        Default(100);
+        var many = Task.Run(() => Default(5000));
+        bool hasWaited = await Task.WhenAny(many, Task.Delay(500)) != many;
+        turns.SignalAndWait();
+        await Task.WhenAll(others);
+
+        Assert.True(hasWaited);
+        Assert.All((await many).Document["spec"]!.AsArray(), item => Assert.Equal(1, (int?)item!["a"]));
     }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);

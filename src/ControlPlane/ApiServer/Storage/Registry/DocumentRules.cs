@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -48,7 +49,7 @@ public static class DocumentRules
     public static void Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
-        if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
+        if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         JsonExtent extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
