@@ -200,6 +200,14 @@ public sealed class CustomObjectTests
         Assert.All((await many).Document["spec"]!.AsArray(), item => Assert.Equal(1, (int?)item!["a"]));
     }
 
+    [Fact]
+    public void An_object_counts_towards_the_memory_of_its_user_without_a_webhook()
+    {
+        var c = Context(Describe("{}"));
+        c.Hold = _ => throw ApiErrors.TooManyRequests();
+        Assert.Throws<StatusException>(() => DocumentRules.Hold(c, Thing("\"spec\":{}")));
+    }
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>

@@ -125,7 +125,7 @@ public sealed class RequestShares
             }
         }
 
-        /// <summary>Counts an object that goes to a webhook, in place of the body. It is copied about four times on the way.</summary>
+        /// <summary>Counts a custom object, or one that goes to a webhook, in place of the body. It is copied about four times.</summary>
         /// <exception cref="StatusException">429.</exception>
         public void Hold(long bytes) => Receive(Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3) - _bodyBytes, 0));
 

@@ -73,6 +73,19 @@ public static class DocumentRules
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
     }
 
+    /// <summary>Counts a custom object towards the memory of its user. It may wait for a conversion webhook, and defaults can make it much
+    /// larger than the body or the stored value that the request got its seats for.</summary>
+    /// <exception cref="StatusException">429.</exception>
+    public static void Hold(RequestContext c, ApiObject? obj)
+    {
+        const int LargeBytes = 32 * 1024;
+        if (obj is null || !c.Resource.IsCustom)
+            return;
+        c.Hold?.Invoke(obj.Json.Length);
+        if (obj.Json.Length > LargeBytes)
+            LongWork.AddThreads();
+    }
+
     /// <summary>A pod that cannot grow could not be evicted or deleted, and would keep showing an address that another pod has.</summary>
     /// <exception cref="StatusException">413.</exception>
     public static void KeepRoomForStatus(RequestContext c, ApiObject obj, ApiObject? old)

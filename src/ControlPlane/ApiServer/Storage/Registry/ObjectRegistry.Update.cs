@@ -28,6 +28,7 @@ public sealed partial class ObjectRegistry
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.Default(c.Resource, obj, old);
+        DocumentRules.Hold(c, obj);
         DocumentRules.RemoveRepeatedOwners(c, obj);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
@@ -166,7 +167,7 @@ public sealed partial class ObjectRegistry
             DocumentRules.Default(c.Resource, obj, old);
             DocumentRules.RemoveRepeatedOwners(c, obj, " after mutating admission happens");
         }
-        HoldForConversion(c, obj);
+        DocumentRules.Hold(c, obj);
         return mutated;
     }
 }

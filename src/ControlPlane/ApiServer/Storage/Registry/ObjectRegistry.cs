@@ -96,12 +96,6 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         }
     }
 
-    private static void HoldForConversion(RequestContext c, ApiObject? obj)
-    {
-        if (obj is not null && c.Resource.StoredAs?.Converter is not null)
-            c.Hold?.Invoke(obj.Json.Length);
-    }
-
     /// <summary>Repeats a write until it is decided. The first attempt starts from the cached object: it is nearly always current, and the
     /// transaction detects when it is not. An attempt that ends without a transaction (nothing to change, a dry run, a refusal) is repeated
     /// on the store's own object if that is another one, or has to be rewritten.</summary>
@@ -115,7 +109,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         ApiObject? old = isStores ? await GetAsync(c.Resource, ns, name, cancellationToken) : await CachedAsync();
         while (true)
         {
-            HoldForConversion(c, old);
+            DocumentRules.Hold(c, old);
             T? unwritten = null;
             ExceptionDispatchInfo? refusal = null;
             try
