@@ -16,6 +16,9 @@ public static class VersionConversion
 {
     private const int SmallBytes = 32 * 1024;
     private const int SmallAtOnce = 32;
+    private const int VersionsAtOnce = 4;
+    private const int CheckSeconds = 3;
+    private const int CheckedBytesPerSecond = 64 * 1024;
 
     /// <summary>Objects are sent together up to this size. The response can be read even if they become 25 times as large.</summary>
     private const int BatchBytes = 128 * 1024;
@@ -66,25 +69,38 @@ public static class VersionConversion
     /// <summary>The document in the version in which it is stored.</summary>
     /// <exception cref="StatusException">413: it could not be read in another version, and would break the lists of all namespaces.
     /// </exception>
-    public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document,
+    public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document, TimeProvider time,
         CancellationToken cancellationToken)
     {
         if (resource.StoredAs is not { Converter: { } converter } form)
             return document;
         JsonObject stored = (await converter.ConvertAsync([document], converter.StoredVersion, cancellationToken))[0];
-        ApiObject read = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue);
+        byte[] json = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue).Json;
+        if (json.Length > SmallBytes)
+            await Parallel.ForEachAsync(form.ServedVersions.Where(version => version != converter.StoredVersion),
+                new ParallelOptions { MaxDegreeOfParallelism = VersionsAtOnce, CancellationToken = cancellationToken },
+                (version, stop) => CheckSizeAsync(converter, json, version, time, stop));
+        cancellationToken.ThrowIfCancellationRequested();
+        return stored;
+    }
+
+    private static async ValueTask CheckSizeAsync(IVersionConverter converter, byte[] json, string version, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(CheckSeconds + (json.Length / CheckedBytesPerSecond)), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            foreach (string version in read.Json.Length > SmallBytes ? form.ServedVersions : [])
-                await converter.ConvertAsync([read.Document], version, cancellationToken);
+            await converter.ConvertAsync([ObjectCodec.Parse(json)], version, stop.Token);
         }
-        catch (StatusException e)
+        catch (StatusException e) when (ExceededLimit(e))
+        {
+            throw ApiErrors.RequestEntityTooLarge($"the object could not be read in all versions: {e.Message}");
+        }
+        catch (Exception e) when (e is StatusException or OperationCanceledException)
         {
             // Other failures do not count: in Kubernetes, a write in the stored version does not need the webhook.
-            if (ExceededLimit(e))
-                throw ApiErrors.RequestEntityTooLarge($"the object could not be read in all versions: {e.Message}");
         }
-        return stored;
     }
 
     /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. Users can cause that with a large object.

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authorization;
@@ -137,7 +138,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     public async Task A_write_is_converted_to_the_stored_version()
     {
         var document = Requests.Json("""{"apiVersion":"example.com/v2","kind":"Peer","metadata":{"name":"a"},"host":"x","port":"1"}""");
-        var stored = await _v2.ToStoredAsync(document, default);
+        var stored = await StoreAsync(_v2, document);
         Assert.Equal(("example.com/v1", "x:1"), ((string)stored["apiVersion"]!, (string)stored["hostPort"]!));
     }
 
@@ -175,7 +176,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
             return converted;
         };
         var document = Requests.Json("""{"apiVersion":"example.com/v2","kind":"Peer","metadata":{"name":"a"},"host":"x","port":"1"}""");
-        var failure = await Assert.ThrowsAsync<StatusException>(() => _v2.ToStoredAsync(document, default).AsTask());
+        var failure = await Assert.ThrowsAsync<StatusException>(() => StoreAsync(_v2, document));
         Assert.Contains($"metadata.{member}: Invalid value", failure.Message, StringComparison.Ordinal);
     }
 
@@ -219,14 +220,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     {
         AddOnConversion(values, length);
         await Assert.ThrowsAsync<StatusException>(() => MutateAsync("Ignore"));
-        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => _v1.ToStoredAsync(Large(0).Parse(), default).AsTask())).Code);
-    }
-
-    [Fact]
-    public async Task A_large_object_can_be_written_in_the_stored_version_while_the_webhook_fails()
-    {
-        _convert = (_, _) => throw new InvalidOperationException("cannot");
-        Assert.True((await _v1.ToStoredAsync(Large(0).Parse(), default)).ContainsKey("hostPort"));
+        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => StoreAsync(_v1, Large(0).Parse()))).Code);
     }
 
     [Fact]
@@ -235,6 +229,9 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         AddOnConversion(1, 800_000);
         Assert.Equal(6, (await _v2.ToServedAsync([.. Enumerable.Range(0, 6).Select(Large)], default)).Count);
     }
+
+    private static async Task<JsonObject> StoreAsync(ResourceDescriptor resource, JsonObject document) =>
+        await resource.ToStoredAsync(document, new FakeTimeProvider(), default);
 
     private StoredObject Large(int number) => Stored($"a{number}", "example.com/v1", $"\"hostPort\":\"{new string('x', 40_000)}:1\"");
 

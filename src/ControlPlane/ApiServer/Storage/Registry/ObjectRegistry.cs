@@ -62,7 +62,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     {
         cancellationToken.ThrowIfCancellationRequested();
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
-        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, cancellationToken));
+        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
