@@ -14,7 +14,7 @@ public sealed partial class ApiObject
     /// is not part of it.
     /// </summary>
     private static readonly string[] ChangeableMetadata = ["labels", "annotations", "finalizers", "ownerReferences", "deletionTimestamp",
-        "generation"];
+        "generateName", "generation"];
 
     /// <summary>The members of the status, for rules that apply to several kinds. Callers must not modify them.</summary>
     public IEnumerable<KeyValuePair<string, JsonNode?>> StatusMembers => Document[Status] as JsonObject ?? [];

@@ -208,6 +208,15 @@ public sealed class CustomObjectTests
         Assert.Throws<StatusException>(() => DocumentRules.Hold(c, Thing("\"spec\":{}")));
     }
 
+    [Fact]
+    public void A_write_of_the_status_keeps_generateName()
+    {
+        var (c, obj, old) = (Context(Describe("{}")), Thing("\"status\":2"), Thing("\"status\":1"));
+        (obj.Edit()["metadata"]!["generateName"], old.Edit()["metadata"]!["generateName"]) = ("new-", "old-");
+        c.Resource.Strategy.PrepareForSubresourceUpdate(c, "status", obj, old);
+        Assert.Equal("old-", obj.Metadata.GenerateName);
+    }
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>
