@@ -73,7 +73,8 @@ public sealed class MutatingWebhooks(
         }
         catch (StatusException e) when (e.Code < 500)
         {
-            throw ApiErrors.InternalError($"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {e.Message}", e);
+            throw ApiErrors.InternalError(
+                $"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {ErrorText.Shorten(e.Message)}", e);
         }
     }
 }

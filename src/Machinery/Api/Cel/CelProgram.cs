@@ -1,6 +1,6 @@
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Evaluation;
-using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patterns;
 
 namespace MiniKube.Machinery.Api.Cel;
@@ -47,7 +47,7 @@ public sealed class CelProgram
         try
         {
             var value = _root.Evaluate(frame);
-            if (value.IsError) value = CelValue.Fail(ValueText.Shorten(value.Error!));
+            if (value.IsError) value = CelValue.Fail(ErrorText.Shorten(value.Error!));
             return new CelOutcome(value, frame.Budget.Cost, frame.Budget.Spent);
         }
         catch (CelLimitException e)

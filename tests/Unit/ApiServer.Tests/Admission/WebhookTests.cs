@@ -48,6 +48,17 @@ public sealed class WebhookTests : IAsyncLifetime
         Assert.Equal("v", (string)request["object"]!["data"]!["k"]!);
     }
 
+    [Theory]
+    [InlineData("""{"status":{"message":"LONG","reason":"LONG","details":{"name":"LONG"},"unknown":"LONG"}}""")]
+    [InlineData("""{"allowed":true,"patch":"W10=","patchType":"LONG"}""")]
+    public async Task An_error_does_not_quote_a_long_response(string response)
+    {
+        _answer = (_, _) => Requests.Json(response.Replace("LONG", new string('x', 100_000), StringComparison.Ordinal));
+        Register("mutating", "a");
+        var error = await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(Write(), default).AsTask());
+        Assert.InRange(error.ToUtf8Json().Length, 8000, 20_000);
+    }
+
     [Fact]
     public async Task A_reason_that_cannot_be_sent_on_is_left_out()
     {

@@ -1,14 +1,13 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.Machinery.Api.Cel.Values;
 
 /// <summary>Values as text.</summary>
 internal static class ValueText
 {
-    private const int Longest = 4096;
-
     public static string Of(in CelValue value) => value.Kind switch
     {
         CelKind.Null => "null",
@@ -31,25 +30,17 @@ internal static class ValueText
     {
         var text = new StringBuilder();
         Append(text, value);
-        return Cut(text.ToString());
+        return ErrorText.Cut(text.ToString());
     }
-
-    /// <summary>A message that quotes a long text, without its middle: the reason can be at either end.</summary>
-    public static string Shorten(string message) => message.Length <= 2 * Longest
-        ? message
-        : Cut(message) + message[^(char.IsLowSurrogate(message[^Longest]) ? Longest - 1 : Longest)..];
-
-    private static string Cut(string text) =>
-        text.Length > Longest ? text[..(char.IsHighSurrogate(text[Longest - 1]) ? Longest - 1 : Longest)] + "..." : text;
 
     private static void Append(StringBuilder text, in CelValue value)
     {
-        if (text.Length > Longest || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return;
+        if (text.Length > ErrorText.Longest || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return;
         var separator = "";
         if (value.Kind == CelKind.List)
         {
             text.Append('[');
-            for (var i = 0; i < value.AsList.Count && text.Length <= Longest; i++, separator = ", ")
+            for (var i = 0; i < value.AsList.Count && text.Length <= ErrorText.Longest; i++, separator = ", ")
                 Append(text.Append(separator), value.AsList[i]);
             text.Append(']');
         }
@@ -59,9 +50,9 @@ internal static class ValueText
             foreach (var key in value.AsMap.Keys)
             {
                 value.AsMap.TryGet(key, out var entry);
-                Append(text.Append(separator).Append(Cut(Of(key))).Append(": "), entry);
+                Append(text.Append(separator).Append(ErrorText.Cut(Of(key))).Append(": "), entry);
                 separator = ", ";
-                if (text.Length > Longest) break;
+                if (text.Length > ErrorText.Longest) break;
             }
 
             text.Append('}');
@@ -73,8 +64,10 @@ internal static class ValueText
         }
         else
         {
-            var shown = value.Kind == CelKind.Bytes && value.AsBytes.Length > Longest ? value.AsBytes[..Longest].ToArray() : value;
-            text.Append(Cut(Of(shown)));
+            var shown = value.Kind == CelKind.Bytes && value.AsBytes.Length > ErrorText.Longest
+                ? value.AsBytes[..ErrorText.Longest].ToArray()
+                : value;
+            text.Append(ErrorText.Cut(Of(shown)));
         }
     }
 }
