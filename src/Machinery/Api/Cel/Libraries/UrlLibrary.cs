@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
+using System.Web;
 using MiniKube.Machinery.Api.Cel.Costs;
 using MiniKube.Machinery.Api.Cel.Values;
 using static MiniKube.Machinery.Api.Cel.CelOverload;
@@ -26,13 +27,26 @@ internal static class UrlLibrary
         Part("getHost", u => u.Host),
         Part("getHostname", u => u.HostName),
         Part("getPort", u => u.Port),
-        Part("getEscapedPath", u => u.Path),
+        Method("getEscapedPath", Url, [], CelType.String, EscapedPath),
         Method("getQuery", Url, [], CelType.Map(CelType.String, CelType.List(CelType.String)), Query),
     ];
 
     private static CelOverload Part(string name, Func<UrlParts, string> part) => Method(name, Url, [], CelType.String, c => part(Of(c[0])));
 
     private static UrlParts Of(in CelValue value) => ((CelObject<UrlParts>)value.AsObject).Value;
+
+    /// <summary>As in Go, a path stays as it is written if that is a valid encoding. Otherwise it is decoded and encoded again.</summary>
+    private static CelValue EscapedPath(CelCall call)
+    {
+        var path = Of(call[0]).Path;
+        call.Budget.Work(path.Length);
+        if (path.All(c => IsPlain(c) || "!'()*[]%".Contains(c, StringComparison.Ordinal))) return path;
+        var bytes = HttpUtility.UrlDecodeToBytes(path.Replace("+", "%2B", StringComparison.Ordinal));
+        call.Budget.Work(8L * bytes.Length);
+        return string.Concat(bytes.Select(b => IsPlain((char)b) ? char.ToString((char)b) : Uri.HexEscape((char)b)));
+
+        static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || "-_.~$&+,/:;=@".Contains(c, StringComparison.Ordinal);
+    }
 
     private static CelValue Query(CelCall call)
     {
