@@ -67,6 +67,18 @@ public sealed class AdmissionViewTests
     }
 
     [Fact]
+    public async Task An_eviction_cannot_claim_that_it_is_being_deleted()
+    {
+        Refuse("!has(object.metadata.deletionTimestamp)");
+        var context = Requests.Context(_objects, "", "pods", name: "a", subresource: "eviction");
+        var request = new ApiRequest(new DefaultHttpContext(), default, context,
+            Encoding.UTF8.GetBytes("""{"metadata":{"deletionTimestamp":"2020-01-01T00:00:00Z"}}"""));
+
+        await ExpectRefusalAsync(
+            new HandledSubresource(Gate()).HandleAsync(request, context.Resource.Subresource("eviction")!, new WriteQuery()));
+    }
+
+    [Fact]
     public void A_patch_has_the_options_of_an_update()
     {
         var context = Requests.Context(_objects, "", "configmaps", verb: "patch", name: "a");
