@@ -18,12 +18,20 @@ internal sealed class LongWork(SemaphoreSlim turns)
 
     public static LongWork Decoding { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
 
+    public static LongWork Printing { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
+
     /// <summary>Adds the threads for a while, unless the pool has them.</summary>
     public static void AddThreads()
     {
         if (!Interlocked.Exchange(ref _hasThreads, true))
             _ = KeepThreadsAsync();
     }
+
+    public void InTurn(Action work) => InTurn(() =>
+    {
+        work();
+        return true;
+    });
 
     public T InTurn<T>(Func<T> work)
     {

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,6 +8,8 @@ using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -186,18 +189,22 @@ public sealed class CustomObjectTests
             return obj;
         }
 
-        using var turns = new Barrier(Environment.ProcessorCount + 1);
-        Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
-            Task.Run(() => LongWork.Decoding.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
-        turns.SignalAndWait();
-        Default(100);
-        var many = Task.Run(() => Default(5000));
-        bool hasWaited = await Task.WhenAny(many, Task.Delay(500)) != many;
-        turns.SignalAndWait();
-        await Task.WhenAll(others);
+        var many = await ExpectTurnAsync(LongWork.Decoding, () => Default(100), () => Default(5000));
+        Assert.All(many.Document["spec"]!.AsArray(), item => Assert.Equal(1, (int?)item!["a"]));
+    }
 
-        Assert.True(hasWaited);
-        Assert.All((await many).Document["spec"]!.AsArray(), item => Assert.Equal(1, (int?)item!["a"]));
+    [Fact]
+    public async Task The_row_of_a_large_object_waits_for_its_turn()
+    {
+        var writer = new ObjectWriter(Describe("{}"), ObjectForm.Table, IncludeObject.None, TimeProvider.System);
+        string Row(int length)
+        {
+            var row = new ArrayBufferWriter<byte>();
+            writer.WriteItem(row, Thing($"\"spec\":\"{new string('x', length)}\"").Json, isFirst: true);
+            return Encoding.UTF8.GetString(row.WrittenSpan);
+        }
+
+        Assert.Equal(Row(1), await ExpectTurnAsync(LongWork.Printing, () => Row(1), () => Row(100_000)));
     }
 
     [Fact]
@@ -215,6 +222,22 @@ public sealed class CustomObjectTests
         (obj.Edit()["metadata"]!["generateName"], old.Edit()["metadata"]!["generateName"]) = ("new-", "old-");
         c.Resource.Strategy.PrepareForSubresourceUpdate(c, "status", obj, old);
         Assert.Equal("old-", obj.Metadata.GenerateName);
+    }
+
+    /// <summary>While all turns are taken, the small work must finish and the large work must wait.</summary>
+    private static async Task<T> ExpectTurnAsync<T>(LongWork work, Func<T> small, Func<T> large)
+    {
+        using var turns = new Barrier(Environment.ProcessorCount + 1);
+        Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
+            Task.Run(() => work.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
+        turns.SignalAndWait();
+        small();
+        var result = Task.Run(large);
+        bool hasWaited = await Task.WhenAny(result, Task.Delay(500)) != result;
+        turns.SignalAndWait();
+        await Task.WhenAll(others);
+        Assert.True(hasWaited);
+        return await result;
     }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);

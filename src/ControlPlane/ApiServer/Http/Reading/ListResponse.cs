@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.Machinery.Api.Meta;
@@ -27,6 +28,8 @@ public static class ListResponse
         ObjectResponse.AddWarnings(request.Http, request.Context);
         var writer = new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
         long size = page.Items.Sum(i => (long)i.Json.Length + 1);
+        if (format.Form == ObjectForm.Table && size > WholeBytes)
+            LongWork.AddThreads(); // its rows are short, so it never waits for the client
         if (request.Context.Audit is { } audit && audit.TakesResponse(size))
             audit.SetResponse(Whole(writer, page, size));
         if (format.Protobuf)
@@ -86,6 +89,7 @@ public static class ListResponse
         piece.Write(parts.Head.Span);
         for (int i = 0; i < page.Items.Count; i++)
         {
+            http.RequestAborted.ThrowIfCancellationRequested();
             parts.WriteItem(piece, page.Items[i].Json, i == 0);
             if (piece.WrittenCount >= BodySender.PieceBytes)
                 await FlushAsync(isLast: false);

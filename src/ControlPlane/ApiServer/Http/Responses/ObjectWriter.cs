@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text.Json;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -18,6 +19,8 @@ public enum IncludeObject
 /// <summary>Writes objects into a buffer, in the negotiated form. One per request; not thread-safe.</summary>
 public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, IncludeObject include, TimeProvider time)
 {
+    private const int LargeBytes = 64 * 1024;
+
     public static ReadOnlySpan<byte> ListEnd => "]}"u8;
 
     /// <summary>
@@ -129,7 +132,10 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
         using var writer = new Utf8JsonWriter(output, JsonText.Compact);
         writer.WriteStartObject();
         writer.WriteStartArray("cells"u8);
-        Print(new TableCells(writer, time.GetUtcNow()), json);
+        if (json.Length > LargeBytes)
+            LongWork.Printing.InTurn(() => Print(writer, json));
+        else
+            Print(writer, json);
         writer.WriteEndArray();
         if (include != IncludeObject.None)
         {
@@ -140,8 +146,9 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
     }
 
     /// <summary>An object that its printer cannot read still gets a row, with its name.</summary>
-    private void Print(TableCells cells, ReadOnlySpan<byte> json)
+    private void Print(Utf8JsonWriter writer, ReadOnlySpan<byte> json)
     {
+        var cells = new TableCells(writer, time.GetUtcNow());
         try
         {
             resource.Printer.Print(json, cells);
@@ -159,7 +166,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
     {
         if (include == IncludeObject.Object)
             return json;
-        var partial = new ArrayBufferWriter<byte>(json.Length);
+        var partial = new ArrayBufferWriter<byte>();
         WritePartial(partial, json);
         return partial.WrittenSpan;
     }
