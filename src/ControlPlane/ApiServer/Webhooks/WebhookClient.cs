@@ -6,10 +6,12 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -28,6 +30,7 @@ public sealed class WebhookClient
     private readonly WebhookAddress _address;
     private readonly TimeProvider _time;
     private readonly Lazy<HttpMessageInvoker> _invoker;
+    private readonly KeyedLocks _parsing = new();
 
     internal WebhookClient(IWebhookClientConfig config, WebhookAddress address, TimeProvider time)
     {
@@ -53,7 +56,7 @@ public sealed class WebhookClient
             byte[] body = await ReadAsync(response, MostBytesFor(review.Span), stop.Token);
             return response.IsSuccessStatusCode
                 ? body
-                : throw new WebhookException(ApiErrors.FromResponse((int)response.StatusCode, body).Message);
+                : throw new WebhookException(await ParseAsync(body, () => ApiErrors.FromResponse((int)response.StatusCode, body).Message));
         }
         catch (Exception e) when (e is OperationCanceledException or HttpRequestException or IOException or CryptographicException
             or UriFormatException)
@@ -62,6 +65,16 @@ public sealed class WebhookClient
             string reason = deadline.IsCancellationRequested ? "context deadline exceeded" : Reason(e);
             throw new WebhookException($"Post \"{url}\": {reason}", e);
         }
+    }
+
+    /// <summary>The large responses of a webhook are parsed one at a time, outside the thread pool. No timeout ends the wait, because a
+    /// user who causes many such responses could then have a refusal ignored.</summary>
+    public async ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse)
+    {
+        if (response.Length <= ParserThreads.LargeBytes)
+            return parse();
+        using IDisposable turn = await _parsing.EnterAsync("", CancellationToken.None);
+        return await ParserThreads.RunAsync(parse);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)

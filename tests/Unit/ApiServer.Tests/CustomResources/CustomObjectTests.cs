@@ -240,6 +240,13 @@ public sealed class CustomObjectTests
         return await result;
     }
 
+    [Fact]
+    public async Task A_large_response_of_a_webhook_is_parsed_outside_the_thread_pool()
+    {
+        var client = FakeWebhook.Clients(_objects).For(new WebhookClientConfig { Url = "https://example.com" });
+        Assert.False(await Task.Run(() => client.ParseAsync(new byte[200_000], () => Thread.CurrentThread.IsThreadPoolThread).AsTask()));
+    }
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -9,6 +10,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 
@@ -17,6 +19,7 @@ internal static partial class AdmissionReviews
 {
     public static readonly string[] Versions = ["v1", "v1beta1"];
 
+    private const int StatusBytes = 64 * 1024;
     private const string Kind = nameof(AdmissionReview);
     private const string JsonPatch = "JSONPatch";
     private const string InvalidResponse = "received invalid webhook response";
@@ -71,7 +74,24 @@ internal static partial class AdmissionReviews
 
         if (response.Patch is { Length: > 0 } && response.PatchType is not (null or JsonPatch))
             throw Invalid($"unsupported patch type \"{response.PatchType}\"");
-        return response;
+        return response.Status is { } status && JsonMarshal.GetRawUtf8Value(status).Length > StatusBytes
+            ? response with { Status = Shorten(status) }
+            : response;
+    }
+
+    private static JsonElement? Shorten(JsonElement status)
+    {
+        try
+        {
+            var (code, reason, message) = status.Deserialize(AdmissionReviewJson.Default.StatusSummary)!;
+            return JsonSerializer.SerializeToElement(
+                new StatusSummary(code, ErrorText.Shorten(reason ?? ""), ErrorText.Shorten(message ?? "")),
+                AdmissionReviewJson.Default.StatusSummary);
+        }
+        catch (JsonException)
+        {
+            return null; // it is only an explanation
+        }
     }
 
     private static void CheckPatch(AdmissionResponse response, bool mutates)
@@ -119,6 +139,8 @@ internal sealed record AdmissionResponse(
     string? Uid = null, bool Allowed = false, JsonElement? Status = null, byte[]? Patch = null, string? PatchType = null,
     IReadOnlyList<string?>? Warnings = null, IReadOnlyDictionary<string, string?>? AuditAnnotations = null);
 
+internal sealed record StatusSummary(int Code = 0, string? Reason = null, string? Message = null);
+
 /// <summary>Reads a value that is not valid Unicode as it is written. A webhook may cut a user's text in the middle of a character, and
 /// that must not turn its refusal into a failure that is ignored.</summary>
 internal sealed class LenientStrings : JsonConverter<string>
@@ -144,4 +166,5 @@ internal sealed class LenientStrings : JsonConverter<string>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(LenientStrings)],
     MaxDepth = ApiLimits.ReaderDepth)]
 [JsonSerializable(typeof(AdmissionReview))]
+[JsonSerializable(typeof(StatusSummary))]
 internal sealed partial class AdmissionReviewJson : JsonSerializerContext;

@@ -16,8 +16,6 @@ internal sealed class WebhookCaller(ILogger log)
     /// <summary>The characters of a webhook's text in the log.</summary>
     private const int LoggedLength = 1000;
 
-    private const int RefusalBytes = 64 * 1024;
-
     /// <summary>Prepares the call, which then does not touch the request, so that several can run at once.</summary>
     /// <exception cref="StatusException">400: the webhook does not support dry runs; 429: the user has too many large objects waiting.
     /// </exception>
@@ -42,7 +40,7 @@ internal sealed class WebhookCaller(ILogger log)
                 throw new WebhookException($"failed to call webhook: {e.Message}", e) { MayBeRefusal = e.MayBeRefusal };
             }
 
-            return AdmissionReviews.Read(answer, version, uid, mutates);
+            return await webhook.Client.ParseAsync(answer, () => AdmissionReviews.Read(answer, version, uid, mutates));
         };
     }
 
@@ -102,12 +100,6 @@ internal sealed class WebhookCaller(ILogger log)
         catch (JsonException)
         {
             // It is only an explanation.
-        }
-
-        if (response.Status is { } sent && JsonMarshal.GetRawUtf8Value(sent).Length > RefusalBytes)
-        {
-            var (reason, message) = (ErrorText.Shorten(status.Reason ?? ""), ErrorText.Shorten(status.Message ?? ""));
-            status = new Status { Code = status.Code, Reason = reason, Message = message };
         }
 
         var why = status switch

@@ -39,15 +39,20 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
         {
             byte[] review = ConversionReviews.Write(batch.Select(i => objects[i]), apiVersion, _reviewVersion, uid);
             byte[] answer = await client.PostAsync(review, Timeout, cancellationToken);
-            IReadOnlyList<JsonElement> converted = ConversionReviews.Read(answer, _reviewVersion, uid);
-            if (converted.Count != batch.Count)
-                throw Failure($"conversion webhook for {from}, Kind={kind} returned {converted.Count} objects, expected {batch.Count}");
-            for (int i = 0; i < batch.Count; i++)
-                objects[batch[i]] = Accept(converted[i], objects[batch[i]], apiVersion, i);
+            foreach (var (i, converted) in batch.Zip(await client.ParseAsync(answer, () => Read(answer))))
+                objects[i] = converted;
         }
         catch (WebhookException e)
         {
             throw Failure($"conversion webhook for {from}, Kind={kind} failed: {e.Message}", e);
+        }
+
+        JsonObject[] Read(byte[] answer)
+        {
+            IReadOnlyList<JsonElement> converted = ConversionReviews.Read(answer, _reviewVersion, uid);
+            if (converted.Count != batch.Count)
+                throw Failure($"conversion webhook for {from}, Kind={kind} returned {converted.Count} objects, expected {batch.Count}");
+            return [.. converted.Select((obj, i) => Accept(obj, objects[batch[i]], apiVersion, i))];
         }
     }
 
