@@ -32,6 +32,9 @@ public static class VersionConversion
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
+    /// <summary>What is too large to be remembered is shared while a request has it. Otherwise each list would have a copy.</summary>
+    private static readonly ConditionalWeakTable<StoredObject, WeakReference<StoredObject>> Grown = new();
+
     /// <summary>A cached object in the version of its resource.</summary>
     public static ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
         CancellationToken cancellationToken) =>
@@ -131,9 +134,12 @@ public static class VersionConversion
     /// <summary>Replaces one of the objects if its conversion is remembered.</summary>
     private static async ValueTask<bool> TakeConvertedAsync(StoredObject[] objects, int i)
     {
-        if (!Converted.TryGetValue(objects[i], out Task<StoredObject>? known) || !known.IsCompletedSuccessfully)
+        if (Converted.TryGetValue(objects[i], out Task<StoredObject>? known) && known.IsCompletedSuccessfully)
+            objects[i] = await known;
+        else if (Grown.TryGetValue(objects[i], out WeakReference<StoredObject>? grown) && grown.TryGetTarget(out StoredObject? shared))
+            objects[i] = shared;
+        else
             return false;
-        objects[i] = await known;
         return true;
     }
 
@@ -160,6 +166,8 @@ public static class VersionConversion
             objects[i] = Served(resource, stored, document);
             if (MayKeep(stored, objects[i]))
                 Converted.AddOrUpdate(stored, Task.FromResult(objects[i]));
+            else
+                Grown.AddOrUpdate(stored, new(objects[i]));
         }
         batch.Clear();
     }

@@ -65,7 +65,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task What_a_webhook_has_made_much_larger_is_not_remembered()
+    public async Task What_a_webhook_has_made_much_larger_is_shared_but_not_remembered()
     {
         _convert = (obj, version) =>
         {
@@ -74,10 +74,15 @@ public sealed class WebhookConversionTests : IAsyncLifetime
             return converted;
         };
         var stored = Stored("a", "example.com/v1", "\"hostPort\":\"x:1\"");
-        await _v2.ToServedAsync([stored], default);
-        await _v2.ToServedAsync(stored, default);
-        Assert.InRange(Assert.Single(await _v2.ToServedAsync([stored], default)).Json.Length, 10_000, 11_000);
-        Assert.Equal(3, _hook.Requests.Count);
+        await Task.Run(async () => Assert.Same((await _v2.ToServedAsync([stored], default))[0], await _v2.ToServedAsync(stored, default)));
+        for (var i = 0; i < 100 && _hook.Requests.Count == 1; i++)
+        {
+            await Task.Delay(10); // the thread of the last read may still refer to the object
+            GC.Collect();
+            await Task.Run(async () => Assert.NotNull(await _v2.ToServedAsync(stored, default)));
+        }
+
+        Assert.Equal(2, _hook.Requests.Count);
     }
 
     [Fact]
