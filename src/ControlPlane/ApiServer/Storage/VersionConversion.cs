@@ -14,10 +14,11 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public static class VersionConversion
 {
-    private const int MostGrowthFactor = 2;
-    private const int MostAddedBytes = 4 * 1024;
     private const int SmallBytes = 32 * 1024;
     private const int SmallAtOnce = 32;
+    private const int VersionsAtOnce = 4;
+    private const int CheckSeconds = 3;
+    private const int CheckedBytesPerSecond = 64 * 1024;
 
     /// <summary>Objects are sent together up to this size. The response can be read even if they become 25 times as large.</summary>
     private const int BatchBytes = 128 * 1024;
@@ -30,6 +31,9 @@ public static class VersionConversion
     private static readonly ConditionalWeakTable<ResourceDescriptor, KeyedLocks> SmallTurns = new();
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
+
+    /// <summary>What is too large to be remembered is shared while a request has it. Otherwise each list would have a copy.</summary>
+    private static readonly ConditionalWeakTable<StoredObject, WeakReference<StoredObject>> Grown = new();
 
     /// <summary>A cached object in the version of its resource.</summary>
     public static ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
@@ -68,25 +72,38 @@ public static class VersionConversion
     /// <summary>The document in the version in which it is stored.</summary>
     /// <exception cref="StatusException">413: it could not be read in another version, and would break the lists of all namespaces.
     /// </exception>
-    public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document,
+    public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document, TimeProvider time,
         CancellationToken cancellationToken)
     {
         if (resource.StoredAs is not { Converter: { } converter } form)
             return document;
         JsonObject stored = (await converter.ConvertAsync([document], converter.StoredVersion, cancellationToken))[0];
-        ApiObject read = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue);
+        byte[] json = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue).Json;
+        if (json.Length > SmallBytes)
+            await Parallel.ForEachAsync(form.ServedVersions.Where(version => version != converter.StoredVersion),
+                new ParallelOptions { MaxDegreeOfParallelism = VersionsAtOnce, CancellationToken = cancellationToken },
+                (version, stop) => CheckSizeAsync(converter, json, version, time, stop));
+        cancellationToken.ThrowIfCancellationRequested();
+        return stored;
+    }
+
+    private static async ValueTask CheckSizeAsync(IVersionConverter converter, byte[] json, string version, TimeProvider time,
+        CancellationToken cancellationToken)
+    {
+        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(CheckSeconds + (json.Length / CheckedBytesPerSecond)), time);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            foreach (string version in read.Json.Length > SmallBytes ? form.ServedVersions : [])
-                await converter.ConvertAsync([read.Document], version, cancellationToken);
+            await converter.ConvertAsync([ObjectCodec.Parse(json)], version, stop.Token);
         }
-        catch (StatusException e)
+        catch (StatusException e) when (ExceededLimit(e))
+        {
+            throw ApiErrors.RequestEntityTooLarge($"the object could not be read in all versions: {e.Message}");
+        }
+        catch (Exception e) when (e is StatusException or OperationCanceledException)
         {
             // Other failures do not count: in Kubernetes, a write in the stored version does not need the webhook.
-            if (ExceededLimit(e))
-                throw ApiErrors.RequestEntityTooLarge($"the object could not be read in all versions: {e.Message}");
         }
-        return stored;
     }
 
     /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. Users can cause that with a large object.
@@ -117,9 +134,12 @@ public static class VersionConversion
     /// <summary>Replaces one of the objects if its conversion is remembered.</summary>
     private static async ValueTask<bool> TakeConvertedAsync(StoredObject[] objects, int i)
     {
-        if (!Converted.TryGetValue(objects[i], out Task<StoredObject>? known) || !known.IsCompletedSuccessfully)
+        if (Converted.TryGetValue(objects[i], out Task<StoredObject>? known) && known.IsCompletedSuccessfully)
+            objects[i] = await known;
+        else if (Grown.TryGetValue(objects[i], out WeakReference<StoredObject>? grown) && grown.TryGetTarget(out StoredObject? shared))
+            objects[i] = shared;
+        else
             return false;
-        objects[i] = await known;
         return true;
     }
 
@@ -146,6 +166,8 @@ public static class VersionConversion
             objects[i] = Served(resource, stored, document);
             if (MayKeep(stored, objects[i]))
                 Converted.AddOrUpdate(stored, Task.FromResult(objects[i]));
+            else
+                Grown.AddOrUpdate(stored, new(objects[i]));
         }
         batch.Clear();
     }
@@ -168,7 +190,7 @@ public static class VersionConversion
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
     private static bool MayKeep(StoredObject obj, StoredObject converted) =>
-        converted.Json.Length <= (MostGrowthFactor * obj.Json.Length) + MostAddedBytes;
+        !StoredObject.HasGrownMuch(obj.Json.Length, converted.Json.Length);
 
     /// <summary>All watches that wait for an object share one conversion. It does not end with the request that was first.</summary>
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,

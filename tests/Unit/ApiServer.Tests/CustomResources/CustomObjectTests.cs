@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
@@ -6,6 +7,9 @@ using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -160,6 +164,87 @@ public sealed class CustomObjectTests
         Assert.Empty(c.Resource.Strategy.Validate(c, Thing($"\"spec\":[{string.Join(',', new int[250])}]")));
         ThreadPool.GetMinThreads(out int workers, out _);
         Assert.InRange(workers, 150, int.MaxValue);
+    }
+
+    [Fact]
+    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_it()
+    {
+        byte[] json = Thing($"\"spec\":[{string.Join(',', new int[150_000])}]").Json;
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal("Thing", (string?)new ApiObject(json).Document["kind"]);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * json.Length);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_small_object_with_many_defaults_waits_for_its_turn(bool isRead)
+    {
+        var things = Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}""");
+        ApiObject Default(int items)
+        {
+            var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", items))}]");
+            if (isRead) things.StoredAs!.FromStored(obj.Document);
+            else DocumentRules.Default(things, obj);
+            return obj;
+        }
+
+        var many = await ExpectTurnAsync(LongWork.Decoding, () => Default(100), () => Default(5000));
+        Assert.All(many.Document["spec"]!.AsArray(), item => Assert.Equal(1, (int?)item!["a"]));
+    }
+
+    [Fact]
+    public async Task The_row_of_a_large_object_waits_for_its_turn()
+    {
+        var writer = new ObjectWriter(Describe("{}"), ObjectForm.Table, IncludeObject.None, TimeProvider.System);
+        string Row(int length)
+        {
+            var row = new ArrayBufferWriter<byte>();
+            writer.WriteItem(row, Thing($"\"spec\":\"{new string('x', length)}\"").Json, isFirst: true);
+            return Encoding.UTF8.GetString(row.WrittenSpan);
+        }
+
+        Assert.Equal(Row(1), await ExpectTurnAsync(LongWork.Printing, () => Row(1), () => Row(100_000)));
+    }
+
+    [Fact]
+    public void An_object_counts_towards_the_memory_of_its_user_without_a_webhook()
+    {
+        var c = Context(Describe("{}"));
+        c.Hold = _ => throw ApiErrors.TooManyRequests();
+        Assert.Throws<StatusException>(() => DocumentRules.Hold(c, Thing("\"spec\":{}")));
+    }
+
+    [Fact]
+    public void A_write_of_the_status_keeps_generateName()
+    {
+        var (c, obj, old) = (Context(Describe("{}")), Thing("\"status\":2"), Thing("\"status\":1"));
+        (obj.Edit()["metadata"]!["generateName"], old.Edit()["metadata"]!["generateName"]) = ("new-", "old-");
+        c.Resource.Strategy.PrepareForSubresourceUpdate(c, "status", obj, old);
+        Assert.Equal("old-", obj.Metadata.GenerateName);
+    }
+
+    /// <summary>While all turns are taken, the small work must finish and the large work must wait.</summary>
+    private static async Task<T> ExpectTurnAsync<T>(LongWork work, Func<T> small, Func<T> large)
+    {
+        using var turns = new Barrier(Environment.ProcessorCount + 1);
+        Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
+            Task.Run(() => work.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
+        turns.SignalAndWait();
+        small();
+        var result = Task.Run(large);
+        bool hasWaited = await Task.WhenAny(result, Task.Delay(500)) != result;
+        turns.SignalAndWait();
+        await Task.WhenAll(others);
+        Assert.True(hasWaited);
+        return await result;
+    }
+
+    [Fact]
+    public async Task A_large_response_of_a_webhook_is_parsed_outside_the_thread_pool()
+    {
+        var client = FakeWebhook.Clients(_objects).For(new WebhookClientConfig { Url = "https://example.com" });
+        Assert.False(await Task.Run(() => client.ParseAsync(new byte[200_000], () => Thread.CurrentThread.IsThreadPoolThread).AsTask()));
     }
 
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);

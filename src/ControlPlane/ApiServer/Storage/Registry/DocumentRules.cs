@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -48,7 +49,7 @@ public static class DocumentRules
     public static void Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
-        if (Defaulter.Apply(obj.Document, resource.Schema) || normalized)
+        if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         var extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
@@ -70,6 +71,19 @@ public static class DocumentRules
 
         bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
+    }
+
+    /// <summary>Counts a custom object towards the memory of its user. It may wait for a conversion webhook, and defaults can make it much
+    /// larger than the body or the stored value that the request got its seats for.</summary>
+    /// <exception cref="StatusException">429.</exception>
+    public static void Hold(RequestContext c, ApiObject? obj)
+    {
+        const int LargeBytes = 32 * 1024;
+        if (obj is null || !c.Resource.IsCustom)
+            return;
+        c.Hold?.Invoke(obj.Json.Length);
+        if (obj.Json.Length > LargeBytes)
+            LongWork.AddThreads();
     }
 
     /// <summary>A pod that cannot grow could not be evicted or deleted, and would keep showing an address that another pod has.</summary>
