@@ -26,7 +26,6 @@ namespace MiniKube.Node.Kubelet;
 /// <summary>Joins the loops of a kubelet and runs them until cancelled. The pods it started go on without it.</summary>
 public sealed class KubeletProcess : IAsyncDisposable
 {
-    private const string PauseImage = "registry.k8s.io/pause:3.6";
     private readonly KubeletParts _parts;
     private readonly ReferencedObjects _objects;
     private readonly TokenSource _tokens;
@@ -57,7 +56,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             parts.Events, parts.Time, parts.Log);
         _pods = new PodManager(_services, _checkpoint, () => _agent.Node);
         _source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, _pods, _checkpoint, parts.Time, parts.Log);
-        _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, PauseImage, parts.Time, parts.Log);
+        _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)

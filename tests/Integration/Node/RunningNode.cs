@@ -39,12 +39,15 @@ public sealed class RunningNode : IAsyncDisposable
 
     /// <param name="spec">The pod's spec as YAML, indented by two. It runs on the node's network.</param>
     /// <param name="runc">A program to use in place of runc.</param>
-    public static async Task<RunningNode> StartAsync(string spec, TimeProvider? time = null, string runc = "runc")
+    /// <param name="prepare">Gets a channel to containerd before the kubelet starts.</param>
+    public static async Task<RunningNode> StartAsync(string spec, TimeProvider? time = null, string runc = "runc",
+        Func<GrpcChannel, Task>? prepare = null)
     {
         var node = new RunningNode();
         try
         {
             await node.StartContainerdAsync(runc);
+            if (prepare is not null) await prepare(node._channel!);
             node.StartKubelet(spec, time ?? TimeProvider.System);
             return node;
         }

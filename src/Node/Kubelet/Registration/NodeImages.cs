@@ -6,6 +6,9 @@ public static class NodeImages
     public const int Most = 50;
 
     public static IReadOnlyList<ContainerImage> From(IEnumerable<Cri.Image> images) =>
-        [.. images.Where(i => i.RepoTags.Count + i.RepoDigests.Count > 0).OrderByDescending(i => i.Size).Take(Most)
-            .Select(i => new ContainerImage { Names = [.. i.RepoDigests.Concat(i.RepoTags).Take(5)], SizeBytes = (long)i.Size })];
+        [.. images.Where(i => Names(i).Any()).OrderByDescending(i => i.Size).Take(Most)
+            .Select(i => new ContainerImage { Names = [.. Names(i).Take(5)], SizeBytes = (long)i.Size })];
+
+    private static IEnumerable<string> Names(Cri.Image image) =>
+        image.RepoDigests.Where(name => !Runtime.CriRuntime.IsFixedName(name)).Concat(image.RepoTags);
 }

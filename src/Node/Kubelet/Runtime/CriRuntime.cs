@@ -8,6 +8,7 @@ namespace MiniKube.Node.Kubelet.Runtime;
 /// two minutes.</summary>
 public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) : IContainerRuntime, IImageService
 {
+    public const string PauseImage = "registry.k8s.io/pause:3.6";
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
     private readonly Cri.RuntimeService.RuntimeServiceClient _runtime = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
@@ -31,9 +32,12 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         }, Options(cancellationToken)),
             cancellationToken);
 
-    public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken) =>
-        (await Call(_runtime.RunPodSandboxAsync(new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler },
+    public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken)
+    {
+        await EnsureFixedNameAsync(PauseImage, cancellationToken);
+        return (await Call(_runtime.RunPodSandboxAsync(new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler },
             Options(cancellationToken, CallTimeout * 2)), cancellationToken)).PodSandboxId;
+    }
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellationToken) =>
         IgnoreMissing(
@@ -67,10 +71,12 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     }
 
     public async Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,
-        CancellationToken cancellationToken) =>
-            (await Call(_runtime.CreateContainerAsync(
-                new Cri.CreateContainerRequest { PodSandboxId = sandboxId, Config = config, SandboxConfig = sandbox },
-                Options(cancellationToken)), cancellationToken)).ContainerId;
+        CancellationToken cancellationToken)
+    {
+        await EnsureFixedNameAsync(config.Image.Image, cancellationToken);
+        var request = new Cri.CreateContainerRequest { PodSandboxId = sandboxId, Config = config, SandboxConfig = sandbox };
+        return (await Call(_runtime.CreateContainerAsync(request, Options(cancellationToken)), cancellationToken)).ContainerId;
+    }
 
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
         Call(_runtime.StartContainerAsync(new Cri.StartContainerRequest { ContainerId = id }, Options(cancellationToken)),
@@ -103,9 +109,10 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     {
         try
         {
-            return (await Call(
-                _runtime.ContainerStatusAsync(new Cri.ContainerStatusRequest { ContainerId = id }, Options(cancellationToken)),
-                cancellationToken)).Status;
+            var request = new Cri.ContainerStatusRequest { ContainerId = id };
+            var status = (await Call(_runtime.ContainerStatusAsync(request, Options(cancellationToken)), cancellationToken)).Status;
+            status.ImageRef = OriginalName(status.ImageRef);
+            return status;
         }
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
     }

@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+using Grpc.Core;
+using Names = Containerd.Images.V1;
+
+namespace MiniKube.Node.Kubelet.Runtime;
+
+// containerd takes the files of a container from the first name of its image, even if it is given an ID. Any user can add a name to an
+// image, by pulling a copy of it, and then move that name to other files with a second pull. So each image gets a fixed name before it is
+// used. That name has both a tag and a digest: such names come first, and no pull creates or moves them.
+public sealed partial class CriRuntime
+{
+    private const string NoRepository = "mk.invalid/image@";
+    private static readonly Metadata Namespace = new() { { "containerd-namespace", "k8s.io" } };
+    private static readonly TimeSpan NamePollInterval = TimeSpan.FromMilliseconds(20);
+    private readonly Names.Images.ImagesClient _names = new(channel);
+
+    private async Task EnsureFixedNameAsync(string reference, CancellationToken cancellationToken)
+    {
+        if (await ImageStatusAsync(reference, cancellationToken) is not { } image || image.RepoDigests.Any(IsFixedName)) return;
+        try
+        {
+            await AddFixedNameAsync(image, cancellationToken);
+        }
+        catch (RuntimeException e) when (e.Code is "AlreadyExists" or "Unimplemented")
+        {
+            if (e.Code == "Unimplemented") return; // the runtime is not containerd
+        }
+        // The CRI plugin learns of the name through an event.
+        var started = time.GetTimestamp();
+        while ((await ImageStatusAsync(image.Id, cancellationToken))?.RepoDigests.Any(IsFixedName) != true)
+        {
+            if (time.GetElapsedTime(started) > CallTimeout)
+                throw new RuntimeException("DeadlineExceeded", $"the runtime does not list the fixed name of image {image.Id}");
+            await Task.Delay(NamePollInterval, cancellationToken);
+        }
+    }
+
+    private async Task AddFixedNameAsync(Cri.Image image, CancellationToken cancellationToken)
+    {
+        var options = Options(cancellationToken).WithHeaders(Namespace);
+        var record = (await Call(_names.GetAsync(new() { Name = image.Id }, options), cancellationToken)).Image;
+        record.Name = (image.RepoDigests.FirstOrDefault() ?? NoRepository + image.Id)
+            .Replace("@", $":fixed-{image.Id.Split(':')[^1]}@", StringComparison.Ordinal);
+        await Call(_names.CreateAsync(new() { Image = record }, options), cancellationToken);
+    }
+
+    /// <summary>Whether the kubelet has added this name to an image.</summary>
+    public static bool IsFixedName(string name) => FixedTag().IsMatch(name);
+
+    /// <summary>The digest or the ID that a fixed name was made of.</summary>
+    private static string OriginalName(string name) => FixedTag().Replace(name, "@").Replace(NoRepository, "", StringComparison.Ordinal);
+
+    [GeneratedRegex(":fixed-[0-9a-f]+@")]
+    private static partial Regex FixedTag();
+}
