@@ -1,9 +1,15 @@
+using System.Formats.Tar;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using Runtime.V1;
+using ImageArchive = MiniKube.Machinery.Cluster.Images.ImageArchive;
 
 namespace MiniKube.Integration.Tests.Grpc;
 
@@ -27,6 +33,19 @@ public sealed class ContainerdTests : IAsyncLifetime
         _channel?.Dispose();
         if (_containerd is not null) await _containerd.DisposeAsync();
         _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task An_image_that_has_not_been_unpacked_does_not_pass_the_check()
+    {
+        const string name = "example.com/packed:1";
+        ImageArchive.Write(_folder["image.tar"], [new([name], ["/none"], [new("spec.dump", TarEntryType.RegularFile, [1])])]);
+        var socket = new ClusterPaths(_folder.Path).ContainerdSocket(1);
+        (await Tool.RunAsync("ctr", ["-a", socket, "-n", "k8s.io", "images", "import", "--no-unpack", _folder["image.tar"]])).Require();
+        var runtime = new CriRuntime(_channel!, TimeProvider.System);
+        await _containerd!.WaitUntilAsync(async () => await runtime.ImageStatusAsync(name, default) is not null);
+        var check = new ImageCheck(new ContainerdSnapshots(_channel!, TimeProvider.System), new(_folder["kubelet"], _folder["logs"]));
+        Assert.Contains("not been unpacked", await check.ProblemAsync("pod", name, default), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -101,6 +101,13 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
             var again = new MountsRequest { Snapshotter = Snapshotter, Key = key };
             return (await _snapshots.MountsAsync(again, Options(cancellationToken))).Mounts;
         }
+        catch (RpcException e) when (IsUnknown(e))
+        {
+            // Either another snapshotter has the image, or its pull has failed halfway. Then containerd would unpack it later, unchecked.
+            var disks = await _images.ImageFsInfoAsync(new Cri.ImageFsInfoRequest(), Options(cancellationToken));
+            if (!disks.ImageFilesystems.Any(d => d.FsId?.Mountpoint.EndsWith("." + Snapshotter, StringComparison.Ordinal) == true)) throw;
+            throw new VolumeException($"the image has not been unpacked: {e.Status.Detail}", e);
+        }
     }
 
     private CallOptions Options(CancellationToken cancellationToken) =>
