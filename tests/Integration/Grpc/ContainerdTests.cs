@@ -1,4 +1,6 @@
 using System.Formats.Tar;
+using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Integration.Tests.Parts;
@@ -46,6 +48,22 @@ public sealed class ContainerdTests : IAsyncLifetime
         await _containerd!.WaitUntilAsync(async () => await runtime.ImageStatusAsync(name, default) is not null);
         var check = new ImageCheck(new ContainerdSnapshots(_channel!, TimeProvider.System), new(_folder["kubelet"], _folder["logs"]));
         Assert.Contains("not been unpacked", await check.ProblemAsync("pod", name, default), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_long_error_does_not_abort_other_calls()
+    {
+        using var registry = new TcpListener(IPAddress.Loopback, 0);
+        registry.Start();
+        using var pull = new ImageService.ImageServiceClient(_channel!).PullImageAsync(
+            new PullImageRequest { Image = new ImageSpec { Image = $"{registry.LocalEndpoint}/slow:1" } });
+        using (await registry.AcceptSocketAsync())
+        {
+            await Assert.ThrowsAsync<RpcException>(() => new RuntimeService.RuntimeServiceClient(_channel!)
+                .ContainerStatusAsync(new ContainerStatusRequest { ContainerId = new string('x', 100_000) }).ResponseAsync);
+            registry.Stop();
+        }
+        Assert.Contains("/slow:1", (await Assert.ThrowsAsync<RpcException>(() => pull.ResponseAsync)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -266,13 +266,14 @@ public sealed class HostilePodTests : IAsyncDisposable
     [Theory]
     [InlineData(1, false)]
     [InlineData(100, true)]
-    public async Task A_container_is_killed_if_its_stop_signal_keeps_failing(int failures, bool isKilled)
+    [InlineData(100, true, "Internal")]
+    public async Task A_container_is_killed_if_its_stop_signal_keeps_failing(int failures, bool isKilled, string code = "Unknown")
     {
         var pod = Pod(Container("main"));
         _world.Start(pod);
         await _world.SeeAsync(s => s.Phase == "Running");
         _world.Runtime.Stopping = grace =>
-            grace > TimeSpan.Zero && failures-- > 0 ? Task.FromException(new RuntimeException("Unknown", "invalid argument")) : null;
+            grace > TimeSpan.Zero && failures-- > 0 ? Task.FromException(new RuntimeException(code, "invalid argument")) : null;
         _world.Worker.Update(new PodTarget(pod, Removed: true));
         await _world.Ended;
         Assert.Equal(isKilled, _world.Runtime.Calls.Contains("stop main 0"));

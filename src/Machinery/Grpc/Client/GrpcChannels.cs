@@ -125,7 +125,7 @@ public static class GrpcChannels
         try
         {
             await socket.ConnectAsync(server, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
+            return server is UnixDomainSocketEndPoint ? new HeaderLimitStream(socket) : new NetworkStream(socket, ownsSocket: true);
         }
         catch
         {

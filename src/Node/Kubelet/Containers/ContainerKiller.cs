@@ -37,9 +37,9 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
                 await runtime.StopContainerAsync(id, failures < 2 ? grace : TimeSpan.Zero, cancellationToken);
                 return;
             }
-            catch (RuntimeException e) when (e.Code == "Unknown" && failures < 2)
+            catch (RuntimeException e) when (e.Code is "Unknown" or "Internal" && failures < 2)
             {
-                // The runtime has this code for lasting and for transient errors.
+                // The runtime has these codes for lasting and for transient errors, the second if the message is too long.
             }
         }
     }
