@@ -31,6 +31,17 @@ public sealed class ResourcesTests
             Assert.Equal(expected, QosClass.Of(Pod(Sized("a", cpu, memory, cpuLimit, memoryLimit))));
 
     [Fact]
+    public void Only_static_pods_can_take_the_room_of_a_static_pod()
+    {
+        var allocatable = new Dictionary<string, Quantity> { ["cpu"] = new("1"), ["pods"] = new("1") };
+        var ofUser = Pod(Sized("a", "1"));
+        var source = new Dictionary<string, string> { ["kubernetes.io/config.source"] = "file" };
+        var ofFile = ofUser with { Metadata = ofUser.Metadata! with { Annotations = source } };
+        Assert.Null(PodAdmission.Check(ofFile, [ofUser], allocatable, null));
+        Assert.NotNull(PodAdmission.Check(ofFile, [ofFile], allocatable, null));
+    }
+
+    [Fact]
     public void A_pod_limit_exists_only_when_every_container_has_one()
     {
         var limits = CgroupLimits.ForPod(Pod(Sized("a", "100m", "32Mi", "200m", "64Mi"), Sized("b", "100m", "32Mi", "300m")));
