@@ -22,6 +22,19 @@ public sealed class ClusterProcessTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
+    public async Task The_log_of_containerd_cannot_fill_the_disk()
+    {
+        var containerd = Process("large.log", "containerd-node-1");
+        using var log = File.Create(containerd.Spec.LogFile);
+        log.SetLength(100 << 20);
+        await containerd.StartAsync(default);
+        for (var waits = 0; waits < 1000 && new FileInfo(log.Name).Length > 0; waits++) await Task.Delay(20);
+        await containerd.StopAsync(TimeSpan.FromMinutes(1), default);
+        Assert.Equal(8 << 20, new FileInfo(log.Name + ".1").Length);
+        Assert.InRange(new FileInfo(log.Name).Length, 0, 1000);
+    }
+
+    [Fact]
     public async Task Concurrent_starts_start_one_process()
     {
         var started = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Task.Run(() => Process("sleeper.log").StartAsync(default))));

@@ -10,15 +10,24 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 {
     /// <summary>
     /// Starts the command, prints its pid, and waits. Unless the process was stopped on purpose, <see cref="CrashRestart"/> decides what
-    /// follows.
+    /// follows. Pods decide how much containerd and the kubelet log, so these logs are emptied at 64 MiB, and their last 8 MiB are kept.
     /// </summary>
     private const string Keeper = """
         log=$1 stopped=$2 mk=$3 state=$4 name=$5; shift 5
         "$@" >>"$log" 2>&1 </dev/null &
-        echo $!
+        pid=$!; echo $pid
         exec >>"$log" 2>&1 </dev/null
-        wait $!; code=$?
-        [ -e "$stopped" ] || exec "$mk" ended "$name" $! $code --state "$state"
+        trim() {
+          trap 'kill $!; exit' TERM
+          while [ -e /proc/$pid ]; do
+            [ "$(stat -c %s "$log")" -lt 67108864 ] || { tail -c 8M "$log" >"$log.1"; : >"$log"; }
+            sleep 10 & wait $!
+          done
+        }
+        case $name in containerd-* | kubelet-*) trim & ;; esac
+        wait $pid; code=$?
+        [ $! = $pid ] || kill $! 2>/dev/null
+        [ -e "$stopped" ] || exec "$mk" ended "$name" $pid $code --state "$state"
         """;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);

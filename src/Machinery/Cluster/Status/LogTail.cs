@@ -48,6 +48,7 @@ public static partial class LogTail
         foreach (var line in kept) await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
         while (follow)
         {
+            if (reader.BaseStream.Length < reader.BaseStream.Position) reader.BaseStream.Position = 0; // the log has been emptied
             while (await reader.ReadLineAsync(cancellationToken).ConfigureAwait(false) is { } line)
                 await output.WriteLineAsync(Plain(line)).ConfigureAwait(false);
             await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancellationToken).ConfigureAwait(false);
