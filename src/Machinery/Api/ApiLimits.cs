@@ -28,6 +28,12 @@ public static class ApiLimits
     /// <summary>The maximum stored size of a pod that a user writes. It leaves room for the status.</summary>
     public const int PodBytes = 1024 * 1024;
 
+    /// <summary>The maximum stored size of any object that a node writes. It leaves room for the changes of others.</summary>
+    public const int NodeWriteBytes = 1400 * 1024;
+
+    /// <summary>The items of a list in the spec or the status of such an object.</summary>
+    public const int NodeWriteItems = 9000;
+
     /// <summary>The volumes of a pod.</summary>
     public const int PodVolumes = 1000;
 

@@ -9,6 +9,22 @@ namespace MiniKube.ApiServer.Tests.Storage;
 public sealed partial class StaleCacheTests
 {
     [Fact]
+    public async Task A_node_cannot_take_the_room_that_cordoning_needs()
+    {
+        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => CreateNodeAsync(1_500_000))).Code);
+        var taints = string.Join(',', Enumerable.Range(0, 9999).Select(n => $$"""{"key":"k{{n}}","effect":"NoSchedule"}"""));
+        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => CreateNodeAsync(1, taints))).Code);
+        await CreateNodeAsync(1_400_000);
+
+        Task CreateNodeAsync(int size, string taints = "") => _storage.Registry.CreateAsync(
+            Requests.Context(new InMemoryObjects(), "", "nodes", ns: "", user: Requests.User("system:node:n", "system:nodes")),
+            new ApiObject(Requests.Json($$$"""
+                {"apiVersion":"v1","kind":"Node","metadata":{"name":"n"},
+                 "spec":{"taints":[{{{taints}}}],"providerID":"{{{new string('x', size)}}}"}}
+                """)), NoAdmission.Instance, default);
+    }
+
+    [Fact]
     public async Task The_owner_of_a_pod_cannot_take_the_room_of_its_status()
     {
         string more = new('x', 100_000);
