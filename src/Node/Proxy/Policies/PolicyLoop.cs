@@ -97,7 +97,7 @@ public sealed class PolicyLoop : IDisposable
     private async Task SyncAsync(CancellationToken cancellationToken)
     {
         var policies = _policies.Lister.List();
-        var pods = policies.Count == 0 ? [] : await PodsAsync(cancellationToken);
+        var pods = policies.Count == 0 && _pods is null ? [] : await PodsAsync(cancellationToken);
         var namespaces = (_namespaces?.Lister.List() ?? []).ToDictionary(n => n.Name, n => n.Labels, StringComparer.Ordinal);
 
         // The pods of a node keep their addresses, and so their policies, even if somebody deletes the Node object.
@@ -112,8 +112,7 @@ public sealed class PolicyLoop : IDisposable
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
         }
-        var flows = _released.Update(addressed);
-        if (policies.Count > 0) _flows.Add(flows); // without policies, no pods are listed
+        if (_pods is not null) _flows.Add(_released.Update(addressed));
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace);
         _tooLarge = tooLarge;
