@@ -8,6 +8,13 @@ namespace MiniKube.ControllerManager.Tests;
 
 public sealed class DeploymentPlanTests
 {
+    [Theory]
+    [InlineData(int.MaxValue, "25%")]
+    [InlineData(3, "2147483647")]
+    [InlineData(200, "2000000000%")]
+    public void TheSurgeDoesNotOverflow(int replicas, string surge) =>
+        Assert.Equal(replicas, new DeploymentWorld(Deployment(replicas, "v1", Parse(surge))).Step().Create!.Spec!.Replicas);
+
     [Fact]
     public void FirstStepCreatesTheFullSetUnderAHashOfTheTemplate()
     {

@@ -32,7 +32,7 @@ public readonly record struct IntOrString
             || !int.TryParse(Text.AsSpan(0, Text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var percent))
             return null;
         var scaled = (long)percent * total;
-        return (int)(roundUp ? (scaled + 99) / 100 : scaled / 100);
+        return int.CreateSaturating(roundUp ? (scaled + 99) / 100 : scaled / 100);
     }
 
     public override string ToString() => Text ?? Int.ToString(CultureInfo.InvariantCulture);

@@ -78,9 +78,9 @@ public static class DeploymentPlan
     /// <summary>Deletes unavailable old pods first, and then as many others as the minimum availability allows.</summary>
     private static void ShrinkOld(Rollout rollout)
     {
-        if (rollout.Old.Sum(Rollout.SizeOf) == 0) return;
+        if (Rollout.SizeOf(rollout.Old) == 0) return;
         var unavailableCurrent = Rollout.SizeOf(rollout.Current!) - Rollout.AvailableOf(rollout.Current!);
-        var budget = rollout.All.Sum(Rollout.SizeOf) - rollout.Bounds.MinAvailable - unavailableCurrent;
+        var budget = Rollout.SizeOf(rollout.All) - rollout.Bounds.MinAvailable - unavailableCurrent;
         if (budget <= 0) return;
         foreach (var set in rollout.Old)
         {

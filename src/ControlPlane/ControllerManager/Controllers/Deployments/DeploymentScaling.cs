@@ -32,7 +32,7 @@ internal static class DeploymentScaling
     private static void Spread(Rollout rollout, ReplicaSet[] active)
     {
         var allowed = rollout.Bounds.Replicas > 0 ? rollout.Bounds.MaxTotal : 0;
-        var toAdd = allowed - active.Sum(Rollout.SizeOf);
+        var toAdd = allowed - Rollout.SizeOf(active);
         // Of two equally large sets, the newer one is scaled up first and the older one is scaled down first.
         var ordered = (toAdd > 0
             ? active.OrderByDescending(Rollout.SizeOf).ThenByDescending(s => s.Metadata?.CreationTimestamp?.Value)

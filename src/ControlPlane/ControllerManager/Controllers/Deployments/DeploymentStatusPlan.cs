@@ -77,7 +77,7 @@ public static class DeploymentStatusPlan
             UpdatedReplicas = current?.Status?.Replicas ?? 0,
             ReadyReplicas = sets.Sum(s => s.Status?.ReadyReplicas ?? 0),
             AvailableReplicas = available,
-            UnavailableReplicas = Math.Max(0, sets.Sum(s => s.Spec?.Replicas ?? 0) - available),
+            UnavailableReplicas = Math.Max(0, Rollout.SizeOf(sets) - available),
             TerminatingReplicas = sets.Sum(s => s.Status?.TerminatingReplicas ?? 0),
         };
     }

@@ -42,6 +42,9 @@ internal sealed class Rollout
 
     public static int SizeOf(ReplicaSet set) => set.Spec?.Replicas ?? 1;
 
+    /// <summary>The sum of the sizes, or the largest integer if it is more.</summary>
+    public static int SizeOf(IEnumerable<ReplicaSet> sets) => int.CreateSaturating(sets.Sum(s => (long)SizeOf(s)));
+
     public static int AvailableOf(ReplicaSet set) => set.Status?.AvailableReplicas ?? 0;
 
     public void AddCurrent(ReplicaSet created)
@@ -67,7 +70,7 @@ internal sealed class Rollout
     public int AllowedSizeOfCurrent(int currentSize)
     {
         if (!RolloutBounds.IsRolling(Deployment)) return Bounds.Replicas;
-        var room = Bounds.MaxTotal - All.Sum(SizeOf);
+        var room = Bounds.MaxTotal - SizeOf(All);
         return room <= 0 ? currentSize : currentSize + Math.Min(room, Bounds.Replicas - currentSize);
     }
 }

@@ -19,7 +19,7 @@ public readonly record struct RolloutBounds(int Replicas, int MaxSurge, int MaxU
 
     public int MinAvailable => Replicas - MaxUnavailable;
 
-    public int MaxTotal => Replicas + MaxSurge;
+    public int MaxTotal => int.CreateSaturating((long)Replicas + MaxSurge);
 
     public static bool IsRolling(Deployment deployment) => deployment.Spec?.Strategy?.Type != "Recreate";
 }
