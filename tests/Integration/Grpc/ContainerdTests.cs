@@ -1,9 +1,17 @@
+using System.Formats.Tar;
+using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using Runtime.V1;
+using ImageArchive = MiniKube.Machinery.Cluster.Images.ImageArchive;
 
 namespace MiniKube.Integration.Tests.Grpc;
 
@@ -27,6 +35,35 @@ public sealed class ContainerdTests : IAsyncLifetime
         _channel?.Dispose();
         if (_containerd is not null) await _containerd.DisposeAsync();
         _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task An_image_that_has_not_been_unpacked_does_not_pass_the_check()
+    {
+        const string name = "example.com/packed:1";
+        ImageArchive.Write(_folder["image.tar"], [new([name], ["/none"], [new("spec.dump", TarEntryType.RegularFile, [1])])]);
+        var socket = new ClusterPaths(_folder.Path).ContainerdSocket(1);
+        (await Tool.RunAsync("ctr", ["-a", socket, "-n", "k8s.io", "images", "import", "--no-unpack", _folder["image.tar"]])).Require();
+        var runtime = new CriRuntime(_channel!, TimeProvider.System);
+        await _containerd!.WaitUntilAsync(async () => await runtime.ImageStatusAsync(name, default) is not null);
+        var check = new ImageCheck(new ContainerdSnapshots(_channel!, TimeProvider.System), new(_folder["kubelet"], _folder["logs"]));
+        Assert.Contains("not been unpacked", await check.ProblemAsync("pod", name, default), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_long_error_does_not_abort_other_calls()
+    {
+        using var registry = new TcpListener(IPAddress.Loopback, 0);
+        registry.Start();
+        using var pull = new ImageService.ImageServiceClient(_channel!).PullImageAsync(
+            new PullImageRequest { Image = new ImageSpec { Image = $"{registry.LocalEndpoint}/slow:1" } });
+        using (await registry.AcceptSocketAsync())
+        {
+            await Assert.ThrowsAsync<RpcException>(() => new RuntimeService.RuntimeServiceClient(_channel!)
+                .ContainerStatusAsync(new ContainerStatusRequest { ContainerId = new string('x', 100_000) }).ResponseAsync);
+            registry.Stop();
+        }
+        Assert.Contains("/slow:1", (await Assert.ThrowsAsync<RpcException>(() => pull.ResponseAsync)).Message, StringComparison.Ordinal);
     }
 
     [Fact]
