@@ -228,6 +228,22 @@ public sealed class PodWorkerTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_label_that_changes_during_a_round_reaches_the_volume()
+    {
+        var item = new DownwardAPIVolumeFile { Path = "labels", FieldRef = new ObjectFieldSelector { FieldPath = "metadata.labels" } };
+        var pod = Pod(Container("main") with { VolumeMounts = [new VolumeMount { Name = "v", MountPath = "/v" }] })
+            .With(s => s with { Volumes = [new Volume { Name = "v", DownwardAPI = new DownwardAPIVolumeSource { Items = [item] } }] });
+        var changed = pod with { Metadata = pod.Metadata! with { Labels = new Dictionary<string, string> { ["app"] = "new" } } };
+        _world.Reporting = () => _world.Worker.Update(new PodTarget(changed));
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.Phase == "Running");
+        // Each update causes another round, which lists the containers once.
+        for (var round = 0; round < 2; round++) await _world.NextLookAsync();
+        var folder = _world.Runtime.LastContainer!.Mounts.Single(m => m.ContainerPath == "/v").HostPath;
+        Assert.Equal("app=\"new\"", await File.ReadAllTextAsync(Path.Combine(folder, "labels")));
+    }
+
+    [Fact]
     public async Task A_sandbox_that_has_died_is_stopped_to_release_its_address()
     {
         _world.Start(Pod(Container("main")));

@@ -36,6 +36,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public ProbeVerdict Verdict { get; set; } = ProbeVerdict.Success;
 
+    /// <summary>Called by the worker during a round, whenever it reports a status.</summary>
+    public Action? Reporting { get; set; }
+
     public PodWorker Worker { get; private set; } = null!;
 
     private readonly ExitReports _exits;
@@ -71,6 +74,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public void Publish(Pod pod, PodStatus status, bool deletable)
     {
+        Reporting?.Invoke();
         lock (_gate)
         {
             _last = (status, deletable);
