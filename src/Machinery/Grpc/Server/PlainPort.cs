@@ -46,33 +46,16 @@ public static class PlainPort
         var input = connection.Transport.Input;
         try
         {
-            while (true)
-            {
-                var result = await input.ReadAsync(timeout.Token).ConfigureAwait(false);
-                var buffer = result.Buffer;
-                if (buffer.Length >= 3 || result.IsCompleted)
-                {
-                    var isHttp2 = IsPreface(buffer);
-                    input.AdvanceTo(buffer.Start, buffer.GetPosition(Math.Min(3, buffer.Length)));
-                    return isHttp2;
-                }
-
-                input.AdvanceTo(buffer.Start, buffer.End);
-            }
+            var buffer = (await input.ReadAtLeastAsync(3, timeout.Token).ConfigureAwait(false)).Buffer;
+            var isHttp2 = new SequenceReader<byte>(buffer).IsNext("PRI"u8);
+            input.AdvanceTo(buffer.Start, buffer.GetPosition(Math.Min(3, buffer.Length)));
+            return isHttp2;
         }
         catch (Exception e) when (e is OperationCanceledException or ConnectionResetException or ConnectionAbortedException)
         {
             connection.Abort();
             return false;
         }
-    }
-
-    private static bool IsPreface(in ReadOnlySequence<byte> buffer)
-    {
-        if (buffer.Length < 3) return false;
-        Span<byte> first = stackalloc byte[3];
-        buffer.Slice(0, 3).CopyTo(first);
-        return first.SequenceEqual("PRI"u8);
     }
 
     private sealed class AlpnClaim : ITlsConnectionFeature, ITlsApplicationProtocolFeature

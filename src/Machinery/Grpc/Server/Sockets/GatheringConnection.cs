@@ -31,11 +31,8 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
     private readonly Socket _socket;
     private readonly GatheringScheduler _scheduler = new(TimeProvider.System);
     private readonly CancellationTokenSource _closed = new();
-    private readonly TaskCompletionSource _closeAnnounced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<ArraySegment<byte>> _pieces = [];
     private readonly IDuplexPipe _transport;
-    private readonly Lock _ending = new();
-    private bool _isClosed;
     private Exception? _end;
     private Task _running = Task.CompletedTask;
 
@@ -112,8 +109,7 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
         }
 
         await Input.CompleteAsync(_end ?? failure).ConfigureAwait(false);
-        AnnounceClosed();
-        await _closeAnnounced.Task.ConfigureAwait(false);
+        await _closed.CancelAsync().ConfigureAwait(false); // on another thread, because the callbacks may do anything
     }
 
     private async Task SendAsync()
@@ -162,15 +158,9 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
         if (bytes.Length < BulkBytes) _scheduler.Sent();
     }
 
-    private void Close(Exception? reason)
+    private void Close(Exception reason)
     {
-        lock (_ending)
-        {
-            if (_isClosed) return;
-            _isClosed = true;
-            _end = reason;
-        }
-
+        if (Interlocked.CompareExchange(ref _end, reason, null) is not null) return;
         try
         {
             _socket.Shutdown(SocketShutdown.Both);
@@ -187,16 +177,6 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
         e is SocketException { SocketErrorCode: SocketError.ConnectionReset or SocketError.Shutdown or SocketError.ConnectionAborted }
             ? new ConnectionResetException(e.Message, e)
             : new ConnectionAbortedException(e.Message, e);
-
-    /// <summary>On another thread, because the callbacks may do anything.</summary>
-    private void AnnounceClosed() => ThreadPool.UnsafeQueueUserWorkItem(
-        static connection =>
-        {
-            connection._closed.Cancel();
-            connection._closeAnnounced.SetResult();
-        },
-        this,
-        preferLocal: false);
 
     private sealed record Ends(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }
