@@ -74,7 +74,7 @@ public sealed class MutatingWebhooks(
         catch (StatusException e) when (e.Code < 500)
         {
             throw ApiErrors.InternalError(
-                $"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {ErrorText.Shorten(e.Message)}", e);
+                $"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {LongText.Shorten(e.Message)}", e);
         }
     }
 }

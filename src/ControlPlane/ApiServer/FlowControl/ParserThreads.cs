@@ -8,7 +8,7 @@ internal sealed class ParserThreads : TaskScheduler
 {
     public const int LargeBytes = 128 * 1024;
 
-    private static readonly BlockingCollection<Task> Waiting = [];
+    private static readonly BlockingCollection<Task> Waiting = new(boundedCapacity: 1024);
     private static readonly ParserThreads Instance = new();
 
     private ParserThreads()

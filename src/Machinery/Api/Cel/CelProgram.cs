@@ -47,7 +47,7 @@ public sealed class CelProgram
         try
         {
             var value = _root.Evaluate(frame);
-            if (value.IsError) value = CelValue.Fail(ErrorText.Shorten(value.Error!));
+            if (value.IsError) value = CelValue.Fail(LongText.Shorten(value.Error!));
             return new CelOutcome(value, frame.Budget.Cost, frame.Budget.Spent);
         }
         catch (CelLimitException e)

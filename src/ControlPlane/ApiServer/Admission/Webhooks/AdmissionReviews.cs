@@ -85,7 +85,7 @@ internal static partial class AdmissionReviews
         {
             var (code, reason, message) = status.Deserialize(AdmissionReviewJson.Default.StatusSummary)!;
             return JsonSerializer.SerializeToElement(
-                new StatusSummary(code, ErrorText.Shorten(reason ?? ""), ErrorText.Shorten(message ?? "")),
+                new StatusSummary(code, LongText.Shorten(reason ?? ""), LongText.Shorten(message ?? "")),
                 AdmissionReviewJson.Default.StatusSummary);
         }
         catch (JsonException)

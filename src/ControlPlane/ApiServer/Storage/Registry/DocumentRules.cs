@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -96,9 +96,10 @@ public static class DocumentRules
             LimitGrowth(obj, old, "a pod", ApiLimits.PodBytes, ApiLimits.ObjectValues / 2);
         else if (NodeIdentity.IsNode(c.User))
             LimitGrowth(obj, old, "an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.ObjectValues * 3 / 4);
-        if (NodeIdentity.IsNode(c.User) && (HasLongList("spec") || HasLongList("status"))) // others add taints and conditions
+        if (NodeIdentity.IsNode(c.User) && obj.Document.Any(member => member.Key != "metadata" && HasLongList(member.Key)))
             throw ApiErrors.RequestEntityTooLarge($"a list that a node writes can have at most {ApiLimits.NodeWriteItems} items");
 
+        // Others add taints and conditions.
         bool HasLongList(string part) => JsonExtent.Of(obj.Document[part]).LongestList is > ApiLimits.NodeWriteItems and var items
             && items > JsonExtent.Of(old?.Document[part]).LongestList;
     }

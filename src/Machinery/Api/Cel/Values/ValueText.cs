@@ -30,17 +30,17 @@ internal static class ValueText
     {
         var text = new StringBuilder();
         Append(text, value);
-        return ErrorText.Cut(text.ToString());
+        return LongText.Cut(text.ToString());
     }
 
     private static void Append(StringBuilder text, in CelValue value)
     {
-        if (text.Length > ErrorText.Longest || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return;
+        if (text.Length > LongText.Longest || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return;
         var separator = "";
         if (value.Kind == CelKind.List)
         {
             text.Append('[');
-            for (var i = 0; i < value.AsList.Count && text.Length <= ErrorText.Longest; i++, separator = ", ")
+            for (var i = 0; i < value.AsList.Count && text.Length <= LongText.Longest; i++, separator = ", ")
                 Append(text.Append(separator), value.AsList[i]);
             text.Append(']');
         }
@@ -50,9 +50,9 @@ internal static class ValueText
             foreach (var key in value.AsMap.Keys)
             {
                 value.AsMap.TryGet(key, out var entry);
-                Append(text.Append(separator).Append(ErrorText.Cut(Of(key))).Append(": "), entry);
+                Append(text.Append(separator).Append(LongText.Cut(Of(key))).Append(": "), entry);
                 separator = ", ";
-                if (text.Length > ErrorText.Longest) break;
+                if (text.Length > LongText.Longest) break;
             }
 
             text.Append('}');
@@ -64,10 +64,10 @@ internal static class ValueText
         }
         else
         {
-            var shown = value.Kind == CelKind.Bytes && value.AsBytes.Length > ErrorText.Longest
-                ? value.AsBytes[..ErrorText.Longest].ToArray()
+            var shown = value.Kind == CelKind.Bytes && value.AsBytes.Length > LongText.Longest
+                ? value.AsBytes[..LongText.Longest].ToArray()
                 : value;
-            text.Append(ErrorText.Cut(Of(shown)));
+            text.Append(LongText.Cut(Of(shown)));
         }
     }
 }

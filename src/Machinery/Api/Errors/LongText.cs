@@ -1,7 +1,7 @@
 namespace MiniKube.Machinery.Api.Errors;
 
 /// <summary>Limits what messages quote. No character is cut in half.</summary>
-public static class ErrorText
+public static class LongText
 {
     internal const int Longest = 4096;
 
