@@ -38,7 +38,16 @@ public sealed partial class CriRuntime
     private async Task AddFixedNameAsync(Cri.Image image, CancellationToken cancellationToken)
     {
         var options = Options(cancellationToken).WithHeaders(Namespace);
-        var record = (await Call(_names.GetAsync(new() { Name = image.Id }, options), cancellationToken)).Image;
+        Names.Image record;
+        try
+        {
+            record = (await Call(_names.GetAsync(new() { Name = image.Id }, options), cancellationToken)).Image;
+        }
+        catch (RuntimeException e) when (e.IsNotFound && image.RepoDigests.Concat(image.RepoTags).FirstOrDefault() is { } name)
+        {
+            // The pull was cancelled before it recorded the ID. If this name has moved, the image does not get the fixed one.
+            record = (await Call(_names.GetAsync(new() { Name = name }, options), cancellationToken)).Image;
+        }
         record.Name = (image.RepoDigests.FirstOrDefault() ?? NoRepository + image.Id)
             .Replace("@", $":fixed-{image.Id.Split(':')[^1]}@", StringComparison.Ordinal);
         await Call(_names.CreateAsync(new() { Image = record }, options), cancellationToken);
