@@ -33,6 +33,8 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
     private readonly CancellationTokenSource _closed = new();
     private readonly List<ArraySegment<byte>> _pieces = [];
     private readonly IDuplexPipe _transport;
+    private readonly Lock _ending = new();
+    private bool _isClosed;
     private Exception? _end;
     private Task _running = Task.CompletedTask;
 
@@ -158,9 +160,15 @@ internal sealed class GatheringConnection : DefaultConnectionContext, IMemoryPoo
         if (bytes.Length < BulkBytes) _scheduler.Sent();
     }
 
-    private void Close(Exception reason)
+    private void Close(Exception? reason)
     {
-        if (Interlocked.CompareExchange(ref _end, reason, null) is not null) return;
+        lock (_ending)
+        {
+            if (_isClosed) return;
+            _isClosed = true;
+            _end = reason;
+        }
+
         try
         {
             _socket.Shutdown(SocketShutdown.Both);
