@@ -31,7 +31,7 @@ public static class ApiLimits
     /// <summary>The maximum stored size of any object that a node writes. It leaves room for the changes of others.</summary>
     public const int NodeWriteBytes = 1400 * 1024;
 
-    /// <summary>The items of a list in the spec or the status of such an object.</summary>
+    /// <summary>The maximum length of a list in the spec or status of an object that a node writes.</summary>
     public const int NodeWriteItems = 9000;
 
     /// <summary>The volumes of a pod.</summary>

@@ -32,7 +32,7 @@ public static class VersionConversion
 
     private static readonly ConditionalWeakTable<StoredObject, Task<StoredObject>> Converted = new();
 
-    /// <summary>What is too large to be remembered is shared while a request has it. Otherwise each list would have a copy.</summary>
+    /// <summary>Converted objects that are too large to cache. Concurrent requests share them through weak references.</summary>
     private static readonly ConditionalWeakTable<StoredObject, WeakReference<StoredObject>> Grown = new();
 
     /// <summary>A cached object in the version of its resource.</summary>

@@ -4,13 +4,13 @@ using MiniKube.Machinery.Client.Informers;
 
 namespace MiniKube.ControlPlane.Scheduler.Storage;
 
-/// <summary>The live caches of storage.</summary>
+/// <summary>The scheduler's caches of storage objects.</summary>
 public sealed record StorageObjects
 {
     /// <summary>The index of <see cref="Attachments"/> by node.</summary>
     public const string ByNode = "node";
 
-    /// <summary>That of the <see cref="ClusterCache"/>, for event hints and binding. A scheduling cycle reads its snapshot.</summary>
+    /// <summary>Must be <see cref="ClusterCache.Storage"/>. Used for event hints and binding; filters read the snapshot.</summary>
     public required StorageCache Cache { get; init; }
 
     public required ILister<CSIDriver> Drivers { get; init; }

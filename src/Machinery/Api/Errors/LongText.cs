@@ -1,6 +1,6 @@
 namespace MiniKube.Machinery.Api.Errors;
 
-/// <summary>Limits what messages quote. No character is cut in half.</summary>
+/// <summary>Truncates long error messages without splitting surrogate pairs.</summary>
 public static class LongText
 {
     internal const int Longest = 4096;

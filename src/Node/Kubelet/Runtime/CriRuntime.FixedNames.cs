@@ -56,7 +56,7 @@ public sealed partial class CriRuntime
     /// <summary>Whether the kubelet has added this name to an image.</summary>
     public static bool IsFixedName(string name) => FixedTag().IsMatch(name);
 
-    /// <summary>The digest or the ID that a fixed name was made of.</summary>
+    /// <summary>Returns the digest or ID from which a fixed name was derived.</summary>
     private static string OriginalName(string name) => FixedTag().Replace(name, "@").Replace(NoRepository, "", StringComparison.Ordinal);
 
     [GeneratedRegex(":fixed-[0-9a-f]+@")]

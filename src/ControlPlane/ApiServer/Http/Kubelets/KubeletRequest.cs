@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 
-/// <summary>Turns a client's request for a log or a session into one to a kubelet. It is sent with this server's credentials, and the node
+/// <summary>A log or session request that is forwarded to a kubelet. It is sent with this server's credentials, and the node
 /// is not trusted, so no headers pass in either direction except Connection, Upgrade and those that a subclass copies.</summary>
 /// <param name="expected">Any other status becomes an <see cref="Error"/>.</param>
 internal abstract class KubeletRequest(string node, string url, HttpStatusCode expected) : BackendTransformer

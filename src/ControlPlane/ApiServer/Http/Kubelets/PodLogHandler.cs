@@ -56,7 +56,7 @@ public sealed class PodLogHandler : ISubresourceHandler
         return text.ToString();
     }
 
-    /// <param name="protocol">That of the client's WebSocket; null for a plain response.</param>
+    /// <param name="protocol">The WebSocket subprotocol; null for a plain response.</param>
     private sealed class LogRequest(string node, string url, string? protocol) : KubeletRequest(node, url, HttpStatusCode.OK)
     {
         protected override async ValueTask<bool> AcceptAsync(HttpContext http, HttpResponseMessage answer,

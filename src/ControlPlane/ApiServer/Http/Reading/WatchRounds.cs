@@ -12,7 +12,7 @@ internal sealed class WatchRounds(TimeProvider time)
     private int _sends;
     private Task? _end;
 
-    /// <summary>Counts a send, and completes when that watch may send again.</summary>
+    /// <summary>Records that a watch has sent events. The task completes when it may send again.</summary>
     public Task AfterSendAsync()
     {
         lock (_gate)
