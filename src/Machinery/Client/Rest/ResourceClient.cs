@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.Machinery.Client.Rest;
@@ -31,6 +32,19 @@ public sealed class ResourceClient<T>
 
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
+
+    /// <summary>The object, or null if it does not exist.</summary>
+    public async Task<T?> FindAsync(string? ns, string name, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await GetAsync(ns, name, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound)
+        {
+            return null;
+        }
+    }
 
     /// <summary>The list is decoded while it arrives. Objects that cannot be decoded are left out and logged.</summary>
     public async Task<ListResult<T>> ListAsync(string? ns, ListOptions? options, CancellationToken cancellationToken)

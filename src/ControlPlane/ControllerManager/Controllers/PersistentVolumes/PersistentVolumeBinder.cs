@@ -1,4 +1,3 @@
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -88,7 +87,7 @@ public sealed class PersistentVolumeBinder : KeyedController
 
         // The cache of volumes can be behind that of claims. The volume's event then enqueues the claim again.
         if (plan.ClaimStatus?.Status?.Phase == ClaimPlan.Lost && claim.Spec?.VolumeName is { Length: > 0 } name
-            && _volumes.Get(name) is null && await FindAsync<PersistentVolume>(null, name, cancellationToken) is not null)
+            && _volumes.Get(name) is null && await Client.Resource<PersistentVolume>().FindAsync(null, name, cancellationToken) is not null)
             return;
         await ApplyAsync(plan, claim, cancellationToken);
         if (plan.Event is not null) EnqueueAt(claim.Key, Now + ExplainAgain);
@@ -107,21 +106,8 @@ public sealed class PersistentVolumeBinder : KeyedController
         if (volume.Spec?.ClaimRef is not { Uid.Length: > 0, Name: { } name } reference
             || volume.Status?.Phase is VolumePhase.Released or VolumePhase.Failed)
             return null;
-        var claim = await FindAsync<PersistentVolumeClaim>(reference.Namespace, name, cancellationToken);
+        var claim = await Client.Resource<PersistentVolumeClaim>().FindAsync(reference.Namespace, name, cancellationToken);
         return claim is not null && volume.IsReservedFor(claim) ? claim : null;
-    }
-
-    private async Task<T?> FindAsync<T>(string? ns, string name, CancellationToken cancellationToken)
-        where T : class, IKubeObject
-    {
-        try
-        {
-            return await Client.Resource<T>().GetAsync(ns, name, cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            return null;
-        }
     }
 
     private async Task ApplyAsync(BindingPlan plan, IKubeObject about, CancellationToken cancellationToken)

@@ -64,16 +64,7 @@ public sealed class PodGcController : KeyedController
     /// <summary>Deletes the pods of a node that does not exist. The API server is asked, because the cache may not be up to date.</summary>
     private async Task CollectFromAsync(string node, CancellationToken cancellationToken)
     {
-        if (_nodes.Get(null, node) is not null) return;
-        try
-        {
-            await Client.Resource<Node>().GetAsync(null, node, cancellationToken);
-            return;
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            // The node does not exist.
-        }
+        if ((_nodes.Get(null, node) ?? await Client.Resource<Node>().FindAsync(null, node, cancellationToken)) is not null) return;
         var condition = new JsonObject
         {
             ["type"] = "DisruptionTarget",

@@ -59,15 +59,8 @@ public sealed class TokenSecretController : KeyedController
     {
         if (_accounts.Get(secret.Namespace, name) is { } known && IsOf(secret, known))
             return known;
-        try
-        {
-            ServiceAccount account = await Client.Resource<ServiceAccount>().GetAsync(secret.Namespace, name, cancellationToken);
-            return IsOf(secret, account) ? account : null;
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            return null;
-        }
+        var account = await Client.Resource<ServiceAccount>().FindAsync(secret.Namespace, name, cancellationToken);
+        return account is not null && IsOf(secret, account) ? account : null;
     }
 
     private static bool IsOf(Secret secret, ServiceAccount account) =>

@@ -20,11 +20,7 @@ public sealed class StorageObjects(KubeClient client) : IStorageObjects
     {
         try
         {
-            return await client.Resource<T>().GetAsync(ns, name, cancellationToken);
-        }
-        catch (StatusException e) when (e.IsNotFound)
-        {
-            return null;
+            return await client.Resource<T>().FindAsync(ns, name, cancellationToken);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or StatusException or TimeoutException)
         {
