@@ -76,8 +76,13 @@ public sealed class StorageFlowTests
     public async Task An_attributes_class_is_kept_while_a_claim_names_it()
     {
         await using var world = new ControllerWorld();
-        var claim = Claim("data");
-        await world.CreateAsync(claim with { Spec = Spec with { VolumeAttributesClassName = "fast" } });
+        await world.CreateAsync(new PersistentVolumeClaim
+        {
+            Metadata = new ObjectMeta { Namespace = "default", Name = "data" },
+            Spec = Spec with { VolumeAttributesClassName = "fast" },
+        });
+        await world.Api.UntilAsync(() => world.Api.All("persistentvolumeclaims")[0]["metadata"]!["finalizers"] is not null,
+            "the controllers have seen the claim");
         foreach (var name in (string[])["fast", "unused"])
             await world.CreateAsync(new VolumeAttributesClass { Metadata = new ObjectMeta { Name = name }, DriverName = "example.com" });
         await world.Api.UntilAsync(() => Classes().All(c => c["metadata"]!["finalizers"] is not null), "a finalizer on both");
@@ -121,10 +126,13 @@ public sealed class StorageFlowTests
         await world.Api.UntilAsync(() => world.Api.All("persistentvolumeclaims").Count == 0, "the deletion of the claim with its pod");
     }
 
-    [Fact]
-    public async Task Claims_of_a_StatefulSet_are_deleted_when_their_pods_are_scaled_away()
+    [Theory]
+    [InlineData(null)]
+    [InlineData("persistentvolumeclaims")]
+    public async Task Claims_of_a_StatefulSet_are_deleted_when_their_pods_are_scaled_away(string? lagging)
     {
         await using var world = new ControllerWorld();
+        world.Api.Lagging = lagging;
         var set = await world.CreateAsync(new StatefulSet
         {
             Metadata = new ObjectMeta { Namespace = "default", Name = "db" },
@@ -145,6 +153,8 @@ public sealed class StorageFlowTests
         await world.Client.Resource<StatefulSet>().UpdateAsync(
             stored with { Spec = stored.Spec! with { Replicas = 1 }, Metadata = stored.Metadata! with { ResourceVersion = null } },
             CancellationToken.None);
+        await world.Api.UntilAsync(() => world.Pods.Count == 1, "the deletion of the second pod");
+        world.Api.Lagging = null;
         await world.Api.UntilAsync(() => world.Api.All("persistentvolumeclaims").Count == 1, "the deletion of the second claim");
         Assert.Equal("data-db-0", (string)world.Api.All("persistentvolumeclaims")[0]["metadata"]!["name"]!);
     }

@@ -35,6 +35,20 @@ internal sealed class InMemoryApi : HttpMessageHandler
     /// <summary>The plural name of a resource that discovery does not show, as if it were not defined yet.</summary>
     public string? Undiscovered { get; set; }
 
+    /// <summary>The plural name of a resource whose watches hold back their events until this is changed, so that caches lag.</summary>
+    public string? Lagging
+    {
+        get;
+        set
+        {
+            lock (_gate)
+            {
+                field = value;
+                Deliver();
+            }
+        }
+    }
+
     public ConcurrentQueue<string> Writes { get; } = new();
 
     /// <summary>Set to fail the test, which would otherwise wait in vain.</summary>
@@ -290,7 +304,13 @@ internal sealed class InMemoryApi : HttpMessageHandler
     {
         var line = $$"""{"type":"{{type}}","object":{{o.ToJsonString()}}}""" + "\n";
         foreach (var watcher in _watchers.Where(w => Matches(key, o, w.Path, w.Labels, w.Fields))) watcher.Write(line);
+        Deliver();
         Wake();
+    }
+
+    private void Deliver()
+    {
+        foreach (var watcher in _watchers.Where(w => w.Path.Kind.Plural != Lagging)) watcher.Flush();
     }
 
     private void Wake()
@@ -320,6 +340,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
                     watcher.Write($$"""{"type":"MODIFIED","object":{{o.ToJsonString()}}}""" + "\n");
             }
             _watchers.Add(watcher);
+            Deliver();
         }
         cancellationToken.Register(() => { lock (_gate) _watchers.Remove(watcher); });
         return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StreamContent(watcher.Stream) };
@@ -346,10 +367,11 @@ internal sealed class InMemoryApi : HttpMessageHandler
 
         public Stream Stream => _pipe.Reader.AsStream();
 
-        public void Write(string line)
+        public void Write(string line) => Encoding.UTF8.GetBytes(line, _pipe.Writer);
+
+        public void Flush()
         {
-            Encoding.UTF8.GetBytes(line, _pipe.Writer);
-            _ = _pipe.Writer.FlushAsync().AsTask();
+            if (_pipe.Writer.UnflushedBytes > 0) _ = _pipe.Writer.FlushAsync().AsTask();
         }
     }
 }

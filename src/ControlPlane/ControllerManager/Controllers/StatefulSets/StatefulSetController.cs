@@ -51,8 +51,8 @@ public sealed class StatefulSetController : KeyedController
         await _revisionWriter.ApplyAsync(revisions, cancellationToken);
         var update = revisions.Current.Name;
         var current = set.Status?.CurrentRevision is { Length: > 0 } named && known.Any(r => r.Name == named) ? named : update;
-        if (!set.IsBeingDeleted) await CorrectOwnersAsync(set, pods, cancellationToken);
         var plan = StatefulSetPlan.For(set, pods, current, update, Now);
+        if (!set.IsBeingDeleted) await CorrectOwnersAsync(set, pods, plan, cancellationToken);
         foreach (var (ordinal, revision) in plan.Create)
             await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
         foreach (var pod in plan.Delete) await DeleteAsync(set, pod, cancellationToken);
@@ -89,15 +89,21 @@ public sealed class StatefulSetController : KeyedController
         }
     }
 
-    private async Task CorrectOwnersAsync(StatefulSet set, IEnumerable<Pod> pods, CancellationToken cancellationToken)
+    private async Task CorrectOwnersAsync(StatefulSet set, IEnumerable<Pod> pods, StatefulSetPlan plan, CancellationToken cancellationToken)
     {
+        var claims = Client.Resource<PersistentVolumeClaim>();
+        var deleted = plan.Delete.Select(p => p.Uid).ToHashSet();
         foreach (var pod in pods)
         {
             if (StatefulPods.OrdinalOf(set, pod) is not { } ordinal) continue;
             foreach (var claim in StatefulPods.ClaimsFor(set, ordinal))
             {
-                if (_claims.Get(claim.Key) is { } known && ClaimRetention.Correct(set, ordinal, pod, known) is { } corrected)
-                    await Client.Resource<PersistentVolumeClaim>().UpdateAsync(corrected, cancellationToken);
+                // This is the last chance for the claim of a pod that is scaled away, and the cache may be out of date.
+                var known = !StatefulPods.IsWanted(set, ordinal) && deleted.Contains(pod.Uid)
+                    ? await claims.FindAsync(claim.Namespace, claim.Name, cancellationToken)
+                    : _claims.Get(claim.Key);
+                if (known is not null && ClaimRetention.Correct(set, ordinal, pod, known) is { } corrected)
+                    await claims.UpdateAsync(corrected, cancellationToken);
             }
         }
     }
