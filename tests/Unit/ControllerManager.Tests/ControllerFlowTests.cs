@@ -162,6 +162,7 @@ public sealed class ControllerFlowTests
         var set = ReplicaSet(2);
         await world.CreateAsync(set with { Metadata = new ObjectMeta { Namespace = "default", Name = "web" } });
         await world.Api.UntilAsync(() => world.Pods.Count == 2, "two pods");
+        await world.UntilCollectorHasSeenPodsAsync();
         await world.Client.Resource<ReplicaSet>().DeleteAsync("default", "web", new DeleteOptions { PropagationPolicy = "Orphan" },
             CancellationToken.None);
         await world.Api.UntilAsync(() => world.Api.All("replicasets").Count == 0, "the set gone");
@@ -172,6 +173,7 @@ public sealed class ControllerFlowTests
         await world.Api.UntilAsync(
             () => world.Pods.Count(p => p["metadata"]!["ownerReferences"] is JsonArray { Count: 1 }) == 2
                 && world.Api.All("replicasets").Count == 1, "a deployment with pods");
+        await world.UntilCollectorHasSeenAsync(m => ReplicaSet(0) with { Metadata = m });
         await world.Client.Resource<Deployment>().DeleteAsync("default", "web", new DeleteOptions { PropagationPolicy = "Foreground" },
             CancellationToken.None);
         await world.Api.UntilAsync(() => world.Api.All("deployments").Count == 0, "the deployment gone");

@@ -45,6 +45,27 @@ public sealed class TerminationTests
     }
 
     [Fact]
+    public async Task A_pod_is_not_held_for_a_job_that_is_only_in_the_cache()
+    {
+        await using var world = new ControllerWorld();
+        await world.CreateAsync(Job("gone"));
+        await world.Api.UntilAsync(() => world.Pods.Count == 1, "the pod of the job");
+        var orphan = Name(world.Pods[0]);
+        await world.UntilCollectorHasSeenPodsAsync();
+        world.Api.Lagging = "jobs";
+        await world.Client.Resource<Job>().DeleteAsync("team", "gone", new DeleteOptions { PropagationPolicy = "Orphan" }, default);
+        await PatchAsync(world, orphan, new JsonObject { ["ownerReferences"] = new JsonArray() });
+        await world.CreateAsync(Bare("later", Tracking));
+        await world.Api.UntilAsync(() => IsReleased("later"), "the release of a later pod");
+
+        world.Api.Lagging = null;
+
+        await world.Api.UntilAsync(() => IsReleased(orphan), "the release of the orphan");
+
+        bool IsReleased(string name) => world.Pods.Any(p => Name(p) == name && Finalizers(p).Length == 0);
+    }
+
+    [Fact]
     public async Task A_pod_that_its_job_lost_is_not_held_for_the_count()
     {
         await using var world = new ControllerWorld();
@@ -52,6 +73,7 @@ public sealed class TerminationTests
         await world.CreateAsync(Job("released"));
         await world.CreateAsync(Job("orphaning"));
         await world.Api.UntilAsync(() => world.Pods.Count == 2, "a pod of each job");
+        await world.UntilCollectorHasSeenPodsAsync();
         var released = Name(world.Pods.Single(p => Name(p).StartsWith("released", StringComparison.Ordinal)));
         await PatchAsync(world, released, new JsonObject { ["ownerReferences"] = new JsonArray(), ["labels"] = null });
         await world.Client.Resource<Job>().DeleteAsync("team", "orphaning", new DeleteOptions { PropagationPolicy = "Orphan" },

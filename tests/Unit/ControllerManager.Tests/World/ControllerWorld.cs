@@ -48,6 +48,20 @@ internal sealed class ControllerWorld : IAsyncDisposable
     public async Task<Namespace> CreateNamespaceAsync(string name) =>
         await CreateAsync(new Namespace { Metadata = new ObjectMeta { Name = name } });
 
+    /// <summary>As in Kubernetes, the garbage collector orphans, or waits for, only the dependents that it has seen. It has seen all
+    /// objects of a resource when it has collected a newer one.</summary>
+    public async Task UntilCollectorHasSeenAsync<T>(Func<ObjectMeta, T> create)
+        where T : class, IKubeObject
+    {
+        var absent = new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "absent", Uid = "absent" };
+        var marker = await CreateAsync(create(new ObjectMeta { Namespace = "marker", Name = "marker", OwnerReferences = [absent] }));
+        await Api.UntilAsync(() => Api.All(Client.Resource<T>().Type.Plural).All(o => (string?)o["metadata"]!["uid"] != marker.Uid),
+            "the collection of the marker");
+    }
+
+    public Task UntilCollectorHasSeenPodsAsync() =>
+        UntilCollectorHasSeenAsync(m => new Pod { Metadata = m, Spec = new PodSpec { Containers = [new Container { Name = "c" }] } });
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();

@@ -19,6 +19,9 @@ public sealed class JobController : KeyedController
     /// <summary>The upper-case letter tells it from the keys of Jobs, which begin with a namespace.</summary>
     private const string OrphanPod = "Pod/";
 
+    /// <summary>A pod that a Job should adopt is checked again after this time, because that Job may have been deleted.</summary>
+    private static readonly TimeSpan AdoptionWait = TimeSpan.FromSeconds(5);
+
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
 
@@ -56,7 +59,9 @@ public sealed class JobController : KeyedController
 
     private async Task ReleaseOrphanAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Lister.Get(key) is { } pod && IsOrphan(pod)) await ReleaseAsync(pod, cancellationToken);
+        if (_pods.Lister.Get(key) is not { } pod || !HasNoJob(pod)) return;
+        if (WillBeAdopted(pod)) Queue.AddAfter(OrphanPod + key, AdoptionWait);
+        else await ReleaseAsync(pod, cancellationToken);
     }
 
     private async Task ReleaseAsync(Pod pod, CancellationToken cancellationToken)
@@ -91,9 +96,6 @@ public sealed class JobController : KeyedController
     {
         if (HasNoJob(pod)) Queue.Add(OrphanPod + pod.Key);
     }
-
-    /// <summary>Whether the pod carries the tracking finalizer, and no Job controls it or will adopt it.</summary>
-    private bool IsOrphan(Pod pod) => HasNoJob(pod) && !WillBeAdopted(pod);
 
     private bool HasNoJob(Pod pod) => JobPods.HasTrackingFinalizer(pod) && _pods.OwnerOf(pod) is null;
 
