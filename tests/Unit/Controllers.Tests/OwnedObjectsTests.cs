@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
@@ -125,9 +126,25 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         Assert.True(expectations.AreMet(owner.Uid));
     }
 
-    private OwnedObjects<Secret, Pod> PodsOfSecrets(Expectations expectations) =>
-        new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => null, finalizer: null, expectations,
-            _ => { });
+    [Fact]
+    public async Task An_owner_that_was_just_deleted_does_not_replace_its_orphans()
+    {
+        var labels = GuestbookController.LabelsOf("owner");
+        var owned = PodsOfSecrets(new Expectations(TimeProvider.System), new LabelSelector { MatchLabels = labels });
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _context.Watch<Pod>().AddHandler(added: _ => seen.TrySetResult());
+        var stale = await CreateSecretAsync();
+        await _client.Resource<Secret>().DeleteAsync("default", "owner", new DeleteOptions { PropagationPolicy = "Orphan" }, default);
+        await _client.Resource<Pod>().CreateAsync(
+            new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = "orphan", Labels = labels } }, default);
+        await seen.Task;
+
+        Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(stale, default))).IsConflict);
+    }
+
+    private OwnedObjects<Secret, Pod> PodsOfSecrets(Expectations expectations, LabelSelector? selector = null) =>
+        new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => selector, finalizer: null,
+            expectations, _ => { });
 
     private Task<Secret> CreateSecretAsync() => _client.Resource<Secret>().CreateAsync(
         new Secret { Metadata = new ObjectMeta { Namespace = "default", Name = "owner" } }, CancellationToken.None);

@@ -17,12 +17,15 @@ internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalize
     /// Returns what the owner controls now. Before adopting anything it asks the server whether the owner still exists and is not being
     /// deleted.
     /// </summary>
+    /// <exception cref="StatusException">The owner was deleted. Its controller must not replace the objects that it has lost.</exception>
     public async Task<IReadOnlyList<T>> ApplyAsync(TOwner owner, ClaimPlan<T> plan, CancellationToken cancellationToken)
     {
         foreach (var released in plan.Release) await ReleaseAsync(owner, released, cancellationToken);
         if (plan.Adopt.Count == 0) return plan.Keep;
-        var latest = await client.Resource<TOwner>().GetAsync(owner.Namespace, owner.Name, cancellationToken);
-        if (latest.Uid != owner.Uid || latest.IsBeingDeleted) return plan.Keep;
+        var owners = client.Resource<TOwner>();
+        if (await owners.FindAsync(owner.Namespace, owner.Name, cancellationToken) is not { IsBeingDeleted: false } latest
+            || latest.Uid != owner.Uid)
+            throw ApiErrors.Conflict(new GroupResource(owners.Type.Group, owners.Type.Plural), owner.Name, "it has just been deleted");
         var owned = new List<T>(plan.Keep);
         foreach (var orphan in plan.Adopt)
         {
