@@ -40,7 +40,8 @@ internal sealed class LocalProvisioner
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
         _nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName).Lister;
         claims.AddHandler(c => _queue.Add(c.Key), (_, c) => _queue.Add(c.Key));
-        volumes.AddHandler(v => _queue.Add(v.Key), (_, v) => _queue.Add(v.Key));
+        volumes.AddHandler(VolumeAdded, (_, v) => _queue.Add(v.Key));
+        informers.For<StorageClass>().AddHandler(ClassAdded);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -48,6 +49,18 @@ internal sealed class LocalProvisioner
         _log.Starting(_options.Provisioner, _options.NodeName, _options.VolumesDir);
         await _informers.WaitForSyncAsync(cancellationToken);
         await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
+    }
+
+    /// <summary>Each resource has its own watch, so a claim can arrive before its volume or its class.</summary>
+    private void VolumeAdded(PersistentVolume volume)
+    {
+        _queue.Add(volume.Key);
+        if (volume.Spec?.ClaimRef is { } claim) _queue.Add($"{claim.Namespace}/{claim.Name}");
+    }
+
+    private void ClassAdded(StorageClass added)
+    {
+        foreach (var claim in _claims.List().Where(c => c.StorageClass == added.Name)) _queue.Add(claim.Key);
     }
 
     private async Task ReconcileAsync(string key, CancellationToken cancellationToken)

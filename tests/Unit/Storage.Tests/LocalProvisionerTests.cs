@@ -53,6 +53,7 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
     [Fact]
     public async Task A_volume_is_created_on_the_selected_node_grows_and_is_deleted_with_its_data()
     {
+        _api.Lagging = "persistentvolumes";
         await StartAsync("n1", "n2");
         var claim = await ClaimAsync("data", "standard", "n2");
         var name = "pvc-" + claim.Uid;
@@ -67,6 +68,9 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
         var bound = await Update(claim with { Spec = claim.Spec! with { VolumeName = name, Resources = Request("2Gi") } });
         await _client.Resource<PersistentVolumeClaim>().UpdateStatusAsync(
             bound with { Status = new PersistentVolumeClaimStatus { Phase = "Bound", Capacity = Request("1Gi").Requests } }, default);
+        var later = await ClaimAsync("later", "standard", "n2");
+        await _api.UntilAsync(() => Volume("pvc-" + later.Uid) is not null, "the provisioner has seen the claim, but not its volume");
+        _api.Lagging = null;
         await _api.UntilAsync(() => (string?)Volume(name)!["spec"]!["capacity"]!["storage"] == "2Gi"
             && _api.All("persistentvolumeclaims").Any(c => (string?)c["status"]?["capacity"]?["storage"] == "2Gi"), "a larger volume");
         Assert.True(File.Exists(file));
