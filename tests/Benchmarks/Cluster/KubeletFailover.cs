@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Benchmarks.Cluster;
 
@@ -17,7 +16,7 @@ internal static class KubeletFailover
     public static async Task<Finding> RunAsync(MeasuredCluster cluster)
     {
         await using var client = cluster.Connect();
-        cluster.Send("kubelet-" + Node, Signal.Kill);
+        cluster.Kill("kubelet-" + Node);
         var begin = Stopwatch.GetTimestamp();
         await MeasuredCluster.UntilAsync(
             async ct =>

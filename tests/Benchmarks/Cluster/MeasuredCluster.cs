@@ -41,6 +41,9 @@ internal sealed class MeasuredCluster(ClusterBenchmarkOptions options) : IAsyncD
     /// <summary>Sends a signal as the kernel or an operator would, so a process that ends of it is restarted.</summary>
     public void Send(string process, Signal signal) => Open().Process(process).Send(signal);
 
+    /// <summary>Kills a process, which stays down until <see cref="HealAsync"/>.</summary>
+    public void Kill(string process) => Open().Process(process).Kill();
+
     /// <summary>Starts what is not running, and waits until every process is healthy.</summary>
     public async Task HealAsync()
     {
