@@ -81,10 +81,11 @@ internal sealed class StoreBenchmark(StoreBenchmarkOptions options)
         Func<BenchmarkCluster, TimeSpan, Task<Measurement>> measure)
     {
         List<Measurement> theirs = [], own = [];
+        var duration = TimeSpan.FromSeconds(options.Seconds);
         for (var round = 0; round < options.Rounds; round++)
         {
-            if (etcd is not null) theirs.Add(await measure(etcd, TimeSpan.FromSeconds(options.Seconds)));
-            if (ours is not null) own.Add(await measure(ours, TimeSpan.FromSeconds(options.Seconds)));
+            if (etcd is not null) theirs.Add(await StolenTime.AvoidAsync(() => measure(etcd, duration)));
+            if (ours is not null) own.Add(await StolenTime.AvoidAsync(() => measure(ours, duration)));
             etcd?.Rotate();
             ours?.Rotate();
         }
