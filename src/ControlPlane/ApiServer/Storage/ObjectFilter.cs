@@ -53,6 +53,9 @@ public sealed class ObjectFilter
     /// them.</summary>
     public bool NeedsConversion => _converted.Length > 0;
 
+    /// <summary>The key after those of the namespace: '0' follows '/'. Null for all namespaces.</summary>
+    private string? End => _ns.Length == 0 ? null : _ns + "0";
+
     public bool MatchesConverted(StoredObject served) =>
         _converted.All(t => string.Equals(served.Fields[t.Index], t.Value, StringComparison.Ordinal) != t.Negated);
 
@@ -93,10 +96,14 @@ public sealed class ObjectFilter
                 yield return one;
             yield break;
         }
-        foreach (StoredObject obj in items.Range(low, _ns.Length == 0 ? null : _ns + "0")) // '0' follows '/'
+        foreach (StoredObject obj in items.Range(low, End))
             if (IsEverything || MatchesSelectors(obj))
                 yield return obj;
     }
+
+    /// <summary>The number of objects in the namespace from this one on, whether they match or not.</summary>
+    public int CountFrom(SortedObjects items, StoredObject first) =>
+        (End is { } end ? items.CountBelow(end) : items.Count) - items.CountBelow(first.Key);
 
     /// <summary>The position after an object: its key within the namespace, and a character that keys cannot contain.</summary>
     public string After(StoredObject last) => (_ns.Length == 0 ? last.Key : last.Name) + "\0";

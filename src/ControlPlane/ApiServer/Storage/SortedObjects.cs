@@ -98,6 +98,16 @@ public sealed class SortedObjects
         }
     }
 
+    /// <summary>The number of objects whose keys are below this one.</summary>
+    public int CountBelow(string key)
+    {
+        int leaf = LeafFor(key);
+        if (leaf < 0)
+            return 0;
+        int at = Search(_leaves[leaf], key);
+        return _leaves.Take(leaf).Sum(l => l.Length) + (at < 0 ? ~at : at);
+    }
+
     /// <summary>Everything in one namespace; an empty namespace selects everything.</summary>
     public IEnumerable<StoredObject> InNamespace(string ns) =>
         ns.Length == 0 ? Range() : Range(ns + "/", ns + "0"); // '0' follows '/'

@@ -37,6 +37,19 @@ public sealed class ListPageTests
     }
 
     [Theory]
+    [InlineData("", 1, 1499)]
+    [InlineData("b", 12, 488)]
+    [InlineData("b", 499, 1)]
+    [InlineData("c", 300, 200)]
+    public void TheRestOfALongListIsCounted(string ns, int limit, int remaining)
+    {
+        var many = SortedObjects.From(
+            [.. from n in "abc" from i in Enumerable.Range(100, 500) select StoredObjects.ConfigMap($"{n}", $"{i}")]);
+
+        Assert.Equal(remaining, ListPage.Cut(Filter(ns, ""), many, null, 9, limit).Remaining);
+    }
+
+    [Theory]
     [InlineData("a/1")]
     [InlineData("../a/1")]
     [InlineData("0")]

@@ -20,9 +20,6 @@ public static class ListResponse
     /// </summary>
     private const int WholeBytes = 1024 * 1024;
 
-    /// <summary>Room for a piece and a usual object, but too small for the large object heap.</summary>
-    private const int PieceCapacity = BodySender.PieceBytes + (16 * 1024);
-
     public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
@@ -85,14 +82,15 @@ public static class ListResponse
             : null;
         if (gzip is null && parts.IsExact)
             http.Response.ContentLength = parts.Head.Length + parts.ItemBytes + parts.End.Length;
-        var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, PieceCapacity));
+        var piece = new ArrayBufferWriter<byte>((int)Math.Min(parts.ItemBytes + 512, BodySender.PieceBytes));
         piece.Write(parts.Head.Span);
         for (int i = 0; i < page.Items.Count; i++)
         {
             http.RequestAborted.ThrowIfCancellationRequested();
-            parts.WriteItem(piece, page.Items[i].Json, i == 0);
-            if (piece.WrittenCount >= BodySender.PieceBytes)
+            byte[] json = page.Items[i].Json;
+            if (piece.WrittenCount + json.Length >= BodySender.PieceBytes) // what is beyond a piece would need a send of its own
                 await FlushAsync(isLast: false);
+            parts.WriteItem(piece, json, i == 0);
         }
         piece.Write(parts.End.Span);
         await FlushAsync(isLast: true);

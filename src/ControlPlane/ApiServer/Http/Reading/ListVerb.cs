@@ -100,10 +100,12 @@ public sealed record ListPage(IReadOnlyList<StoredObject> Items, long Revision, 
         long more = unread;
         foreach (StoredObject obj in matching)
         {
-            if (items.Count < limit)
-                items.Add(obj);
-            else if (++more > 0 && !filter.IsEverything)
+            if (items.Count == limit)
+            {
+                more += filter.CountFrom(all, obj);
                 break;
+            }
+            items.Add(obj);
         }
         return more == 0
             ? new ListPage(items, revision, null, null)

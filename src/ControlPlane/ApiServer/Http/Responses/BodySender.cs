@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
@@ -10,7 +11,12 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 /// use it.</summary>
 public sealed class BodySender(TimeProvider time)
 {
-    public const int PieceBytes = 64 * 1024;
+    /// <summary>With the headers of its frames and TLS records, a piece fits into the buffers of 64 KiB that follow, and into one packet
+    /// on loopback.</summary>
+    public const int PieceBytes = 63 * 1024;
+
+    /// <summary>The size of Kestrel's own buffers.</summary>
+    private const int BlockBytes = 4096;
 
     /// <exception cref="ConnectionAbortedException">The client does not read.</exception>
     public static async ValueTask SendAsync(HttpContext http, ReadOnlyMemory<byte> body)
@@ -27,8 +33,7 @@ public sealed class BodySender(TimeProvider time)
         while (part.Length > 0)
         {
             int length = Math.Min(part.Length, PieceBytes);
-            part.Span[..length].CopyTo(output.GetSpan(length)); // one buffer; Write would use many of 4 KiB
-            output.Advance(length);
+            Append(output, part.Span[..length]);
             part = part[length..];
             if (output.UnflushedBytes >= PieceBytes)
                 await FlushAsync(http);
@@ -44,6 +49,14 @@ public sealed class BodySender(TimeProvider time)
             await flush;
         else
             await sender.WaitAsync(http, flush.AsTask());
+    }
+
+    /// <summary>Small parts fill the current block. A large one gets a single buffer instead of many blocks.</summary>
+    private static void Append(PipeWriter output, ReadOnlySpan<byte> part)
+    {
+        if (part.Length > BlockBytes)
+            output.GetSpan(part.Length);
+        output.Write(part);
     }
 
     /// <summary>Waits for the flush even after an abort. Otherwise Kestrel would close the TLS stream during the write.</summary>
