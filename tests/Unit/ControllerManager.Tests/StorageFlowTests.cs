@@ -132,7 +132,7 @@ public sealed class StorageFlowTests
     public async Task Claims_of_a_StatefulSet_are_deleted_when_their_pods_are_scaled_away(string? lagging)
     {
         await using var world = new ControllerWorld();
-        world.Api.Lagging = lagging;
+        if (lagging is not null) await world.LagAsync(lagging);
         var set = await world.CreateAsync(new StatefulSet
         {
             Metadata = new ObjectMeta { Namespace = "default", Name = "db" },

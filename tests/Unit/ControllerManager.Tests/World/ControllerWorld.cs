@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
-using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -19,10 +20,13 @@ internal sealed class ControllerWorld : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private readonly ControllerContext _context;
     private readonly Task _running;
+    private readonly TaskCompletionSource _resumed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _addresses;
 
-    public ControllerWorld(ControllerManagerOptions? options = null)
+    /// <param name="paused">Whether only the informers run until <see cref="Resume"/>.</param>
+    public ControllerWorld(ControllerManagerOptions? options = null, bool paused = false)
     {
+        if (!paused) Resume();
         Api.OnWrite = StartPod;
         Client = Api.Client("test");
         var rights = new ControllerRights(Api);
@@ -30,7 +34,9 @@ internal sealed class ControllerWorld : IAsyncDisposable
             KeptPods.Reader);
         _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(), TimeProvider.System,
             NullLoggerFactory.Instance);
-        _running = _context.RunAsync(ControllerTable.For(options ?? new ControllerManagerOptions()), _stop.Token);
+        var controllers = ControllerTable.For(options ?? new ControllerManagerOptions())
+            .Select(e => e with { Create = c => e.Create(c) is { } controller ? new Paused(controller, _resumed.Task) : null });
+        _running = _context.RunAsync(controllers, _stop.Token);
     }
 
     public InMemoryApi Api { get; } = new();
@@ -41,6 +47,39 @@ internal sealed class ControllerWorld : IAsyncDisposable
     public string Broken { get; set; } = "broken";
 
     public IReadOnlyList<JsonObject> Pods => Api.All("pods");
+
+    public void Resume() => _resumed.SetResult();
+
+    /// <summary>Holds back the events of a resource. The first lists are awaited, because they would bypass the lag.</summary>
+    public async Task LagAsync(string plural)
+    {
+        await _context.Informers.WaitForSyncAsync(_stop.Token);
+        Api.Lagging = plural;
+    }
+
+    /// <summary>Waits until the handlers of all controllers were called for such an object.</summary>
+    public Task UntilCachedAsync<T>(Func<T, bool> matches)
+        where T : class, IKubeObject
+    {
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _context.Watch<T>().AddHandler(Check, (_, now) => Check(now));
+        return seen.Task.WaitAsync(TimeSpan.FromMinutes(5));
+
+        void Check(T o)
+        {
+            if (matches(o)) seen.TrySetResult();
+        }
+    }
+
+    public Task PatchAsync<T>(T o, string patch, string? subresource = null)
+        where T : class, IKubeObject =>
+        Client.Resource<T>().PatchAsync(o.Namespace, o.Name, PatchKind.Merge, JsonNode.Parse(patch)!.AsObject(), subresource, default);
+
+    public Task DeleteAsync<T>(T o)
+        where T : class, IKubeObject => Client.Resource<T>().DeleteAsync(o.Namespace, o.Name, null, default);
+
+    public IReadOnlyList<T> All<T>()
+        where T : class, IKubeObject => [.. Api.All(Client.Resource<T>().Type.Plural).Select(o => ApiJson.FromDocument<T>(o))];
 
     public Task<T> CreateAsync<T>(T o)
         where T : class, IKubeObject => Client.Resource<T>().CreateAsync(o, CancellationToken.None);
@@ -88,5 +127,14 @@ internal sealed class ControllerWorld : IAsyncDisposable
                         ["lastTransitionTime"] = new Time(DateTimeOffset.UtcNow.AddMinutes(-1)).ToString(),
                     }),
         };
+    }
+
+    private sealed class Paused(IController controller, Task resumed) : IController
+    {
+        public async Task RunAsync(CancellationToken cancellationToken)
+        {
+            await resumed.WaitAsync(cancellationToken);
+            await controller.RunAsync(cancellationToken);
+        }
     }
 }

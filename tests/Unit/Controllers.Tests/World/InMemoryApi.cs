@@ -25,6 +25,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
     private readonly List<Watcher> _watchers = [];
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _version = 1;
+    private (string? Plural, long Version) _expired;
 
     /// <summary>Called inside every write, before it is seen: what other parts of a cluster would do to the object.</summary>
     public Action<ResourceType, JsonObject> OnWrite { get; set; } = (_, _) => { };
@@ -50,6 +51,9 @@ internal sealed class InMemoryApi : HttpMessageHandler
     }
 
     public ConcurrentQueue<string> Writes { get; } = new();
+
+    /// <summary>The paths of the single objects that were requested.</summary>
+    public ConcurrentQueue<string> Reads { get; } = new();
 
     /// <summary>Set to fail the test, which would otherwise wait in vain.</summary>
     public string? Problem
@@ -77,6 +81,18 @@ internal sealed class InMemoryApi : HttpMessageHandler
         lock (_gate)
             return [.. _objects.Where(o => o.Key.StartsWith(plural + "|", StringComparison.Ordinal)).Select(
                 o => (JsonObject)o.Value.DeepClone())];
+    }
+
+    /// <summary>Ends the lag by expiring the watches, so that the events that they held back are never delivered.</summary>
+    public void LoseEvents()
+    {
+        lock (_gate)
+        {
+            _expired = (Lagging, _version);
+            foreach (var watcher in _watchers.Where(w => w.Path.Kind.Plural == Lagging)) watcher.Close();
+            _watchers.RemoveAll(w => w.Path.Kind.Plural == Lagging);
+            Lagging = null;
+        }
     }
 
     /// <summary>Waits until the condition holds; fails with what there is if it never does.</summary>
@@ -131,7 +147,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
             {
                 "GET" when target.Name.Length == 0 =>
                     Answer(HttpStatusCode.OK, List(target, query["labelSelector"], query["fieldSelector"])),
-                "GET" => Answer(HttpStatusCode.OK, Get(target).ToJsonString()),
+                "GET" => Answer(HttpStatusCode.OK, Read(target, path).ToJsonString()),
                 "POST" => Answer(HttpStatusCode.Created, Create(target, Parse(body)).ToJsonString()),
                 "PUT" => Answer(HttpStatusCode.OK, Update(target, Parse(body)).ToJsonString()),
                 "PATCH" => Answer(HttpStatusCode.OK, Patch(target, request.Content!.Headers.ContentType!.MediaType!, body!).ToJsonString()),
@@ -148,6 +164,13 @@ internal sealed class InMemoryApi : HttpMessageHandler
 
     private JsonObject Get(ApiPath path) =>
         _objects.TryGetValue(KeyOf(path, path.Name), out var o) ? o : throw ApiErrors.NotFound(ResourceOf(path), path.Name);
+
+    private JsonObject Read(ApiPath target, string path)
+    {
+        Reads.Enqueue(path);
+        Wake();
+        return Get(target);
+    }
 
     private string List(ApiPath path, string? labels, string? fields)
     {
@@ -169,7 +192,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
         if (path.Subresource.Length > 0 || path.Kind.Kind == "Event" && path.Name.Length > 0) return o;
         var metadata = Object(o, "metadata");
         var uid = Guid.NewGuid().ToString();
-        var name = metadata["name"]?.GetValue<string>() ?? metadata["generateName"]!.GetValue<string>() + uid[..5];
+        var name = metadata["name"]?.GetValue<string>() ?? metadata["generateName"]?.GetValue<string>() + uid[..5];
         (o["apiVersion"], o["kind"]) = (path.Kind.ApiVersion, path.Kind.Kind);
         (metadata["name"], metadata["uid"], metadata["generation"], metadata["creationTimestamp"]) = (name, uid, 1L,
             new Time(DateTimeOffset.UtcNow).ToString());
@@ -330,6 +353,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
         lock (_gate)
         {
             var from = long.Parse(since ?? "0", System.Globalization.CultureInfo.InvariantCulture);
+            if (path.Kind.Plural == _expired.Plural && from < _expired.Version) throw ApiErrors.Expired("too old resource version");
             foreach (var (_, _, o) in _removed.Where(
                 r => r.Version > from && Matches(r.Key, r.Object, path, watcher.Labels, watcher.Fields)))
                 watcher.Write($$"""{"type":"DELETED","object":{{o.ToJsonString()}}}""" + "\n");
@@ -358,6 +382,7 @@ internal sealed class InMemoryApi : HttpMessageHandler
     private sealed class Watcher(ApiPath path, Selector labels, FieldSelector fields)
     {
         private readonly Pipe _pipe = new(new PipeOptions(pauseWriterThreshold: 0));
+        private readonly Queue<string> _held = new();
 
         public ApiPath Path => path;
 
@@ -367,10 +392,13 @@ internal sealed class InMemoryApi : HttpMessageHandler
 
         public Stream Stream => _pipe.Reader.AsStream();
 
-        public void Write(string line) => Encoding.UTF8.GetBytes(line, _pipe.Writer);
+        public void Write(string line) => _held.Enqueue(line);
+
+        public void Close() => _pipe.Writer.Complete();
 
         public void Flush()
         {
+            while (_held.TryDequeue(out var line)) Encoding.UTF8.GetBytes(line, _pipe.Writer);
             if (_pipe.Writer.UnflushedBytes > 0) _ = _pipe.Writer.FlushAsync().AsTask();
         }
     }
