@@ -19,6 +19,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 {
     private readonly List<Func<CancellationToken, Task>> _synced = [];
     private WorkQueue<string>? _queue;
+    private Action? _resync;
 
     protected KubeClient Client { get; } = context.ClientFor(name);
 
@@ -60,6 +61,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
         where T : class, IKubeObject
     {
         _synced.Add(informer.WaitForSyncAsync);
+        informer.AddRelistHandler(() => _resync?.Invoke());
         return informer;
     }
 
@@ -72,11 +74,33 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected OwnedObjects<TOwner, T> WatchOwned<TOwner, T>(Func<TOwner, LabelSelector?> selectorOf, string? finalizer = null)
         where TOwner : class, IKubeObject
         where T : class, IKubeObject =>
-        new(Client, Events, Watch<TOwner>(), Watch<T>(), selectorOf, finalizer, new Expectations(context.Time), Queue.Add);
+        new(Client, Events, Watch<TOwner>(), Watch<T>(), selectorOf, finalizer, new Expectations(context.Time), Queue);
 
-    /// <summary>Enqueues every object that is added, changed or deleted.</summary>
+    /// <summary>Enqueues every object that is added, changed or deleted, and all of them on a <see cref="Resync{T}"/>.</summary>
     protected void EnqueueOnChange<T>(SharedInformer<T> informer)
-        where T : class, IKubeObject => informer.AddHandler(o => Queue.Add(o.Key), (_, now) => Queue.Add(now.Key), o => Queue.Add(o.Key));
+        where T : class, IKubeObject
+    {
+        informer.AddHandler(Enqueue, (_, now) => Enqueue(now), Enqueue);
+        Resync(informer, Enqueue);
+
+        void Enqueue(T o) => Queue.Add(o.Key);
+    }
+
+    /// <summary>Calls <paramref name="enqueue"/> for all objects whenever any watch of this controller has lost events, because they may be
+    /// waiting for one of those. Kubernetes does this periodically.</summary>
+    protected void Resync<T>(SharedInformer<T> informer, Action<T> enqueue)
+        where T : class, IKubeObject => _resync += () =>
+        {
+            foreach (var o in informer.Lister.List()) enqueue(o);
+        };
+
+    /// <summary>For objects with predictable names, <c>owner-suffix</c>: enqueues the owner when such a name becomes free. An earlier owner
+    /// of the same name may have held it, so owner references do not tell who is waiting.</summary>
+    protected void EnqueueOnFreedName<T>(SharedInformer<T> informer)
+        where T : class, IKubeObject => informer.AddHandler(deleted: o =>
+        {
+            if (o.Name.LastIndexOf('-') is > 0 and var end) Queue.Add($"{o.Namespace}/{o.Name[..end]}");
+        });
 
     /// <summary>Enqueues the key again at this time; null does nothing.</summary>
     protected void EnqueueAt(string key, DateTimeOffset? time)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -142,9 +143,47 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(stale, default))).IsConflict);
     }
 
-    private OwnedObjects<Secret, Pod> PodsOfSecrets(Expectations expectations, LabelSelector? selector = null) =>
+    [Fact]
+    public async Task An_owner_is_enqueued_when_an_expected_event_never_comes()
+    {
+        var time = new FakeTimeProvider();
+        var (expectations, queue) = (new Expectations(time), new WorkQueue<string>(time));
+        var (owned, owner) = (PodsOfSecrets(expectations, queue: queue), await CreateSecretAsync());
+        expectations.ExpectCreations(owner.Uid, 1);
+        Assert.False((await owned.ClaimAsync(owner, default)).UpToDate);
+
+        time.Advance(TimeSpan.FromMinutes(5));
+
+        Assert.Equal(1, queue.Count);
+        Assert.True((await owned.ClaimAsync(owner, default)).UpToDate);
+    }
+
+    [Fact]
+    public async Task An_object_that_is_adopted_while_it_is_claimed_counts_once()
+    {
+        var (owner, labels) = (await CreateSecretAsync(), GuestbookController.LabelsOf("owner"));
+        var pods = new InformerFactory(_client, NullLoggerFactory.Instance, TimeProvider.System).For<Pod>();
+        var cache = (ObjectCache<Pod>)pods.Lister;
+        OwnerIndex.AddTo(pods);
+        var owned = new OwnedObjects<Secret, Pod>(_client, _context.EventsFor("test"), _context.Watch<Secret>(), pods, AdoptAndSelect,
+            finalizer: null, new Expectations(TimeProvider.System), new WorkQueue<string>(TimeProvider.System));
+        cache.Set(await _client.Resource<Pod>().CreateAsync(
+            new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = "orphan", Labels = labels } }, default));
+
+        Assert.Single((await owned.ClaimAsync(owner, default)).Objects);
+
+        LabelSelector AdoptAndSelect(Secret secret)
+        {
+            var pod = cache.List().Single();
+            cache.Set(pod with { Metadata = pod.Metadata! with { OwnerReferences = [ControllerReference.To(secret)] } });
+            return new LabelSelector { MatchLabels = labels };
+        }
+    }
+
+    private OwnedObjects<Secret, Pod> PodsOfSecrets(
+        Expectations expectations, LabelSelector? selector = null, WorkQueue<string>? queue = null) =>
         new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => selector, finalizer: null,
-            expectations, _ => { });
+            expectations, queue ?? new WorkQueue<string>(TimeProvider.System));
 
     private Task<Secret> CreateSecretAsync() => _client.Resource<Secret>().CreateAsync(
         new Secret { Metadata = new ObjectMeta { Namespace = "default", Name = "owner" } }, CancellationToken.None);

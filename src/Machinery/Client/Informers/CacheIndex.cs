@@ -6,7 +6,15 @@ internal sealed class CacheIndex<T>(Func<T, IEnumerable<string>> keys)
 {
     private readonly Dictionary<string, Dictionary<string, T>> _byValue = new(StringComparer.Ordinal);
 
-    public IReadOnlyCollection<T> Find(string value) => _byValue.TryGetValue(value, out var found) ? [.. found.Values] : [];
+    public IReadOnlyCollection<T> Find(ReadOnlySpan<string> values)
+    {
+        T[] all = [];
+        foreach (var value in values)
+        {
+            if (_byValue.TryGetValue(value, out var found)) all = [.. all, .. found.Values];
+        }
+        return all;
+    }
 
     public void Replace(string key, T? old, T? value)
     {

@@ -12,6 +12,7 @@ public interface ILister<T>
 
     IReadOnlyCollection<T> InNamespace(string ns);
 
+    /// <summary>The objects under each of the values, all as of the same moment.</summary>
     /// <exception cref="ArgumentException">There is no such index.</exception>
-    IReadOnlyCollection<T> ByIndex(string index, string value);
+    IReadOnlyCollection<T> ByIndex(string index, params ReadOnlySpan<string> values);
 }

@@ -38,12 +38,12 @@ public sealed class ObjectCache<T> : ILister<T>
 
     public IReadOnlyCollection<T> InNamespace(string ns) => ByIndex(NamespaceIndex, ns);
 
-    public IReadOnlyCollection<T> ByIndex(string index, string value)
+    public IReadOnlyCollection<T> ByIndex(string index, params ReadOnlySpan<string> values)
     {
         lock (_gate)
         {
             return _indexes.TryGetValue(index, out var found)
-                ? found.Find(value)
+                ? found.Find(values)
                 : throw new ArgumentException($"there is no index {index}", nameof(index));
         }
     }

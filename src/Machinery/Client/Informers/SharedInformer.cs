@@ -16,6 +16,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     private readonly Reflector<T> _reflector;
     private readonly ILogger _log;
     private readonly string _kind;
+    private Action? _relisted;
 
     internal SharedInformer(ResourceClient<T> client, ReflectorScope scope, ServerPresence presence, TimeProvider time, ILogger log)
     {
@@ -43,6 +44,13 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
         }
     }
 
+    /// <summary>The handler is called after each list but the first. Events may have been lost before it: an object that was created and
+    /// deleted in the meantime is never reported.</summary>
+    public void AddRelistHandler(Action relisted)
+    {
+        lock (_dispatch) _relisted += relisted;
+    }
+
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
 
     Task IInformer.RunAsync(CancellationToken cancellationToken) => _reflector.RunAsync(cancellationToken);
@@ -60,6 +68,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
             }
 
             foreach (var key in gone) Remove(key);
+            if (HasSynced) _relisted?.Invoke();
         }
 
         _synced.TrySetResult();

@@ -6,6 +6,7 @@ namespace MiniKube.Machinery.Controllers.Ownership;
 /// after five minutes. Safe for concurrent use.</summary>
 internal sealed class Expectations(TimeProvider time)
 {
+    public static readonly TimeSpan CheckPeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Expiry = TimeSpan.FromMinutes(5);
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Outstanding> _byOwner = new(StringComparer.Ordinal);

@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.Machinery.Controllers.Ownership;
 
@@ -20,16 +21,16 @@ public sealed class OwnedObjects<TOwner, T>
     private readonly Func<TOwner, LabelSelector?> _selectorOf;
     private readonly ClaimWriter<TOwner, T> _claims;
     private readonly Expectations _expectations;
-    private readonly Action<string> _enqueue;
+    private readonly WorkQueue<string> _queue;
     private readonly string _kind;
 
     internal OwnedObjects(
         KubeClient client, IEventRecorder events, SharedInformer<TOwner> owners, SharedInformer<T> objects,
         Func<TOwner, LabelSelector?> selectorOf, string? finalizer,
-        Expectations expectations, Action<string> enqueue)
+        Expectations expectations, WorkQueue<string> queue)
     {
         (_client, _events, _owners, _objects) = (client.Resource<T>(), events, owners.Lister, objects.Lister);
-        (_selectorOf, _expectations, _enqueue) = (selectorOf, expectations, enqueue);
+        (_selectorOf, _expectations, _queue) = (selectorOf, expectations, queue);
         _claims = new ClaimWriter<TOwner, T>(client, finalizer);
         _kind = _client.Type.Kind.ToLowerInvariant();
         owners.AddHandler(deleted: o => _expectations.Forget(o.Uid));
@@ -51,8 +52,10 @@ public sealed class OwnedObjects<TOwner, T>
         // This is checked before the cache is read. Otherwise objects that appear in between would be missing although nothing is
         // outstanding.
         var upToDate = _expectations.AreMet(owner.Uid);
-        var orphans = _objects.Orphans(owner.Namespace).Where(mayAdopt ?? (_ => true));
-        var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), _objects.OwnedBy(owner).Concat(orphans));
+        // The expected event may never come, and no event marks the end of the wait.
+        if (!upToDate) _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
+        var candidates = _objects.ClaimableBy(owner).Where(o => o.ControllerRef is not null || mayAdopt?.Invoke(o) != false);
+        var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), candidates);
         return (await _claims.ApplyAsync(owner, plan, cancellationToken), upToDate);
     }
 
@@ -140,7 +143,7 @@ public sealed class OwnedObjects<TOwner, T>
         {
             if (now.IsBeingDeleted) _expectations.DeletionSettled(owner.Uid, now);
             else if (before is null) _expectations.CreationSettled(owner.Uid);
-            _enqueue(owner.Key);
+            _queue.Add(owner.Key);
         }
         else if (now.ControllerRef is null && !now.IsBeingDeleted)
         {
@@ -148,20 +151,20 @@ public sealed class OwnedObjects<TOwner, T>
         }
 
         if (before?.ControllerRef is { } previous && previous.Uid != now.ControllerRef?.Uid && OwnerOf(before) is { } former)
-            _enqueue(former.Key);
+            _queue.Add(former.Key);
     }
 
     private void Deleted(T o)
     {
         if (OwnerOf(o) is not { } owner) return;
         _expectations.DeletionSettled(owner.Uid, o);
-        _enqueue(owner.Key);
+        _queue.Add(owner.Key);
     }
 
     private void EnqueueAdopters(T orphan)
     {
         if (orphan.Labels.Count == 0) return;
         foreach (var owner in _owners.InNamespace(orphan.Namespace).Where(o => Selector.MayMatch(_selectorOf(o), orphan.Labels)))
-            _enqueue(owner.Key);
+            _queue.Add(owner.Key);
     }
 }

@@ -29,6 +29,9 @@ public static class OwnerIndex
         return ns.Length == 0 || found.All(o => o.Namespace == ns) ? found : [.. found.Where(o => o.Namespace == ns)];
     }
 
-    /// <summary>The objects in a namespace that have no controller.</summary>
-    public static IReadOnlyCollection<T> Orphans<T>(this ILister<T> objects, string ns) => objects.ByIndex(Name, NoOwner + ns);
+    /// <summary>The owner's objects and the orphans of its namespace. They are read at once, because an object that is orphaned or adopted
+    /// between two reads would be missed or counted twice.</summary>
+    public static IEnumerable<T> ClaimableBy<T>(this ILister<T> objects, IKubeObject owner)
+        where T : class, IKubeObject =>
+        objects.ByIndex(Name, owner.Uid, NoOwner + owner.Namespace).Where(o => o.Namespace == owner.Namespace);
 }

@@ -21,6 +21,7 @@ public sealed class EphemeralVolumeController : KeyedController
         var (pods, claims) = (Watch<Pod>().IndexByClaim(), Watch<PersistentVolumeClaim>());
         (_pods, _claims) = (pods.Lister, claims.Lister);
         pods.AddHandler(Enqueue, (_, pod) => Enqueue(pod));
+        Resync(pods, Enqueue);
         claims.AddHandler(added: EnqueuePods, deleted: EnqueuePods);
     }
 

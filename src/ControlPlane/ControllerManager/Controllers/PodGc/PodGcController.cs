@@ -35,6 +35,7 @@ public sealed class PodGcController : KeyedController
         (_pods, _nodes) = (pods.Lister, nodes.Lister);
         pods.AddHandler(PodChanged, (_, now) => PodChanged(now), p => _ended.Remove(p.Uid));
         nodes.AddHandler(deleted: n => Queue.AddAfter(MissingNode + n.Name, Quarantine));
+        Resync(pods, EnqueueMissingNode);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -56,9 +57,13 @@ public sealed class PodGcController : KeyedController
     private void PodChanged(Pod pod)
     {
         if (PodGcPlan.IsUnscheduledTerminating(pod)) Queue.Add(pod.Key);
-        else if (pod.Spec?.NodeName is { Length: > 0 } node && _nodes.Get(null, node) is null)
-            Queue.AddAfter(MissingNode + node, Quarantine);
+        else EnqueueMissingNode(pod);
         if (pod.IsTerminal && _ended.Add(pod.Uid) && _threshold > 0 && _ended.Count > _threshold) Queue.Add(Count);
+    }
+
+    private void EnqueueMissingNode(Pod pod)
+    {
+        if (pod.Spec?.NodeName is { Length: > 0 } node && _nodes.Get(null, node) is null) Queue.AddAfter(MissingNode + node, Quarantine);
     }
 
     /// <summary>Deletes the pods of a node that does not exist. The API server is asked, because the cache may not be up to date.</summary>

@@ -27,8 +27,8 @@ public sealed class RootCertificatePublisher : KeyedController
         var namespaces = Watch<Namespace>();
         var maps = Watch(context.Informers.For<ConfigMap>(fieldSelector: "metadata.name=" + ConfigMapName));
         (_namespaces, _maps) = (namespaces.Lister, maps.Lister);
-        namespaces.AddHandler(n => Queue.Add(n.Name), (_, n) => Queue.Add(n.Name));
-        maps.AddHandler(updated: (_, m) => Queue.Add(m.Namespace), deleted: m => Queue.Add(m.Namespace));
+        EnqueueOnChange(namespaces);
+        maps.AddHandler(m => Queue.Add(m.Namespace), (_, m) => Queue.Add(m.Namespace), m => Queue.Add(m.Namespace));
     }
 
     /// <summary>Returns null if no CA file is configured.</summary>

@@ -19,7 +19,7 @@ public sealed class ServiceAccountController : KeyedController
         var namespaces = Watch<Namespace>();
         var accounts = Watch<ServiceAccount>();
         (_namespaces, _accounts) = (namespaces.Lister, accounts.Lister);
-        namespaces.AddHandler(n => Queue.Add(n.Name), (_, n) => Queue.Add(n.Name));
+        EnqueueOnChange(namespaces);
         accounts.AddHandler(deleted: a => Queue.Add(a.Namespace));
     }
 

@@ -30,7 +30,7 @@ public sealed class TokenSecretController : KeyedController
         var secrets = Watch(context.Informers.For<Secret>(fieldSelector: "type=" + SecretType));
         var accounts = Watch<ServiceAccount>();
         (_secrets, _accounts) = (secrets.Lister, accounts.Lister);
-        secrets.AddHandler(s => Queue.Add(s.Key), (_, s) => Queue.Add(s.Key));
+        EnqueueOnChange(secrets);
         accounts.AddHandler(EnqueueSecrets, deleted: EnqueueSecrets);
     }
 
