@@ -19,9 +19,6 @@ public sealed class JobController : KeyedController
     /// <summary>The upper-case letter tells it from the keys of Jobs, which begin with a namespace.</summary>
     private const string OrphanPod = "Pod/";
 
-    /// <summary>A pod that a Job should adopt is checked again after this time, because that Job may have been deleted.</summary>
-    private static readonly TimeSpan AdoptionWait = TimeSpan.FromSeconds(5);
-
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
 
@@ -32,7 +29,7 @@ public sealed class JobController : KeyedController
         _jobs = jobs.Lister;
         _pods = WatchOwned<Job, Pod>(j => j.Spec?.Selector, JobPods.TrackingFinalizer);
         EnqueueOnChange(jobs);
-        jobs.AddHandler(deleted: EnqueueOrphans);
+        jobs.AddHandler(updated: (_, job) => { if (job.IsBeingDeleted) EnqueueOrphans(job); }, deleted: EnqueueOrphans);
         Watch<Pod>().AddHandler(EnqueueIfOrphan, (_, pod) => EnqueueIfOrphan(pod));
     }
 
@@ -59,9 +56,7 @@ public sealed class JobController : KeyedController
 
     private async Task ReleaseOrphanAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Lister.Get(key) is not { } pod || !HasNoJob(pod)) return;
-        if (WillBeAdopted(pod)) Queue.AddAfter(OrphanPod + key, AdoptionWait);
-        else await ReleaseAsync(pod, cancellationToken);
+        if (_pods.Lister.Get(key) is { } pod && HasNoJob(pod) && !WillBeAdopted(pod)) await ReleaseAsync(pod, cancellationToken);
     }
 
     private async Task ReleaseAsync(Pod pod, CancellationToken cancellationToken)
@@ -84,9 +79,10 @@ public sealed class JobController : KeyedController
         }
     }
 
+    /// <summary>Includes the pods that were waiting for the Job to adopt them.</summary>
     private void EnqueueOrphans(Job deleted)
     {
-        foreach (var pod in _pods.Lister.OwnedBy(deleted)) Queue.Add(OrphanPod + pod.Key);
+        foreach (var pod in _pods.Lister.ClaimableBy(deleted)) EnqueueIfOrphan(pod);
     }
 
     protected override string NamespaceOf(string key) =>
