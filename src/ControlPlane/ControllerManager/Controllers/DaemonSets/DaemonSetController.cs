@@ -28,6 +28,7 @@ public sealed class DaemonSetController : KeyedController
         _pods = WatchOwned<DaemonSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client);
         EnqueueOnChange(sets);
+        EnqueueOnFreedName(revisions);
         nodes.AddHandler(_ => EnqueueAll(), (old, now) => { if (Matters(old, now)) EnqueueAll(); }, _ => EnqueueAll());
     }
 

@@ -80,5 +80,9 @@ public static class StatefulPods
         }
     }
 
+    /// <summary>Whether the claim is named like those of the set.</summary>
+    public static bool MayUse(StatefulSet set, PersistentVolumeClaim claim) =>
+        (set.Spec?.VolumeClaimTemplates ?? []).Any(t => claim.Name.StartsWith(ClaimName(t, set.Name + "-"), StringComparison.Ordinal));
+
     private static string ClaimName(PersistentVolumeClaim template, string pod) => $"{template.Name}-{pod}";
 }

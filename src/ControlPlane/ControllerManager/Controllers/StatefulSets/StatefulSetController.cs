@@ -27,15 +27,9 @@ public sealed class StatefulSetController : KeyedController
         _pods = WatchOwned<StatefulSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client);
         EnqueueOnChange(sets);
-
-        // A pod may be waiting to get a new claim.
-        claims.AddHandler(deleted: claim =>
-        {
-            foreach (var set in _sets.InNamespace(claim.Namespace))
-            {
-                if (set.Spec?.VolumeClaimTemplates is { Count: > 0 }) Queue.Add(set.Key);
-            }
-        });
+        EnqueueOnFreedName(Watch<Pod>());
+        EnqueueOnFreedName(Watch<ControllerRevision>());
+        claims.AddHandler(EnqueueSets, (_, claim) => EnqueueSets(claim), EnqueueSets);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -48,11 +42,11 @@ public sealed class StatefulSetController : KeyedController
             .ToHashSet(StringComparer.Ordinal);
         var revisions = RevisionPlan.For(set, "StatefulSet", template, StatefulPods.RevisionLabel, known,
             set.Spec.RevisionHistoryLimit ?? 10, set.Status?.CollisionCount, inUse);
-        await _revisionWriter.ApplyAsync(revisions, cancellationToken);
+        if (!set.IsBeingDeleted) await _revisionWriter.ApplyAsync(revisions, cancellationToken);
         var update = revisions.Current.Name;
         var current = set.Status?.CurrentRevision is { Length: > 0 } named && known.Any(r => r.Name == named) ? named : update;
         var plan = StatefulSetPlan.For(set, pods, current, update, Now);
-        if (!set.IsBeingDeleted) await CorrectOwnersAsync(set, pods, plan, cancellationToken);
+        if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
         foreach (var (ordinal, revision) in plan.Create)
             await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
         foreach (var pod in plan.Delete) await DeleteAsync(set, pod, cancellationToken);
@@ -60,6 +54,11 @@ public sealed class StatefulSetController : KeyedController
         if (!Statuses.Same(set.Status, status))
             await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > Now).Min());
+    }
+
+    private void EnqueueSets(PersistentVolumeClaim claim)
+    {
+        foreach (var set in _sets.InNamespace(claim.Namespace).Where(s => StatefulPods.MayUse(s, claim))) Queue.Add(set.Key);
     }
 
     private static PodTemplateSpec? TemplateOf(IEnumerable<ControllerRevision> known, string revision) =>
@@ -80,7 +79,7 @@ public sealed class StatefulSetController : KeyedController
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
-            // The cache is not up to date. The pod's event enqueues the set again.
+            // The cache is behind, or another pod still has the name. The pod's event enqueues the set again.
         }
         catch (StatusException e) when (!e.IsNamespaceTerminating)
         {
@@ -89,7 +88,7 @@ public sealed class StatefulSetController : KeyedController
         }
     }
 
-    private async Task CorrectOwnersAsync(StatefulSet set, IEnumerable<Pod> pods, StatefulSetPlan plan, CancellationToken cancellationToken)
+    private async Task CorrectClaimsAsync(StatefulSet set, IEnumerable<Pod> pods, StatefulSetPlan plan, CancellationToken cancellationToken)
     {
         var claims = Client.Resource<PersistentVolumeClaim>();
         var deleted = plan.Delete.Select(p => p.Uid).ToHashSet();
@@ -104,6 +103,9 @@ public sealed class StatefulSetController : KeyedController
                     : _claims.Get(claim.Key);
                 if (known is not null && ClaimRetention.Correct(set, ordinal, pod, known) is { } corrected)
                     await claims.UpdateAsync(corrected, cancellationToken);
+                // The pod may have been created while the cache still showed a deleted claim.
+                if (known is null && pod is { Phase: "Pending", IsBeingDeleted: false } && StatefulPods.IsWanted(set, ordinal))
+                    await ClaimAsync(set, pod, claim, cancellationToken);
             }
         }
     }
