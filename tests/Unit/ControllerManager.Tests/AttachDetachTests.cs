@@ -50,6 +50,23 @@ public sealed class AttachDetachTests
     }
 
     [Fact]
+    public async Task ALateDriverAndALateNodeStatusAreTakenIntoAccount()
+    {
+        await using var world = new ControllerWorld();
+        await AddVolumeAsync(world);
+        var node = await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.UntilCachedAsync<PersistentVolumeClaim>(c => c.Status?.Phase == "Bound");
+        await world.CreateAsync(User("first", "node-1"));
+        await world.UntilCachedAsync<VolumeAttachment>(_ => true);
+
+        await world.CreateAsync(new CSIDriver { Metadata = new() { Name = Driver }, Spec = new() { AttachRequired = false } });
+        await world.Api.UntilAsync(() => !Attachments(world).Any(), "no attachment");
+
+        await world.PatchAsync(node, """{"status":{"volumesAttached":[{"name":"detached"}]}}""", "status");
+        await world.Api.UntilAsync(() => world.All<Node>()[0].Status?.VolumesAttached is null, "no volume in the node's status");
+    }
+
+    [Fact]
     public async Task OnlyAttachmentsWithTheControllersNamesAreDeleted()
     {
         await using var world = new ControllerWorld();

@@ -30,9 +30,6 @@ public sealed class AttachDetachController : KeyedController
     private readonly ILister<CSIDriver> _drivers;
     private readonly ILister<VolumeAttachment> _attachments;
 
-    /// <summary>Nodes with a pod that waits until its volume is detached from another node.</summary>
-    private readonly ConcurrentDictionary<string, bool> _blocked = new(StringComparer.Ordinal);
-
     /// <summary>Since when no pod needs an attachment whose volume is mounted, by its uid.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _unneeded = new(StringComparer.Ordinal);
 
@@ -55,6 +52,8 @@ public sealed class AttachDetachController : KeyedController
         nodes.AddHandler(n => Queue.Add(n.Name),
             (before, now) => { if (IsChanged(before, now)) Queue.Add(now.Name); }, NodeDeleted);
         attachments.AddHandler(a => Queue.Add(a.Spec?.NodeName ?? ""), AttachmentChanged, AttachmentDeleted);
+        Watch<CSIDriver>().AddHandler(DriverChanged, deleted: DriverChanged);
+        Resync(nodes, n => Queue.Add(n.Name));
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -73,7 +72,7 @@ public sealed class AttachDetachController : KeyedController
         var blocked = plan.Blocked.ToList();
         foreach (var volume in node is null ? [] : plan.Attach)
             if (!await TryAttachAsync(volume, key, cancellationToken)) blocked.Add(volume);
-        Block(key, blocked);
+        ReportBlocked(key, blocked);
     }
 
     /// <summary>The volumes of a pod that must be attached.</summary>
@@ -151,7 +150,7 @@ public sealed class AttachDetachController : KeyedController
             .Select(NameInUse)
             .Where(n => n.Length > 0)
             .Order(StringComparer.Ordinal)];
-        if (names.SequenceEqual((node.Status?.VolumesAttached ?? []).Select(v => v.Name), StringComparer.Ordinal)) return;
+        if (names.SequenceEqual(ReportedBy(node), StringComparer.Ordinal)) return;
         var list = new JsonArray([.. names.Select(n => ApiJson.ToDocument(new AttachedVolume { Name = n }))]);
         var patch = new JsonObject
         {
@@ -161,15 +160,9 @@ public sealed class AttachDetachController : KeyedController
         await Client.Resource<Node>().PatchAsync(null, node.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 
-    private void Block(string node, List<PersistentVolume> volumes)
+    private void ReportBlocked(string node, List<PersistentVolume> volumes)
     {
-        if (volumes.Count == 0)
-        {
-            _blocked.TryRemove(node, out _);
-            return;
-        }
-
-        _blocked[node] = true;
+        if (volumes.Count == 0) return;
         foreach (var (pod, volume) in UsersOf(node, volumes))
             Events.Event(pod, "Warning", "FailedAttachVolume",
                 $"Multi-Attach error for volume \"{volume.Name}\" Volume is already exclusively attached to one node and can't be attached to another");
@@ -198,12 +191,20 @@ public sealed class AttachDetachController : KeyedController
             ClaimChanged(bound);
     }
 
+    private void DriverChanged(CSIDriver driver)
+    {
+        foreach (var volume in _volumes.List().Where(v => v.Spec?.Csi?.Driver == driver.Name)) VolumeChanged(volume);
+    }
+
+    private static IEnumerable<string> ReportedBy(Node node) => (node.Status?.VolumesAttached ?? []).Select(v => v.Name);
+
     private static bool IsChanged(Pod before, Pod now) =>
         before.Spec?.NodeName != now.Spec?.NodeName || before.IsTerminal != now.IsTerminal;
 
     private static bool IsChanged(Node before, Node now) =>
         !(before.Status?.VolumesInUse ?? []).SequenceEqual(now.Status?.VolumesInUse ?? [], StringComparer.Ordinal)
-            || (before.Spec?.Taints?.Count ?? 0) != (now.Spec?.Taints?.Count ?? 0);
+            || !ReportedBy(before).SequenceEqual(ReportedBy(now), StringComparer.Ordinal)
+        || (before.Spec?.Taints?.Count ?? 0) != (now.Spec?.Taints?.Count ?? 0);
 
     private void NodeDeleted(Node node)
     {
@@ -229,6 +230,7 @@ public sealed class AttachDetachController : KeyedController
     {
         _unneeded.TryRemove(attachment.Uid, out _);
         Queue.Add(attachment.Spec?.NodeName ?? "");
-        foreach (var node in _blocked.Keys) Queue.Add(node);
+        // Pods on other nodes may be waiting for the volume.
+        if (_volumes.Get(AttachmentPlan.VolumeOf(attachment)) is { } volume) VolumeChanged(volume);
     }
 }

@@ -24,11 +24,11 @@ public sealed class DisruptionController : KeyedController
     {
         var budgets = Watch<PodDisruptionBudget>();
         var pods = Watch<Pod>();
-        (_replicaSets, _deployments, _statefulSets) = (Watch<ReplicaSet>().Lister, Watch<Deployment>().Lister, Watch<StatefulSet>().Lister);
-        _replicationControllers = Watch<ReplicationController>().Lister;
         (_budgets, _pods) = (budgets.Lister, pods.Lister);
+        (_replicaSets, _deployments) = (WatchScales<ReplicaSet>(), WatchScales<Deployment>());
+        (_statefulSets, _replicationControllers) = (WatchScales<StatefulSet>(), WatchScales<ReplicationController>());
         EnqueueOnChange(budgets);
-        pods.AddHandler(EnqueueBudgets, (_, now) => EnqueueBudgets(now), EnqueueBudgets);
+        pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -66,6 +66,25 @@ public sealed class DisruptionController : KeyedController
         return set.ControllerRef is { Kind: "Deployment" } above && _deployments.Get(pod.Namespace, above.Name) is { } deployment
             ? (deployment.Uid, deployment.Spec?.Replicas ?? 1)
             : (set.Uid, set.Spec?.Replicas ?? 1);
+    }
+
+    private ILister<T> WatchScales<T>()
+        where T : class, IKubeObject
+    {
+        var owners = Watch<T>();
+        owners.AddHandler(Enqueue, (old, now) => { if (old.Metadata?.Generation != now.Metadata?.Generation) Enqueue(now); }, Enqueue);
+        return owners.Lister;
+
+        void Enqueue(T owner)
+        {
+            foreach (var budget in _budgets.InNamespace(owner.Namespace)) Queue.Add(budget.Key);
+        }
+    }
+
+    private void PodUpdated(Pod old, Pod now)
+    {
+        if (!old.Labels.SequenceEqual(now.Labels)) EnqueueBudgets(old);
+        EnqueueBudgets(now);
     }
 
     private void EnqueueBudgets(Pod pod)

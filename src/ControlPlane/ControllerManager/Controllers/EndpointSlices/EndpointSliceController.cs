@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Controllers.Pods;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 
@@ -26,7 +27,7 @@ public sealed class EndpointSliceController : KeyedController
         var services = Watch<Service>();
         var slices = Watch<EndpointSlice>();
         var nodes = Watch<Node>();
-        var pods = Watch<Pod>();
+        var pods = Watch<Pod>().IndexByNode();
         slices.AddIndex(ByService,
             s => s.Labels.GetValueOrDefault(EndpointSlicePlan.ManagedByLabel) == EndpointSlicePlan.ManagedBy ? [KeyOfService(s)] : []);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
@@ -34,6 +35,7 @@ public sealed class EndpointSliceController : KeyedController
         EnqueueOnChange(services);
         slices.AddHandler(s => Queue.Add(KeyOfService(s)), (_, s) => Queue.Add(KeyOfService(s)), s => Queue.Add(KeyOfService(s)));
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
+        nodes.AddHandler(node => NodeChanged(null, node), NodeChanged);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -65,7 +67,15 @@ public sealed class EndpointSliceController : KeyedController
         }
     }
 
-    private string? ZoneOf(string node) => _nodes.Get(null, node)?.Labels.GetValueOrDefault(WellKnownLabels.Zone);
+    private string? ZoneOf(string node) => ZoneOf(_nodes.Get(null, node));
+
+    private static string? ZoneOf(Node? node) => node?.Labels.GetValueOrDefault(WellKnownLabels.Zone);
+
+    private void NodeChanged(Node? old, Node now)
+    {
+        if (ZoneOf(old) == ZoneOf(now)) return;
+        foreach (var pod in _pods.OnNode(now.Name)) EnqueueServices(pod);
+    }
 
     private void PodUpdated(Pod old, Pod now)
     {
