@@ -2,10 +2,13 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Certificates;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -23,10 +26,30 @@ public sealed class CertificateTests
     [InlineData("system:node:n2", "O=system:nodes, CN=system:node:n1", null)]
     [InlineData("system:node:n1", "O=system:nodes, O=system:masters, CN=system:node:n1", null)]
     [InlineData("alice", "O=system:nodes, CN=alice", null)]
-    public void Only_nodes_are_approved_and_only_as_themselves(string user, string subject, string? permission)
+    public async Task Only_nodes_are_approved_and_only_as_themselves(string user, string subject, string? permission)
     {
         var spec = Spec(CertificateSigners.KubeletClient, subject, ClientUsages) with { Username = user };
-        Assert.Equal(permission, ApprovingController.PermissionFor(spec, n => n == "n1"));
+        Assert.Equal(permission, await ApprovingController.PermissionForAsync(spec, n => Task.FromResult(n == "n1")));
+    }
+
+    [Fact]
+    public async Task A_deleted_node_joins_again_although_the_caches_of_nodes_and_roles_lag()
+    {
+        await using var world = new ControllerWorld();
+        var reviews = 0;
+        world.Api.OnWrite += (kind, o) =>
+        {
+            if (kind.Kind == "SubjectAccessReview") o["status"] = new JsonObject { ["allowed"] = ++reviews > 1 };
+        };
+        var node = await world.CreateAsync(new Node { Metadata = new() { Name = "n1" } });
+        await world.UntilCachedAsync<Node>(_ => true);
+        await world.LagAsync("nodes");
+        await world.DeleteAsync(node);
+
+        var spec = Spec(CertificateSigners.KubeletClient, "O=system:nodes, CN=system:node:n1", ClientUsages);
+        await world.CreateAsync(new CertificateSigningRequest { Metadata = new() { Name = "join" }, Spec = spec });
+
+        await world.Api.UntilAsync(() => world.All<CertificateSigningRequest>()[0].IsApproved, "the approval");
     }
 
     [Theory]

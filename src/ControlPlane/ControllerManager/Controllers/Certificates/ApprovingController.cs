@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Authorization;
 using MiniKube.Machinery.Api.Types.Certificates;
@@ -14,20 +15,20 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Certificates;
 /// address may be that of the API server.</summary>
 public sealed class ApprovingController : KeyedController
 {
+    private static readonly TimeSpan ShortestRetry = TimeSpan.FromSeconds(1);
     private readonly ILister<CertificateSigningRequest> _requests;
-    private readonly ILister<Node> _nodes;
 
     public ApprovingController(ControllerContext context)
         : base(context, "certificatesigningrequest-approving-controller", workers: 1)
     {
         var requests = Watch<CertificateSigningRequest>();
-        (_requests, _nodes) = (requests.Lister, Watch<Node>().Lister);
+        _requests = requests.Lister;
         requests.AddHandler(r => Queue.Add(r.Key));
     }
 
     /// <summary>The subresource whose permission <c>create</c> approves the request, or null if it is not approved automatically.</summary>
     /// <param name="nodeExists">A first certificate is only for a new node, so that nobody can take over the identity of another.</param>
-    public static string? PermissionFor(CertificateSigningRequestSpec spec, Func<string, bool> nodeExists)
+    public static async Task<string?> PermissionForAsync(CertificateSigningRequestSpec spec, Func<string, Task<bool>> nodeExists)
     {
         if (spec.SignerName != CertificateSigners.KubeletClient)
             return null;
@@ -44,15 +45,21 @@ public sealed class ApprovingController : KeyedController
             return null;
         if (request.CommonName == spec.Username)
             return "selfnodeclient";
-        return nodeExists(request.CommonName[CertificateSigners.NodeUserPrefix.Length..]) ? null : "nodeclient";
+        return await nodeExists(request.CommonName[CertificateSigners.NodeUserPrefix.Length..]) ? null : "nodeclient";
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_requests.Get(key) is not { IsApproved: false, IsDenied: false, IsIssued: false, Spec: { } spec } request
-            || PermissionFor(spec, name => _nodes.Get(null, name) is not null) is not { } permission
-            || !await IsAllowedAsync(spec, permission, cancellationToken))
+            || await PermissionForAsync(spec, name => NodeExistsAsync(name, cancellationToken)) is not { } permission)
             return;
+        if (!await IsAllowedAsync(spec, permission, cancellationToken))
+        {
+            // The API server may not have seen a new role binding yet. Waiting for the age of the request doubles each delay.
+            var age = Now - request.Metadata?.CreationTimestamp?.Value;
+            Queue.AddAfter(key, age > ShortestRetry ? age.Value : ShortestRetry);
+            return;
+        }
         var approved = new CertificateSigningRequestCondition
         {
             Type = SigningRequestState.Approved,
@@ -71,6 +78,10 @@ public sealed class ApprovingController : KeyedController
             // Deleted meanwhile.
         }
     }
+
+    /// <summary>Asks the API server, because a cache may not show that the node has just joined or was just deleted.</summary>
+    private async Task<bool> NodeExistsAsync(string name, CancellationToken cancellationToken) =>
+        NameRules.Dns1123Subdomain(name) is null && await Client.Resource<Node>().FindAsync(null, name, cancellationToken) is not null;
 
     private async Task<bool> IsAllowedAsync(CertificateSigningRequestSpec spec, string permission, CancellationToken cancellationToken)
     {

@@ -29,7 +29,7 @@ public sealed class CronJobController : KeyedController
         CronJobPlan plan;
         try
         {
-            plan = CronJobPlan.For(cron, _jobs.OwnedBy(cron), Now);
+            plan = await PlanAsync(cron, cancellationToken);
         }
         catch (FormatException e)
         {
@@ -42,6 +42,18 @@ public sealed class CronJobController : KeyedController
         if (!Statuses.Same(cron.Status, plan.Status))
             await Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = plan.Status }, cancellationToken);
         EnqueueAt(key, plan.CheckAgainAt);
+    }
+
+    /// <summary>Before a Job starts, the concurrency policy must see the previous one, which may not be in the cache yet.</summary>
+    private async Task<CronJobPlan> PlanAsync(CronJob cron, CancellationToken cancellationToken)
+    {
+        var jobs = _jobs.OwnedBy(cron);
+        var plan = CronJobPlan.For(cron, jobs, Now);
+        if (plan.Create is null || cron.Status?.LastScheduleTime is not { } last) return plan;
+        var name = CronJobPlan.JobName(cron, last.Value);
+        if (jobs.Any(j => j.Name == name)) return plan;
+        var previous = await Client.Resource<Job>().FindAsync(cron.Namespace, name, cancellationToken);
+        return previous?.IsControlledBy(cron) == true ? CronJobPlan.For(cron, [.. jobs, previous], Now) : plan;
     }
 
     private async Task CreateAsync(CronJob cron, Job job, CancellationToken cancellationToken)

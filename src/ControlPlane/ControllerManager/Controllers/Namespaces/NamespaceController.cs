@@ -27,7 +27,9 @@ public sealed class NamespaceController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_namespaces.Get(null, key) is not { IsBeingDeleted: true } ns || ns.Spec?.Finalizers?.Contains(Finalizer) != true) return;
+        // The cache may still show a namespace that has been replaced by a new one of the same name.
+        var ns = await Client.Resource<Namespace>().FindAsync(null, key, cancellationToken);
+        if (ns is not { IsBeingDeleted: true } || ns.Spec?.Finalizers?.Contains(Finalizer) != true) return;
         var content = await _content.DeleteAsync(key, cancellationToken);
         var conditions = NamespaceConditions.For(content, ns.Status?.Conditions, Now);
         if (ns.Status?.Phase != "Terminating" || !NamespaceConditions.Same(ns.Status?.Conditions, conditions))

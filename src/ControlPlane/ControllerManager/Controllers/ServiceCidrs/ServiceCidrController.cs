@@ -52,7 +52,7 @@ public sealed class ServiceCidrController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_ranges.Get(key) is not { } range) return;
-        var inUse = range.IsBeingDeleted && IsInUse(range, _ranges.List(), _addresses.List().Select(a => a.Name));
+        var inUse = range.IsBeingDeleted && await IsInUseAsync(range, cancellationToken);
         if (FinalizerPlan.For(range, Finalizer, inUse) is { } metadata)
         {
             // The change brings the range here again.
@@ -63,6 +63,15 @@ public sealed class ServiceCidrController : KeyedController
         if (known?.Status == ready.Status || (range.IsBeingDeleted && !inUse)) return;
         await Client.Resource<ServiceCIDR>().UpdateStatusAsync(range with { Status = new ServiceCIDRStatus { Conditions = [ready] } },
             cancellationToken);
+    }
+
+    /// <summary>Asks the API server before the range is given up, because the cache may not have a new address yet.</summary>
+    private async Task<bool> IsInUseAsync(ServiceCIDR range, CancellationToken cancellationToken)
+    {
+        return IsUsedBy(_addresses.List())
+            || IsUsedBy((await Client.Resource<ClaimedAddress>().ListAsync(null, null, cancellationToken)).Items);
+
+        bool IsUsedBy(IEnumerable<ClaimedAddress> addresses) => IsInUse(range, _ranges.List(), addresses.Select(a => a.Name));
     }
 
     private void EnqueueDeleted()
