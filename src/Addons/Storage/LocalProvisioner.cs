@@ -38,10 +38,12 @@ internal sealed class LocalProvisioner
         var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
         var volumes = informers.For<PersistentVolume, PersistentVolume>(v => HasOurPath(v) ? v : new() { Metadata = v.Identity });
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
-        _nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName).Lister;
+        var nodes = informers.For<Node>(fieldSelector: "metadata.name=" + options.NodeName);
+        _nodes = nodes.Lister;
         claims.AddHandler(c => _queue.Add(c.Key), (_, c) => _queue.Add(c.Key));
-        volumes.AddHandler(VolumeAdded, (_, v) => _queue.Add(v.Key));
-        informers.For<StorageClass>().AddHandler(ClassAdded);
+        volumes.AddHandler(VolumeChanged, (_, v) => VolumeChanged(v));
+        informers.For<StorageClass>().AddHandler(_ => EnqueueAll());
+        nodes.AddHandler(_ => EnqueueAll(), (old, now) => { if (!old.Labels.SequenceEqual(now.Labels)) EnqueueAll(); });
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -51,16 +53,18 @@ internal sealed class LocalProvisioner
         await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
     }
 
-    /// <summary>Each resource has its own watch, so a claim can arrive before its volume or its class.</summary>
-    private void VolumeAdded(PersistentVolume volume)
+    /// <summary>Each resource has its own watch, so a claim can arrive before its volume.</summary>
+    private void VolumeChanged(PersistentVolume volume)
     {
         _queue.Add(volume.Key);
         if (volume.Spec?.ClaimRef is { } claim) _queue.Add($"{claim.Namespace}/{claim.Name}");
     }
 
-    private void ClassAdded(StorageClass added)
+    /// <summary>The classes and the labels of the node decide which claims and volumes this process is responsible for.</summary>
+    private void EnqueueAll()
     {
-        foreach (var claim in _claims.List().Where(c => c.StorageClass == added.Name)) _queue.Add(claim.Key);
+        foreach (var claim in _claims.List()) _queue.Add(claim.Key);
+        foreach (var volume in _volumes.List()) _queue.Add(volume.Key);
     }
 
     private async Task ReconcileAsync(string key, CancellationToken cancellationToken)

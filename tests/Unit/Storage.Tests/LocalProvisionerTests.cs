@@ -156,6 +156,21 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
         Assert.Single(_api.All("persistentvolumes"));
     }
 
+    [Fact]
+    public async Task A_claim_gets_its_volume_when_the_label_of_the_node_arrives()
+    {
+        var zone = new TopologySelectorTerm { MatchLabelExpressions = [new() { Key = "zone", Values = ["a"] }] };
+        await _client.Resource<StorageClass>().CreateAsync(Class("zonal", "Delete") with { AllowedTopologies = [zone] }, default);
+        await StartAsync("n1");
+        var (early, later) = (await ClaimAsync("a", "zonal", "n1"), await ClaimAsync("b", "standard", "n1"));
+        await _api.UntilAsync(() => Volume("pvc-" + later.Uid) is not null, "the volume of the later claim");
+
+        await _client.Resource<Node>().PatchAsync(null, "n1", PatchKind.Merge, """{"metadata":{"labels":{"zone":"a"}}}"""u8.ToArray(),
+            null, default);
+
+        await _api.UntilAsync(() => Volume("pvc-" + early.Uid) is not null, "the volume in the zone");
+    }
+
     private static VolumeResourceRequirements Request(string size) =>
         new() { Requests = new Dictionary<string, Quantity> { ["storage"] = new Quantity(size) } };
 
