@@ -19,7 +19,10 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Tim
         var end = time.GetUtcNow() + Longest;
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
-            var status = (await FindAsync(VolumeAttachments.NameOf(handle, driver, nodeName), cancellationToken))?.Status;
+            var attachment = await FindAsync(VolumeAttachments.NameOf(handle, driver, nodeName), cancellationToken);
+            // The controller may have begun to detach the volume before it saw the pod. It attaches it again afterwards.
+            if (attachment is { IsBeingDeleted: true }) throw new VolumeException("volume attachment is being deleted");
+            var status = attachment?.Status;
             if (status?.Attached == true) return status.AttachmentMetadata ?? new Dictionary<string, string>();
             if (status?.AttachError is { } error) throw new VolumeException(error.Message ?? "the volume cannot be attached");
             if (time.GetUtcNow() + pause > end)
