@@ -105,9 +105,9 @@ public sealed class CacheLagTests
         await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
         await world.LagAsync("persistentvolumeclaims");
         await world.DeleteAsync(claim);
-        await world.CreateAsync(Database());
+        await world.CreateAsync(Database(whenDeleted: "Retain"));
         world.Resume();
-        await world.UntilCachedAsync<Pod>(_ => true);
+        await world.UntilCachedAsync<StatefulSet>(s => s.Status?.Replicas == 1);
 
         world.Api.Lagging = null;
 
@@ -138,7 +138,7 @@ public sealed class CacheLagTests
     public async Task An_endpoint_gets_the_zone_of_a_late_node()
     {
         await using var world = new ControllerWorld();
-        await world.CreateAsync(WholePod("web", ip: "10.244.1.1"));
+        await world.CreateAsync(WholePod("web", ready: false, ip: "10.244.1.1"));
         await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new() { Selector = App, Ports = [new() { Port = 80 }] } });
         await world.UntilCachedAsync<EndpointSlice>(s => s.Endpoints is [_]);
         await world.UntilCollectorHasSeenPodsAsync();
@@ -187,7 +187,7 @@ public sealed class CacheLagTests
 
     private static ObjectMeta Named(string name) => new() { Namespace = "default", Name = name };
 
-    private static StatefulSet Database(int replicas = 1) => new()
+    private static StatefulSet Database(int replicas = 1, string whenDeleted = "Delete") => new()
     {
         Metadata = Named("db"),
         Spec = new StatefulSetSpec
@@ -196,7 +196,7 @@ public sealed class CacheLagTests
             Selector = Web,
             Template = Template("v1"),
             VolumeClaimTemplates = [new PersistentVolumeClaim { Metadata = new() { Name = "data" }, Spec = new() }],
-            PersistentVolumeClaimRetentionPolicy = new() { WhenDeleted = "Delete" },
+            PersistentVolumeClaimRetentionPolicy = new() { WhenDeleted = whenDeleted },
         },
     };
 }
