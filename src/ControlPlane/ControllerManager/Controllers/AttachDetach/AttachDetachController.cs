@@ -204,7 +204,7 @@ public sealed class AttachDetachController : KeyedController
     private static bool IsChanged(Node before, Node now) =>
         !(before.Status?.VolumesInUse ?? []).SequenceEqual(now.Status?.VolumesInUse ?? [], StringComparer.Ordinal)
             || !ReportedBy(before).SequenceEqual(ReportedBy(now), StringComparer.Ordinal)
-        || (before.Spec?.Taints?.Count ?? 0) != (now.Spec?.Taints?.Count ?? 0);
+            || (before.Spec?.Taints?.Count ?? 0) != (now.Spec?.Taints?.Count ?? 0);
 
     private void NodeDeleted(Node node)
     {
