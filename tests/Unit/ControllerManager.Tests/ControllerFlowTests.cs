@@ -136,6 +136,7 @@ public sealed class ControllerFlowTests
                 Metadata = new ObjectMeta { Namespace = "default", Name = "stray", Labels = App },
                 Spec = new PodSpec { Containers = [new Container { Name = "c" }] },
             });
+        await world.UntilCachedAsync<Pod>(_ => true);
         await world.CreateAsync(
             new ReplicationController
             {
@@ -174,10 +175,13 @@ public sealed class ControllerFlowTests
             () => world.Pods.Count(p => p["metadata"]!["ownerReferences"] is JsonArray { Count: 1 }) == 2
                 && world.Api.All("replicasets").Count == 1, "a deployment with pods");
         await world.UntilCollectorHasSeenAsync(m => ReplicaSet(0) with { Metadata = m });
+        var dependent = world.All<ReplicaSet>().Single();
         await world.Client.Resource<Deployment>().DeleteAsync("default", "web", new DeleteOptions { PropagationPolicy = "Foreground" },
             CancellationToken.None);
         await world.Api.UntilAsync(() => world.Api.All("deployments").Count == 0, "the deployment gone");
-        Assert.Empty(world.Api.All("replicasets"));
+        Assert.DoesNotContain(world.All<ReplicaSet>(), s => s.Uid == dependent.Uid);
+        // A controller that has not seen the deletion yet may have created another one.
+        await world.Api.UntilAsync(() => world.All<ReplicaSet>().Count == 0, "no set");
     }
 
     [Fact]

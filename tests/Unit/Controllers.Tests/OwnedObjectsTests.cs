@@ -75,6 +75,7 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         await _client.Resource<Pod>().CreateAsync(
             new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = "stray", Labels = GuestbookController.LabelsOf("book") } },
             CancellationToken.None);
+        await UntilAPodIsCachedAsync();
         await CreateAsync("book", guests: 2);
         await _api.UntilAsync(() => _api.All("pods").Count == 2 && _api.All("pods").All(IsOwned), "the orphan adopted and one pod created");
         await _client.Resource<Pod>().PatchAsync("default", "stray", PatchKind.Merge,
@@ -132,13 +133,11 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
     {
         var labels = GuestbookController.LabelsOf("owner");
         var owned = PodsOfSecrets(new Expectations(TimeProvider.System), new LabelSelector { MatchLabels = labels });
-        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _context.Watch<Pod>().AddHandler(added: _ => seen.TrySetResult());
         var stale = await CreateSecretAsync();
         await _client.Resource<Secret>().DeleteAsync("default", "owner", new DeleteOptions { PropagationPolicy = "Orphan" }, default);
         await _client.Resource<Pod>().CreateAsync(
             new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = "orphan", Labels = labels } }, default);
-        await seen.Task;
+        await UntilAPodIsCachedAsync();
 
         Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(stale, default))).IsConflict);
     }
@@ -184,6 +183,13 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         Expectations expectations, LabelSelector? selector = null, WorkQueue<string>? queue = null) =>
         new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => selector, finalizer: null,
             expectations, queue ?? new WorkQueue<string>(TimeProvider.System));
+
+    private Task UntilAPodIsCachedAsync()
+    {
+        var seen = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _context.Watch<Pod>().AddHandler(added: _ => seen.TrySetResult());
+        return seen.Task;
+    }
 
     private Task<Secret> CreateSecretAsync() => _client.Resource<Secret>().CreateAsync(
         new Secret { Metadata = new ObjectMeta { Namespace = "default", Name = "owner" } }, CancellationToken.None);
