@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -85,34 +84,6 @@ public static class DocumentRules
         c.Hold?.Invoke(obj.Json.Length);
         if (obj.Json.Length > LargeBytes)
             LongWork.AddThreads();
-    }
-
-    /// <summary>Keeps the owner of a pod, and nodes, from making an object too large for the changes of others. A pod that cannot grow
-    /// could not be evicted, and would keep showing an address that another pod has. A node could not be cordoned.</summary>
-    /// <exception cref="StatusException">413.</exception>
-    public static void KeepRoomForOthers(RequestContext c, ApiObject obj, ApiObject? old)
-    {
-        if (c.Resource is { Group: "", Resource: "pods" } && c.Subresource is not ("status" or "binding"))
-            LimitGrowth(obj, old, "a pod", ApiLimits.PodBytes, ApiLimits.ObjectValues / 2);
-        else if (NodeIdentity.IsNode(c.User))
-            LimitGrowth(obj, old, "an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.ObjectValues * 3 / 4);
-        if (NodeIdentity.IsNode(c.User) && obj.Document.Any(member => member.Key != "metadata" && HasLongList(member.Key)))
-            throw ApiErrors.RequestEntityTooLarge($"a list that a node writes can have at most {ApiLimits.NodeWriteItems} items");
-
-        // Others add taints and conditions.
-        bool HasLongList(string part) => JsonExtent.Of(obj.Document[part]).LongestList is > ApiLimits.NodeWriteItems and var items
-            && items > JsonExtent.Of(old?.Document[part]).LongestList;
-    }
-
-    private static void LimitGrowth(ApiObject obj, ApiObject? old, string what, int bytes, int values)
-    {
-        // Most objects need not be serialized to tell: an escaped character has six bytes.
-        if (JsonExtent.Of(obj.Document) is var extent && extent.Bytes <= bytes / 6 && extent.Values <= values) return;
-        if (Exceeds(bytes, o => ObjectCodec.ToBytes(o).Length) || Exceeds(values, o => JsonExtent.Of(o).Values))
-            throw ApiErrors.RequestEntityTooLarge($"{what} can have at most {bytes} bytes and {values} values");
-
-        bool Exceeds(int limit, Func<JsonObject, int> measure) =>
-            measure(obj.Document) is var size && size > limit && (old is null || size > measure(old.Document));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,

@@ -31,7 +31,7 @@ public sealed partial class ObjectRegistry
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
             DocumentRules.SetPendingOwners(obj);
-            DocumentRules.KeepRoomForOthers(c, obj, null);
+            WriterLimits.Check(c, obj, null);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;

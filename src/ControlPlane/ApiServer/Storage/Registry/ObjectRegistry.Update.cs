@@ -50,7 +50,7 @@ public sealed partial class ObjectRegistry
                 DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));
             else if ((request.ManagesFields || mutated) && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
-            DocumentRules.KeepRoomForOthers(c, obj, old);
+            WriterLimits.Check(c, obj, old);
             written = null; // unknown until the store responds
             Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
             written = made.IsWritten;
