@@ -208,11 +208,13 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
-    public void An_object_counts_towards_the_memory_of_its_user_without_a_webhook()
+    public void An_object_counts_towards_the_memory_of_its_user_with_its_defaults()
     {
-        var c = Context(Describe("{}"));
-        c.Hold = _ => throw ApiErrors.TooManyRequests();
-        Assert.Throws<StatusException>(() => DocumentRules.Hold(c, Thing("\"spec\":{}")));
+        var c = Context(Describe($$"""{"spec":{"type":"string","default":"{{new string('x', 1000)}}"} }"""));
+        long held = 0;
+        c.Hold = bytes => held = bytes;
+        DocumentRules.Receive(c, Thing("\"status\":1"), null);
+        Assert.InRange(held, 1000, 1200);
     }
 
     [Fact]

@@ -26,6 +26,16 @@ public static class DocumentRules
             obj.SetStatus(status);
     }
 
+    /// <summary>What an object goes through when it comes from a client, and again if admission has changed it.</summary>
+    /// <param name="when">For warnings.</param>
+    /// <exception cref="StatusException">413, 422, 429.</exception>
+    public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")
+    {
+        JsonExtent extent = Default(c.Resource, obj, old);
+        Hold(c, extent.Bytes);
+        RemoveRepeatedOwners(c, obj, when);
+    }
+
     /// <summary>Removes owner references that repeat an earlier one exactly.</summary>
     /// <param name="when">For the warning.</param>
     public static void RemoveRepeatedOwners(RequestContext c, ApiObject obj, string when = "")
@@ -46,7 +56,8 @@ public static class DocumentRules
     /// <summary>Also refuses what is too large, because admission and allocation work on an object before it is validated.</summary>
     /// <exception cref="StatusException">413, 422.</exception>
     /// <param name="old">Null for a new object. An update is not too large if it is no larger than this.</param>
-    public static void Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
+    /// <returns>The extent of the object with the defaults of its schema.</returns>
+    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
         if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
@@ -68,6 +79,7 @@ public static class DocumentRules
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
             Normalize(resource, obj);
+        return extent;
 
         bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
@@ -76,13 +88,13 @@ public static class DocumentRules
     /// <summary>Counts a custom object towards the memory of its user. It may wait for a conversion webhook, and defaults can make it much
     /// larger than the body or the stored value that the request got its seats for.</summary>
     /// <exception cref="StatusException">429.</exception>
-    public static void Hold(RequestContext c, ApiObject? obj)
+    public static void Hold(RequestContext c, long bytes)
     {
         const int LargeBytes = 32 * 1024;
-        if (obj is null || !c.Resource.IsCustom)
+        if (!c.Resource.IsCustom)
             return;
-        c.Hold?.Invoke(obj.Json.Length);
-        if (obj.Json.Length > LargeBytes)
+        c.Hold?.Invoke(bytes);
+        if (bytes > LargeBytes)
             LongWork.AddThreads();
     }
 

@@ -15,9 +15,7 @@ public sealed partial class ObjectRegistry
     {
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
-        DocumentRules.Default(c.Resource, obj);
-        DocumentRules.Hold(c, obj);
-        DocumentRules.RemoveRepeatedOwners(c, obj);
+        DocumentRules.Receive(c, obj, null);
         obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         bool generated = SettleName(c, obj.Metadata);

@@ -27,9 +27,7 @@ public sealed partial class ObjectRegistry
         DocumentRules.Normalize(c.Resource, old);
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
-        DocumentRules.Default(c.Resource, obj, old);
-        DocumentRules.Hold(c, obj);
-        DocumentRules.RemoveRepeatedOwners(c, obj);
+        DocumentRules.Receive(c, obj, old);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
@@ -163,11 +161,7 @@ public sealed partial class ObjectRegistry
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
         bool mutated = obj.Changes != changes;
         if (mutated)
-        {
-            DocumentRules.Default(c.Resource, obj, old);
-            DocumentRules.RemoveRepeatedOwners(c, obj, " after mutating admission happens");
-        }
-        DocumentRules.Hold(c, obj);
+            DocumentRules.Receive(c, obj, old, " after mutating admission happens");
         return mutated;
     }
 }

@@ -109,7 +109,7 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         ApiObject? old = isStores ? await GetAsync(c.Resource, ns, name, cancellationToken) : await CachedAsync();
         while (true)
         {
-            DocumentRules.Hold(c, old);
+            DocumentRules.Hold(c, old?.Json.Length ?? 0);
             T? unwritten = null;
             ExceptionDispatchInfo? refusal = null;
             try
