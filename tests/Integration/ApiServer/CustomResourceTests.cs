@@ -139,6 +139,8 @@ public sealed class CustomResourceTests : IAsyncLifetime
 
         Answer scale = await _server.SendAsync(HttpMethod.Patch, $"{Tabs}/a/scale", Spec("""{"replicas":5}"""), "application/merge-patch+json");
         Assert.Equal((200, 5, 7), (scale.Code, (int)scale.Body["spec"]!["replicas"]!, (int)scale.Body["status"]!["replicas"]!));
+        await CheckIdentityIsKeptAsync($"{Tabs}/a");
+        await CheckIdentityIsKeptAsync($"{Tabs}/a/scale");
 
         Answer table = await _server.SendAsync(HttpMethod.Get, $"{Tabs}?fieldSelector=spec.schedule%3D@daily",
             accept: "application/json;as=Table;v=v1;g=meta.k8s.io");
@@ -148,6 +150,14 @@ public sealed class CustomResourceTests : IAsyncLifetime
         Assert.Equal(("CronTabList", 1), ((string)list.Body["kind"]!, list.Body["items"]!.AsArray().Count));
         Assert.Equal(200, (await _server.SendAsync(HttpMethod.Delete, $"{Tabs}/a")).Code);
         Assert.Equal(404, (await _server.GetAsync($"{Tabs}/a")).Code);
+    }
+
+    private async Task CheckIdentityIsKeptAsync(string path)
+    {
+        string[] patches =
+            ["""{"kind":"X"}""", """{"apiVersion":"x/v1"}""", """{"metadata":{"name":"x"}}""", """{"metadata":{"namespace":"x"}}"""];
+        foreach (JsonObject patch in patches.Select(text => JsonNode.Parse(text)!.AsObject()))
+            Assert.Equal(400, (await _server.SendAsync(HttpMethod.Patch, path, patch, "application/merge-patch+json")).Code);
     }
 
     private async Task CheckPublishedAsync(bool isThere)

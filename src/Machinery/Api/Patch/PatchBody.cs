@@ -44,16 +44,16 @@ public sealed class PatchBody
     }
 
     /// <summary>The patched copy of an object; it is not yet checked against the schema.</summary>
-    /// <exception cref="StatusException">400: the patch is malformed; 422: it does not fit the object.</exception>
+    /// <exception cref="StatusException">400: the patch is malformed or changes the kind; 422: it does not fit the object.</exception>
     public JsonObject Apply(JsonObject document, SchemaNode schema)
     {
         try
         {
             return _mediaType switch
             {
-                PatchMediaTypes.Json => JsonPatch.Apply(document, _patch),
-                PatchMediaTypes.Merge => MergePatch.Apply(document, _patch),
-                _ => StrategicMergePatch.Apply(document, _patch, schema),
+                PatchMediaTypes.Json => RequireKind(JsonPatch.Apply(document, _patch), schema),
+                PatchMediaTypes.Merge => RequireKind(MergePatch.Apply(document, _patch), schema),
+                _ => StrategicMergePatch.Apply(document, _patch, schema), // Kubernetes ignores its kind and apiVersion
             };
         }
         catch (PatchException e) when (e.IsMalformed)
@@ -76,6 +76,13 @@ public sealed class PatchBody
                 },
                 e);
         }
+    }
+
+    private static JsonObject RequireKind(JsonObject patched, SchemaNode schema)
+    {
+        if (schema.Kind is { } kind)
+            BodyDecoder.CheckKind($"{patched["apiVersion"] as JsonValue}", $"{patched["kind"] as JsonValue}", kind, schema);
+        return patched;
     }
 
     private static void Report(IReadOnlyList<string> problems, FieldValidation validation, Action<string>? warn)

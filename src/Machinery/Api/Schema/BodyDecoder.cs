@@ -108,7 +108,7 @@ public static class BodyDecoder
         return decoded.Object;
     }
 
-    private static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
+    internal static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
     {
         var expected = kind.ApiVersion;
         var isOther = dataVersion.Length > 0 && dataVersion != expected;

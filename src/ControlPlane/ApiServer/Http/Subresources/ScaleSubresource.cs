@@ -46,7 +46,6 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
     private static Func<ApiObject, ApiObject> Put(ApiRequest request, WriteQuery query)
     {
         ApiObject scale = ObjectBody.Read(request, Schema, query.Validation);
-        ObjectBody.CheckIdentity(request, scale, named: true);
         return _ => scale;
     }
 
@@ -71,6 +70,8 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
     private static ApiObject Scaled(ApiRequest request, ApiObject obj, ScalePaths paths, Func<ApiObject, ApiObject> change)
     {
         ApiObject scale = change(ApiObject.Of(ScaleView.Of(obj, paths)));
+        ObjectBody.RequireName(request, scale);
+        ObjectBody.CheckIdentity(request, scale, named: true);
         var (version, uid) = (scale.Metadata.ResourceVersion, scale.Metadata.Uid);
         if ((version.Length > 0 && version != obj.Metadata.ResourceVersion) || (uid.Length > 0 && uid != obj.Metadata.Uid))
             throw ApiErrors.Conflict(request.ResourceName, request.Context.Name);
