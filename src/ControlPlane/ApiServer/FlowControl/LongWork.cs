@@ -1,13 +1,19 @@
+using System.Runtime.ExceptionServices;
+
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>A kind of work that can take long in a small request, which has one seat and no spare thread. Such requests take turns, and
 /// the pool gets threads for those that wait, so that other requests and the responses of the store do not time out.</summary>
 internal sealed class LongWork(SemaphoreSlim turns)
 {
+    /// <summary>Longer texts go through <see cref="Parse"/>.</summary>
+    public const int LargeTextBytes = 128 * 1024;
+
     /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>
     private const int Threads = 160;
 
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
+    private static readonly LongWork Parsing = new(new SemaphoreSlim(Environment.ProcessorCount));
     private static bool _hasThreads;
 
     /// <summary>Work within other work, such as a variable of a policy, uses the same turn.</summary>
@@ -26,6 +32,30 @@ internal sealed class LongWork(SemaphoreSlim turns)
         if (!Interlocked.Exchange(ref _hasThreads, true))
             _ = KeepThreadsAsync();
     }
+
+    /// <summary>Parses a large text in turn, on a thread that ends with it. The JSON parser leaves up to twenty times the size of a text in
+    /// the array pool of its thread. Under load the thread pool has hundreds of threads, which would keep gigabytes.</summary>
+    public static T Parse<T>(Func<T> parse) => Parsing.InTurn(() =>
+    {
+        T result = default!;
+        ExceptionDispatchInfo? failure = null;
+        var thread = new Thread(() =>
+        {
+            _hasTurn = true;
+            try
+            {
+                result = parse();
+            }
+            catch (Exception e)
+            {
+                failure = ExceptionDispatchInfo.Capture(e);
+            }
+        });
+        thread.Start();
+        thread.Join();
+        failure?.Throw();
+        return result;
+    });
 
     public void InTurn(Action work) => InTurn(() =>
     {

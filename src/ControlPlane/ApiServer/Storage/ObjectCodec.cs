@@ -76,11 +76,9 @@ public static class ObjectCodec
     }
 
     public static JsonObject Parse(ReadOnlySpan<byte> json) =>
-        json.Length > ParserThreads.LargeBytes ? ParseLarge(json.ToArray()) : ParseOnThisThread(json);
+        json.Length > LongWork.LargeTextBytes ? ParseLarge(json.ToArray()) : ParseOnThisThread(json);
 
-#pragma warning disable VSTHRD002 // the task needs no thread of the pool
-    private static JsonObject ParseLarge(byte[] json) => ParserThreads.RunAsync(() => ParseOnThisThread(json)).GetAwaiter().GetResult();
-#pragma warning restore VSTHRD002
+    private static JsonObject ParseLarge(byte[] json) => LongWork.Parse(() => ParseOnThisThread(json));
 
     private static JsonObject ParseOnThisThread(ReadOnlySpan<byte> json) =>
         JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject

@@ -71,10 +71,11 @@ public sealed class WebhookClient
     /// user who causes many such responses could then have a refusal ignored.</summary>
     public async ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse)
     {
-        if (response.Length <= ParserThreads.LargeBytes)
+        if (response.Length <= LongWork.LargeTextBytes)
             return parse();
         using IDisposable turn = await _parsing.EnterAsync("", CancellationToken.None);
-        return await ParserThreads.RunAsync(parse);
+        LongWork.AddThreads();
+        return LongWork.Parse(parse);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)
