@@ -150,6 +150,15 @@ public sealed class AggregatedServerTests
         await running;
     }
 
+    [Theory]
+    [InlineData(HttpStatusCode.NotFound)]
+    [InlineData(HttpStatusCode.MethodNotAllowed)]
+    public async Task A_namespace_is_not_empty_if_the_deletion_of_its_objects_is_refused(HttpStatusCode refusal)
+    {
+        await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"name":"a"}}"""]), "", refusal));
+        Assert.False((await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
+    }
+
     private static string List(IEnumerable<string> items) => $$"""{"items":[{{string.Join(',', items)}}]}""";
 
     private sealed class Hanging(ControllerContext context) : KeyedController(context, "hanging", workers: 5)
@@ -209,7 +218,7 @@ public sealed class AggregatedServerTests
         }
     }
 
-    private sealed class Server(string list, string watch) : HttpMessageHandler
+    private sealed class Server(string list, string watch, HttpStatusCode deletion = HttpStatusCode.OK) : HttpMessageHandler
     {
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
@@ -219,7 +228,7 @@ public sealed class AggregatedServerTests
             """;
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK)
+            Task.FromResult(new HttpResponseMessage(request.Method == HttpMethod.Delete ? deletion : HttpStatusCode.OK)
             {
                 Content = new StringContent(request.RequestUri!.AbsolutePath switch
                 {

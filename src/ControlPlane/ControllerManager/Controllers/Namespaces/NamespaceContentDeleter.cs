@@ -39,10 +39,11 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
 
     private async Task DeleteAsync(ResourceType resource, string ns, Progress progress, CancellationToken cancellationToken)
     {
+        IReadOnlyList<PartialObject> items = [];
         try
         {
             var objects = client.Metadata(resource);
-            var items = await ListAsync(objects, ns, cancellationToken);
+            items = await ListAsync(objects, ns, cancellationToken);
             if (items.Count == 0) return;
             if (items.Any(i => !i.IsBeingDeleted)) await DeleteAllAsync(objects, ns, items, cancellationToken);
             items = await ListAsync(objects, ns, cancellationToken);
@@ -54,9 +55,10 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
                     progress.Finalizers[finalizer] = count + 1;
             }
         }
-        catch (StatusException e) when (e.Code is 404 or 405)
+        catch (StatusException e) when (e.Code is 404 or 405 && items.Count == 0)
         {
             // The kind was removed after discovery, or cannot be listed: there are no objects of it here.
+            // For a deletion these codes prove nothing, because a webhook can refuse it with any code.
         }
         catch (Exception e) when (e is StatusException or TooMuchMetadataException)
         {
