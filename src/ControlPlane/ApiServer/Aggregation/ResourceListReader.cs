@@ -13,6 +13,9 @@ internal static class ResourceListReader
     private const int MaxNames = 20;
     private const int MaxTokens = 2_000_000;
 
+    /// <summary>All groups are published in one document, which controllers must be able to read.</summary>
+    private const int MaxPublishedBytes = 1024 * 1024;
+
     /// <exception cref="JsonException">The document is not an APIResourceList, or has more in it than allowed.</exception>
     public static IReadOnlyList<ResourceType> Read(byte[] json, string group, string version)
     {
@@ -40,6 +43,8 @@ internal static class ResourceListReader
     /// <summary>Subresources are separate entries, named <c>resource/subresource</c>, and may come without their resource.</summary>
     private static List<ResourceType> Rows(JsonElement[] entries, string group, string version)
     {
+        if (entries.Sum(e => JsonEncodedText.Encode(e.GetRawText()).EncodedUtf8Bytes.Length) > MaxPublishedBytes)
+            throw new JsonException($"the descriptions of the resources have more than {MaxPublishedBytes} bytes");
         ILookup<string, JsonElement> byResource = entries.ToLookup(e => Text(e, "name").Split('/')[0], StringComparer.Ordinal);
         return [.. byResource.Select(r => Row(r.Key, [.. r], group, version))];
     }

@@ -22,6 +22,10 @@ public sealed class ResourceListReaderTests
         Assert.Throws<JsonException>(() => Read("list", [.. Enumerable.Range(0, 1001).Select(i => $"m{i}")]));
     }
 
+    [Fact]
+    public void What_is_published_is_limited_in_size_with_its_escapes() =>
+        Assert.Throws<JsonException>(() => Read(new string('\x7f', 250), [.. Enumerable.Range(0, 1000).Select(i => $"m{i}")]));
+
     private static IEnumerable<string> Read(string verb, string[] names) => ResourceListReader.Read(Encoding.UTF8.GetBytes($$"""
         {"kind":"APIResourceList","groupVersion":"example.com/v1",
          "resources":[{{string.Join(',', names.Select(n => $$"""{"name":"{{n}}","verbs":["{{verb}}"]}"""))}}]}
