@@ -1,12 +1,12 @@
 using System.Globalization;
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace MiniKube.Machinery.Api.Schema;
 
 /// <summary>JSON from outside as nodes, read whole and checked at once. Nodes that the base library parses notice a repeated name or a
-/// string that is not Unicode only when they are first used, far from where the client could be told.</summary>
+/// string that is not Unicode only when they are first used, far from where the client could be told. Its parser also leaves up to
+/// twenty times the size of a text in the array pool of the thread.</summary>
 public static class JsonTree
 {
     internal const string NotUnicode = "invalid UTF-8 or unpaired surrogate in string";
@@ -31,7 +31,7 @@ public static class JsonTree
     {
         try
         {
-            return ToNode(JsonElement.ParseValue(ref reader), repeated, ref left);
+            return ToNode(ref reader, repeated, ref left);
         }
         catch (InvalidOperationException e)
         {
@@ -45,47 +45,49 @@ public static class JsonTree
         if (--left < 0) throw new JsonException($"more than {ApiLimits.ObjectValues} values");
     }
 
-    private static JsonNode? ToNode(JsonElement value, ICollection<string>? repeated, ref int left)
+    private static JsonNode? ToNode(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
         Count(ref left);
-        return value.ValueKind switch
+        return reader.TokenType switch
         {
-            JsonValueKind.Object => ToObject(value, repeated, ref left),
-            JsonValueKind.Array => ToArray(value, repeated, ref left),
-            JsonValueKind.String => JsonValue.Create(value.GetString()),
-            JsonValueKind.Null => null,
-            JsonValueKind.Number when !value.TryGetInt64(out _) || JsonMarshal.GetRawUtf8Value(value).SequenceEqual("-0"u8) => Number(value),
-            _ => JsonValue.Create(value),
+            JsonTokenType.StartObject => ToObject(ref reader, repeated, ref left),
+            JsonTokenType.StartArray => ToArray(ref reader, repeated, ref left),
+            JsonTokenType.String => JsonValue.Create(reader.GetString()),
+            JsonTokenType.Number => reader.TryGetInt64(out _) ? DecodeScalars.Integer(ref reader) : Number(ref reader),
+            JsonTokenType.Null => null,
+            _ => JsonValue.Create(reader.GetBoolean()),
         };
     }
 
     /// <summary>Each number gets one spelling, so that <c>80</c> and <c>8e1</c> are the same key of a list.</summary>
-    private static JsonNode? Number(JsonElement value)
+    private static JsonNode? Number(ref Utf8JsonReader reader)
     {
-        if (!value.TryGetDouble(out var number) || !double.IsFinite(number)) throw new JsonException("a number is out of range");
+        if (!reader.TryGetDouble(out var number) || !double.IsFinite(number)) throw new JsonException("a number is out of range");
         var isInteger = double.IsInteger(number) && Math.Abs(number) < long.MaxValue;
         var text = isInteger ? ((long)number).ToString(CultureInfo.InvariantCulture) : number.ToString(CultureInfo.InvariantCulture);
         return JsonNode.Parse(text.Replace('E', 'e'));
     }
 
-    private static JsonObject ToObject(JsonElement value, ICollection<string>? repeated, ref int left)
+    private static JsonObject ToObject(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
         var result = new JsonObject(ApiJson.Nodes);
-        foreach (var member in value.EnumerateObject())
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndObject)
         {
-            var node = ToNode(member.Value, repeated, ref left);
-            if (result.TryAdd(member.Name, node)) continue;
-            (repeated ?? throw new JsonException($"duplicate field \"{member.Name}\"")).Add(member.Name);
-            result[member.Name] = node;
+            var name = reader.GetString()!;
+            reader.Read();
+            var node = ToNode(ref reader, repeated, ref left);
+            if (result.TryAdd(name, node)) continue;
+            (repeated ?? throw new JsonException($"duplicate field \"{name}\"")).Add(name);
+            result[name] = node;
         }
 
         return result;
     }
 
-    private static JsonArray ToArray(JsonElement value, ICollection<string>? repeated, ref int left)
+    private static JsonArray ToArray(ref Utf8JsonReader reader, ICollection<string>? repeated, ref int left)
     {
         var result = new JsonArray(ApiJson.Nodes);
-        foreach (var element in value.EnumerateArray()) result.Add(ToNode(element, repeated, ref left));
+        while (reader.Read() && reader.TokenType != JsonTokenType.EndArray) result.Add(ToNode(ref reader, repeated, ref left));
         return result;
     }
 }

@@ -92,6 +92,15 @@ public sealed class HostileSchemaTests
     }
 
     [Fact]
+    public void Values_beyond_the_limit_take_no_memory()
+    {
+        var json = JsonSerializer.SerializeToUtf8Bytes(new int[1_000_000]);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Throws<JsonException>(() => JsonTree.Parse(json, maxValues: 100));
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, json.Length);
+    }
+
+    [Fact]
     public void A_number_has_one_spelling_and_is_finite()
     {
         Assert.Equal("[80,80,80,0.5,0,9007199254740993]", JsonTree.Parse("[80,80.0,8e1,0.50,1e-999,9007199254740993]"u8)!.ToJsonString());
