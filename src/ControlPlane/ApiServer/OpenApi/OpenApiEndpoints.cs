@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Discovery;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 
@@ -59,15 +60,19 @@ public sealed class OpenApiEndpoints
         var path = http.Request.Path.Value!;
         var accept = http.Request.Headers.Accept.ToString();
         if (path == "/openapi/v2" && accept.Contains("proto-openapi.spec.v2", StringComparison.Ordinal))
-            return _encoded.GetOrAdd(path + ":protobuf", BuildProtobuf).WriteAsync(http);
+            return Encoded(path + ":protobuf", BuildProtobuf).WriteAsync(http);
         if (accept.Length > 0 && !accept.Contains("json", StringComparison.Ordinal) && !accept.Contains("*/*", StringComparison.Ordinal))
         {
             http.Response.StatusCode = StatusCodes.Status406NotAcceptable;
             return Task.CompletedTask;
         }
 
-        return _encoded.GetOrAdd(path, Build).WriteAsync(http);
+        return Encoded(path, Build).WriteAsync(http);
     }
+
+    /// <summary>Requests that have waited for their turn find the document that another one has built.</summary>
+    private StaticDocument Encoded(string key, Func<string, StaticDocument> build) =>
+        _encoded.GetValueOrDefault(key) ?? LongWork.Printing.InTurn(() => _encoded.GetOrAdd(key, build));
 
     private StaticDocument BuildProtobuf(string _) => new(OpenApiProtobuf.Encode(V2()), OpenApiProtobuf.MediaType);
 
@@ -100,7 +105,7 @@ public sealed class OpenApiEndpoints
                     (JsonNode?)new JsonObject
                     {
                         ["serverRelativeURL"] =
-                        $"{Prefix}{p}?hash={_encoded.GetOrAdd(Prefix + p, Build).Hash}"
+                        $"{Prefix}{p}?hash={Encoded(Prefix + p, Build).Hash}"
                     }))),
     };
 

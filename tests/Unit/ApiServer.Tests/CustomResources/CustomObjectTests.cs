@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
@@ -12,6 +13,7 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api;
@@ -205,6 +207,15 @@ public sealed class CustomObjectTests
         }
 
         Assert.Equal(Row(1), await ExpectTurnAsync(LongWork.Printing, () => Row(1), () => Row(100_000)));
+    }
+
+    [Fact]
+    public async Task An_OpenAPI_document_waits_for_its_turn_until_it_has_been_built()
+    {
+        var endpoints = new OpenApiEndpoints([Describe("{}").Type], "v1.36.0");
+        Task GetAsync(string path) => endpoints.HandleAsync(new DefaultHttpContext { Request = { Path = path } });
+        await GetAsync("/openapi/v3");
+        await await ExpectTurnAsync(LongWork.Printing, () => GetAsync("/openapi/v3"), () => GetAsync("/openapi/v2"));
     }
 
     [Fact]
