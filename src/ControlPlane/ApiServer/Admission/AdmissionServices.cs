@@ -53,6 +53,7 @@ public static class AdmissionServices
             () => s.GetRequiredService<Resources.ServedResources>().Current, s.GetRequiredService<WebhookClients>(),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())),
+        (NamespaceLifecycle.PluginName, _ => new NamespaceRecheck(new NamespaceLifecycle())),
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
@@ -65,11 +66,11 @@ public static class AdmissionServices
         }
 
         services.AddSingleton(AdmissionConfiguration.Load(options.ConfigFile));
-        foreach (var (name, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
+        foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
         {
             // One instance for both interfaces.
-            services.AddKeyedSingleton(name, (s, _) => make(s));
-            services.AddSingleton(s => new AdmissionEntry(s.GetRequiredKeyedService<IAdmissionPlugin>(name)));
+            services.AddKeyedSingleton(make, (s, _) => make(s));
+            services.AddSingleton(s => new AdmissionEntry(s.GetRequiredKeyedService<IAdmissionPlugin>(make)));
         }
 
         services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(

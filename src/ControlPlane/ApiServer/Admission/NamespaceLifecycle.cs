@@ -60,3 +60,15 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
         return new StatusException(refusal.Status with { Details = refusal.Status.Details! with { Causes = [cause] } });
     }
 }
+
+/// <summary>Repeats the check at the end of admission. A namespace can be emptied and removed while a new object waits for a webhook, and
+/// the object would then appear in the next namespace of that name.</summary>
+internal sealed class NamespaceRecheck(NamespaceLifecycle lifecycle) : IValidatingAdmission
+{
+    public string Name => lifecycle.Name;
+
+    public bool Handles(AdmissionOperation operation) => operation == AdmissionOperation.Create;
+
+    public ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken) =>
+        lifecycle.AdmitAsync(attributes, cancellationToken);
+}
