@@ -169,11 +169,12 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
-    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_it()
+    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_or_indents_it()
     {
         byte[] json = Thing($"\"spec\":[{string.Join(',', new int[150_000])}]").Json;
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal("Thing", (string?)new ApiObject(json).Document["kind"]);
+        Assert.True(BodyWriter.Reformat(json, asYaml: false).Length > json.Length);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * json.Length);
     }
 

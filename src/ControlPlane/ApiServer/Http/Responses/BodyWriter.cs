@@ -4,6 +4,7 @@ using System.IO.Compression;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Schema.Yaml;
@@ -23,7 +24,7 @@ public static class BodyWriter
         if (!format.Protobuf)
             AuditedRequest.Of(http)?.SetResponse(json);
         if ((format.Yaml || format.Pretty) && !format.Protobuf && MayBeIndented(json.Span))
-            json = format.Yaml ? System.Text.Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
+            json = Reformat(json, format.Yaml);
         HttpResponse response = http.Response;
         response.StatusCode = status;
         response.ContentType = format.ContentType;
@@ -70,6 +71,14 @@ public static class BodyWriter
         }
 
         return added <= IndentationBytes;
+    }
+
+    internal static byte[] Reformat(ReadOnlyMemory<byte> json, bool asYaml)
+    {
+        // This takes much longer than parsing alone, so it does not use the turns that writes need.
+        return json.Length > LongWork.LargeTextBytes ? LongWork.Printing.InTurn(() => LongWork.Parse(Print)) : Print();
+
+        byte[] Print() => asYaml ? System.Text.Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
     }
 
     private static byte[] Indent(ReadOnlyMemory<byte> json)
