@@ -70,6 +70,8 @@ internal sealed class LongWork(SemaphoreSlim turns)
         if (turns.CurrentCount <= 1)
             AddThreads();
         turns.Wait();
+        if (turns.CurrentCount == 0)
+            AddThreads(); // their period may have ended while others are still waiting
         _hasTurn = true;
         try
         {
