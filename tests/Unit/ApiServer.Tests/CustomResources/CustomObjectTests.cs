@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
@@ -12,6 +13,7 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api;
@@ -167,11 +169,12 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
-    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_it()
+    public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_or_indents_it()
     {
         byte[] json = Thing($"\"spec\":[{string.Join(',', new int[150_000])}]").Json;
         long before = GC.GetAllocatedBytesForCurrentThread();
         Assert.Equal("Thing", (string?)new ApiObject(json).Document["kind"]);
+        Assert.True(BodyWriter.Reformat(json, asYaml: false).Length > json.Length);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 2 * json.Length);
     }
 
@@ -208,11 +211,22 @@ public sealed class CustomObjectTests
     }
 
     [Fact]
-    public void An_object_counts_towards_the_memory_of_its_user_without_a_webhook()
+    public async Task An_OpenAPI_document_waits_for_its_turn_until_it_has_been_built()
     {
-        var c = Context(Describe("{}"));
-        c.Hold = _ => throw ApiErrors.TooManyRequests();
-        Assert.Throws<StatusException>(() => DocumentRules.Hold(c, Thing("\"spec\":{}")));
+        var endpoints = new OpenApiEndpoints([Describe("{}").Type], "v1.36.0");
+        Task GetAsync(string path) => endpoints.HandleAsync(new DefaultHttpContext { Request = { Path = path } });
+        await GetAsync("/openapi/v3");
+        await await ExpectTurnAsync(LongWork.Printing, () => GetAsync("/openapi/v3"), () => GetAsync("/openapi/v2"));
+    }
+
+    [Fact]
+    public void An_object_counts_towards_the_memory_of_its_user_with_its_defaults()
+    {
+        var c = Context(Describe($$"""{"spec":{"type":"string","default":"{{new string('x', 1000)}}"} }"""));
+        long held = 0;
+        c.Hold = bytes => held = bytes;
+        DocumentRules.Receive(c, Thing("\"status\":1"), null);
+        Assert.InRange(held, 1000, 1200);
     }
 
     [Fact]

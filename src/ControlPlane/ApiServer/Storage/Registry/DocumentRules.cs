@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -27,6 +26,16 @@ public static class DocumentRules
             obj.SetStatus(status);
     }
 
+    /// <summary>What an object goes through when it comes from a client, and again if admission has changed it.</summary>
+    /// <param name="when">For warnings.</param>
+    /// <exception cref="StatusException">413, 422, 429.</exception>
+    public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")
+    {
+        JsonExtent extent = Default(c.Resource, obj, old);
+        Hold(c, extent.Bytes);
+        RemoveRepeatedOwners(c, obj, when);
+    }
+
     /// <summary>Removes owner references that repeat an earlier one exactly.</summary>
     /// <param name="when">For the warning.</param>
     public static void RemoveRepeatedOwners(RequestContext c, ApiObject obj, string when = "")
@@ -47,7 +56,8 @@ public static class DocumentRules
     /// <summary>Also refuses what is too large, because admission and allocation work on an object before it is validated.</summary>
     /// <exception cref="StatusException">413, 422.</exception>
     /// <param name="old">Null for a new object. An update is not too large if it is no larger than this.</param>
-    public static void Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
+    /// <returns>The extent of the object with the defaults of its schema.</returns>
+    public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
         if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
@@ -69,6 +79,7 @@ public static class DocumentRules
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
             Normalize(resource, obj);
+        return extent;
 
         bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
@@ -77,42 +88,14 @@ public static class DocumentRules
     /// <summary>Counts a custom object towards the memory of its user. It may wait for a conversion webhook, and defaults can make it much
     /// larger than the body or the stored value that the request got its seats for.</summary>
     /// <exception cref="StatusException">429.</exception>
-    public static void Hold(RequestContext c, ApiObject? obj)
+    public static void Hold(RequestContext c, long bytes)
     {
         const int LargeBytes = 32 * 1024;
-        if (obj is null || !c.Resource.IsCustom)
+        if (!c.Resource.IsCustom)
             return;
-        c.Hold?.Invoke(obj.Json.Length);
-        if (obj.Json.Length > LargeBytes)
+        c.Hold?.Invoke(bytes);
+        if (bytes > LargeBytes)
             LongWork.AddThreads();
-    }
-
-    /// <summary>Keeps the owner of a pod, and nodes, from making an object too large for the changes of others. A pod that cannot grow
-    /// could not be evicted, and would keep showing an address that another pod has. A node could not be cordoned.</summary>
-    /// <exception cref="StatusException">413.</exception>
-    public static void KeepRoomForOthers(RequestContext c, ApiObject obj, ApiObject? old)
-    {
-        if (c.Resource is { Group: "", Resource: "pods" } && c.Subresource is not ("status" or "binding"))
-            LimitGrowth(obj, old, "a pod", ApiLimits.PodBytes, ApiLimits.ObjectValues / 2);
-        else if (NodeIdentity.IsNode(c.User))
-            LimitGrowth(obj, old, "an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.ObjectValues * 3 / 4);
-        if (NodeIdentity.IsNode(c.User) && obj.Document.Any(member => member.Key != "metadata" && HasLongList(member.Key)))
-            throw ApiErrors.RequestEntityTooLarge($"a list that a node writes can have at most {ApiLimits.NodeWriteItems} items");
-
-        // Others add taints and conditions.
-        bool HasLongList(string part) => JsonExtent.Of(obj.Document[part]).LongestList is > ApiLimits.NodeWriteItems and var items
-            && items > JsonExtent.Of(old?.Document[part]).LongestList;
-    }
-
-    private static void LimitGrowth(ApiObject obj, ApiObject? old, string what, int bytes, int values)
-    {
-        // Most objects need not be serialized to tell: an escaped character has six bytes.
-        if (JsonExtent.Of(obj.Document) is var extent && extent.Bytes <= bytes / 6 && extent.Values <= values) return;
-        if (Exceeds(bytes, o => ObjectCodec.ToBytes(o).Length) || Exceeds(values, o => JsonExtent.Of(o).Values))
-            throw ApiErrors.RequestEntityTooLarge($"{what} can have at most {bytes} bytes and {values} values");
-
-        bool Exceeds(int limit, Func<JsonObject, int> measure) =>
-            measure(obj.Document) is var size && size > limit && (old is null || size > measure(old.Document));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,

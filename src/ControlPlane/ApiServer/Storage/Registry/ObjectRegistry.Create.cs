@@ -15,9 +15,7 @@ public sealed partial class ObjectRegistry
     {
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
-        DocumentRules.Default(c.Resource, obj);
-        DocumentRules.Hold(c, obj);
-        DocumentRules.RemoveRepeatedOwners(c, obj);
+        DocumentRules.Receive(c, obj, null);
         obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         bool generated = SettleName(c, obj.Metadata);
@@ -31,7 +29,7 @@ public sealed partial class ObjectRegistry
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
             DocumentRules.SetPendingOwners(obj);
-            DocumentRules.KeepRoomForOthers(c, obj, null);
+            WriterLimits.Check(c, obj, null);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;
