@@ -81,14 +81,18 @@ public sealed class KubeletRequestTests : IAsyncLifetime
     [InlineData(400, 400)]
     [InlineData(401, 500)]
     [InlineData(302, 500)]
-    public async Task Another_status_becomes_an_error(int status, int code)
+    [InlineData(404, 404)]
+    public async Task Another_status_becomes_an_error_whatever_its_body_says(int status, int code)
     {
+        const string Body = """{"kind":"Status","status":"Failure","code":204,"a":"\ud800"}""";
         _respond = http =>
         {
             http.Response.StatusCode = status;
-            return http.Response.WriteAsync("why");
+            return http.Response.WriteAsync(Body);
         };
-        Assert.Matches($"^{code} .*why$", await _client.GetStringAsync("log"));
+        string error = await _client.GetStringAsync("log");
+        Assert.StartsWith($"{code} ", error, StringComparison.Ordinal);
+        Assert.EndsWith(Body, error, StringComparison.Ordinal);
     }
 
     [Fact]

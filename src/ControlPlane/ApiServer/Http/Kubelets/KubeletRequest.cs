@@ -54,19 +54,18 @@ internal abstract class KubeletRequest(string node, string url, HttpStatusCode e
     /// response.</returns>
     protected abstract ValueTask<bool> AcceptAsync(HttpContext http, HttpResponseMessage answer, CancellationToken cancellationToken);
 
+    /// <summary>The body is only used as text, even if it is a Status: the node must not choose the code that the client gets.</summary>
     private static async Task<StatusException> ErrorAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
     {
         string text = await TextAsync(answer, cancellationToken);
         var code = (int)answer.StatusCode;
-        if (text.StartsWith("{\"", StringComparison.Ordinal) && text.Contains("\"Status\"", StringComparison.Ordinal))
-            return ApiErrors.FromResponse(code, Encoding.UTF8.GetBytes(text));
         return code switch
         {
             StatusCodes.Status400BadRequest => ApiErrors.BadRequest(text),
             StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden =>
                 ApiErrors.InternalError($"the kubelet rejected the API server's credentials: {text}"),
-            StatusCodes.Status404NotFound => ApiErrors.FromResponse(code, Encoding.UTF8.GetBytes(text)),
-            StatusCodes.Status429TooManyRequests => new StatusException(ApiErrors.FromResponse(code, []).Status with { Message = text }),
+            StatusCodes.Status404NotFound or StatusCodes.Status429TooManyRequests =>
+                new StatusException(ApiErrors.FromResponse(code, []).Status with { Message = text }),
             _ => ApiErrors.InternalError(text),
         };
     }
