@@ -7,12 +7,28 @@ namespace MiniKube.Integration.Tests.Node;
 
 public sealed class ImageNameTests
 {
+    private const string Busybox = "docker.io/library/busybox:1.35";
+    private const string Spec = "  containers: [{name: c, image: 'busybox:1.35', command: [sleep, '600']}]";
+    private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
+
+    /// <summary>containerd records the ID of an image after its name, so a pull that is cancelled can leave only the name.</summary>
+    [Fact]
+    public async Task An_image_without_a_record_of_its_ID_can_be_used()
+    {
+        await using var node = await RunningNode.StartAsync(Spec, prepare: async channel =>
+        {
+            var id = await WaitUntilListedAsync(channel, Busybox);
+            await new Images.ImagesClient(channel).DeleteAsync(new() { Name = id }, Headers);
+        });
+        await node.SeeAsync(s => s.Phase == "Running" || s.ContainerStatuses?[0].State?.Waiting?.Reason == "CreateContainerError");
+        Assert.Equal("Running", (await node.StatusAsync())!.Phase);
+    }
+
     [Fact]
     public async Task A_name_that_is_moved_to_other_content_does_not_affect_the_image_that_had_it()
     {
-        await using var node = await RunningNode.StartAsync("  containers: [{name: c, image: 'busybox:1.35', command: [sleep, '600']}]",
-            prepare: channel => Task.WhenAll(
-                AddAndMoveNameAsync(channel, CriRuntime.PauseImage), AddAndMoveNameAsync(channel, "docker.io/library/busybox:1.35")));
+        await using var node = await RunningNode.StartAsync(Spec,
+            prepare: channel => Task.WhenAll(AddAndMoveNameAsync(channel, CriRuntime.PauseImage), AddAndMoveNameAsync(channel, Busybox)));
         await node.SeeAsync(s => s.Phase == "Running");
         Assert.StartsWith("sha256:", (await node.StatusAsync())!.ContainerStatuses![0].ImageID, StringComparison.Ordinal);
     }
@@ -20,18 +36,23 @@ public sealed class ImageNameTests
     /// <summary>Has the effect of two pulls from a hostile registry.</summary>
     private static async Task AddAndMoveNameAsync(GrpcChannel channel, string image)
     {
-        var (names, headers) = (new Images.ImagesClient(channel), new Metadata { { "containerd-namespace", "k8s.io" } });
-        await WaitUntilListedAsync(image);
-        var record = (await names.GetAsync(new() { Name = image }, headers)).Image;
+        var names = new Images.ImagesClient(channel);
+        await WaitUntilListedAsync(channel, image);
+        var record = (await names.GetAsync(new() { Name = image }, Headers)).Image;
         record.Name = "a." + image;
-        await names.CreateAsync(new() { Image = record }, headers);
-        await WaitUntilListedAsync(record.Name);
+        await names.CreateAsync(new() { Image = record }, Headers);
+        await WaitUntilListedAsync(channel, record.Name);
         record.Target.Digest = "sha256:" + new string('0', 64);
-        await names.UpdateAsync(new() { Image = record }, headers);
+        await names.UpdateAsync(new() { Image = record }, Headers);
+    }
 
-        async Task WaitUntilListedAsync(string name)
+    /// <returns>The ID of the image.</returns>
+    private static async Task<string> WaitUntilListedAsync(GrpcChannel channel, string name)
+    {
+        while (true)
         {
-            while (await new CriRuntime(channel, TimeProvider.System).ImageStatusAsync(name, default) is null) await Task.Delay(20);
+            if (await new CriRuntime(channel, TimeProvider.System).ImageStatusAsync(name, default) is { } image) return image.Id;
+            await Task.Delay(20);
         }
     }
 }
