@@ -45,7 +45,8 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeSpan re
                 }
                 catch (RpcException e)
                 {
-                    StorageLog.CompactionFailed(log, StoreErrors.Reason(e));
+                    if (!StoreErrors.IsCompacted(e))
+                        StorageLog.CompactionFailed(log, StoreErrors.Reason(e));
                 }
             }
             while (await timer.WaitForNextTickAsync(cancellationToken));
@@ -60,23 +61,37 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeSpan re
     {
         long now = await client.CurrentRevisionAsync(cancellationToken);
         _pace.Reached(now);
-        byte[] value = Encoding.UTF8.GetBytes(now.ToString(CultureInfo.InvariantCulture));
-        WriteResult update = await client.PutAsync(Key, _keyRevision, value, 0, cancellationToken);
+        bool hasTurn = await TryTakeTurnAsync(now, cancellationToken);
         long revision = Math.Min(_nextRevision, _pace.Retained);
-        // Kept even if the compaction fails: otherwise this server would take its own update for that of another one.
-        (_keyRevision, _nextRevision) = (update.Written ? update.Revision : update.Current?.ModRevision ?? 0, now);
-        if (!update.Written || revision == 0) // another server compacts, or this one has just started
+        _nextRevision = now;
+        if (!hasTurn || revision == 0) // another server compacts, or this one has just started
             return;
         await client.CompactAsync(revision, cancellationToken);
         StorageLog.Compacted(log, revision);
+    }
+
+    /// <summary>A full store refuses the update of the key, and only compaction can make room. Then every server compacts.</summary>
+    private async Task<bool> TryTakeTurnAsync(long revision, CancellationToken cancellationToken)
+    {
+        try
+        {
+            byte[] value = Encoding.UTF8.GetBytes(revision.ToString(CultureInfo.InvariantCulture));
+            WriteResult update = await client.PutAsync(Key, _keyRevision, value, 0, cancellationToken);
+            _keyRevision = update.Written ? update.Revision : update.Current?.ModRevision ?? 0;
+            return update.Written;
+        }
+        catch (RpcException e) when (StoreErrors.IsFull(e))
+        {
+            return true;
+        }
     }
 }
 
 /// <summary>Decides when to compact.</summary>
 internal sealed class CompactionPace(TimeSpan interval, TimeSpan retention = default)
 {
-    /// <summary>Compaction starts when the store has grown by this fraction of its quota.</summary>
-    private const int PartOfQuota = 8;
+    /// <summary>Compaction starts when the store has grown by this fraction of the space that was free.</summary>
+    private const int PartOfRoom = 8;
 
     /// <summary>The retention is given up when the store uses this fraction of its quota.</summary>
     private const int PartForRetention = 4;
@@ -111,7 +126,8 @@ internal sealed class CompactionPace(TimeSpan interval, TimeSpan retention = def
     public bool IsDue(DateTimeOffset now, StoreSize size)
     {
         _smallest = Math.Min(_smallest, size.Used);
-        if (now - _last < interval && size.Used - _smallest < size.Quota / PartOfQuota)
+        long room = size.ReportedQuota > 0 ? size.Quota - _smallest : size.Quota;
+        if (now - _last < interval && size.Used - _smallest < room / PartOfRoom && !size.IsFull)
             return false;
         (_last, _smallest, _hasRoom) = (now, size.Used, size.Used < size.Quota / PartForRetention);
         return true;

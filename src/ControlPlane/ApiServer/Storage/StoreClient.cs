@@ -129,7 +129,8 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     {
         var (status, _) = await connection.CallAsync((m, o) => m.Maintenance.StatusAsync(new StatusRequest(), o), options.ReadBudget,
             cancellationToken, isLocal: true);
-        return new StoreSize(status.DbSizeInUse, status.DbSizeQuota > 0 ? status.DbSizeQuota : StoreSize.UsualQuota);
+        return new StoreSize(status.DbSizeInUse, status.DbSizeQuota,
+            IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)));
     }
 
     private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
@@ -186,8 +187,12 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
 public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current);
 
 /// <summary>The size of the data with its history, and the limit above which the store rejects all writes.</summary>
-public readonly record struct StoreSize(long Used, long Quota)
+/// <param name="ReportedQuota">Not positive if the store reports none.</param>
+/// <param name="IsFull">Whether the store has raised its alarm, and rejects writes.</param>
+public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFull = false)
 {
     /// <summary>The default of etcd, whose older versions do not report the quota.</summary>
-    public const long UsualQuota = 2L * 1024 * 1024 * 1024;
+    private const long UsualQuota = 2L * 1024 * 1024 * 1024;
+
+    public long Quota => ReportedQuota > 0 ? ReportedQuota : UsualQuota;
 }

@@ -20,6 +20,8 @@ internal static class StoreErrors
     public static bool IsCompacted(RpcException e) =>
         e.Status.Detail.Contains("required revision has been compacted", StringComparison.Ordinal);
 
+    public static bool IsFull(RpcException e) => Says(e, "database space exceeded");
+
     /// <summary>A short reason, for warnings and health checks.</summary>
     public static string Reason(RpcException e) => e switch
     {
@@ -38,7 +40,7 @@ internal static class StoreErrors
     /// <summary>The API error for a failed call to the store.</summary>
     public static StatusException ToStatus(RpcException e, bool write)
     {
-        if (Says(e, "database space exceeded"))
+        if (IsFull(e))
             return ApiErrors.ServiceUnavailable(
                 "the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded");
         if (Says(e, "no space left"))

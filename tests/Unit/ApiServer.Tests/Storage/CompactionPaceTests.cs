@@ -7,12 +7,23 @@ public class CompactionPaceTests
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(5);
 
-    [Fact]
-    public void A_quiet_store_is_compacted_once_in_an_interval()
+    [Theory]
+    [InlineData(500, 1000)]
+    [InlineData(950, 1000)]
+    [InlineData(3_000_000_000, 0)]
+    public void A_quiet_store_is_compacted_once_in_an_interval(long used, long quota)
     {
         var pace = new CompactionPace(Interval);
-        int turns = Enumerable.Range(0, 600).Count(second => pace.IsDue(Requests.Now.AddSeconds(second), new StoreSize(500, 1000)));
+        int turns = Enumerable.Range(0, 600).Count(second => pace.IsDue(Requests.Now.AddSeconds(second), new StoreSize(used, quota)));
         Assert.Equal(2, turns);
+    }
+
+    [Fact]
+    public void A_full_store_is_compacted_although_it_cannot_grow()
+    {
+        var (pace, full) = (new CompactionPace(Interval), new StoreSize(950, 1000, IsFull: true));
+        Assert.True(pace.IsDue(Requests.Now, full));
+        Assert.True(pace.IsDue(Requests.Now.AddSeconds(5), full));
     }
 
     [Fact]
@@ -40,6 +51,7 @@ public class CompactionPaceTests
     [Theory]
     [InlineData(0)]
     [InlineData(600)]
+    [InlineData(900)]
     public void A_store_that_grows_fast_never_reaches_its_quota(int live)
     {
         var pace = new CompactionPace(Interval);
