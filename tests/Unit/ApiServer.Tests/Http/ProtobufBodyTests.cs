@@ -53,6 +53,13 @@ public sealed class ProtobufBodyTests
     }
 
     [Fact]
+    public void UnknownFieldsCountAsValues()
+    {
+        byte[] message = [.. Enumerable.Repeat(Message(o => Number(o, 127, 0)), 200_001).SelectMany(field => field)];
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(message, SchemaRegistry.For<ConfigMap>()));
+    }
+
+    [Fact]
     public void NanosecondsHaveARange()
     {
         byte[] metadata = Message(o => Bytes(o, 8, Message(t => Number(t, 1, 253402300799), t => Number(t, 2, int.MaxValue))));

@@ -41,8 +41,12 @@ public sealed class ProtobufReader
         {
             int number = WireFormat.GetTagFieldNumber(tag);
             if (ByNumber(schema, number, inside) is { } field)
+            {
                 ReadField(input, tag, field, obj);
-            else if (schema.Fields.Any(f => f.Inside == (inside * 10) + number))
+                continue;
+            }
+            CountValue(); // as in JSON, unknown fields count: each takes a search of the whole schema
+            if (schema.Fields.Any(f => f.Inside == (inside * 10) + number))
                 ReadInto(obj, input.ReadBytes().ToByteArray(), schema, (inside * 10) + number);
             else
                 input.SkipLastField();
@@ -126,8 +130,17 @@ public sealed class ProtobufReader
     };
 
     /// <summary>Two bytes can stand for an object, so the limit applies while the document is built.</summary>
-    private JsonNode? Counted(JsonNode? value) =>
-        ++_values <= ApiLimits.ObjectValues ? value : throw new DecodeException($"more than {ApiLimits.ObjectValues} values");
+    private JsonNode? Counted(JsonNode? value)
+    {
+        CountValue();
+        return value;
+    }
+
+    private void CountValue()
+    {
+        if (++_values > ApiLimits.ObjectValues)
+            throw new DecodeException($"more than {ApiLimits.ObjectValues} values");
+    }
 
     private JsonNode? WithContentCounted(JsonNode? value)
     {
