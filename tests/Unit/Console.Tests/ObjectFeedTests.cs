@@ -18,6 +18,16 @@ public sealed class ObjectFeedTests
         Assert.Empty(feed.Entries(Happened(5, 7, 8)));
     }
 
+    [Fact]
+    public void An_Event_cannot_be_in_the_future()
+    {
+        var feed = new ObjectFeed(null!, new OpenPages(), NullLoggerFactory.Instance, TimeProvider.System);
+        var events = Channel.CreateUnbounded<Event>();
+        events.Writer.TryWrite(
+            new Event { Type = "Warning", Metadata = new() { ResourceVersion = "1" }, LastTimestamp = new(DateTimeOffset.MaxValue) });
+        Assert.DoesNotContain("9999-12", Assert.Single(feed.Entries(events.Reader)), StringComparison.Ordinal);
+    }
+
     private static ChannelReader<Event> Happened(params int[] versions)
     {
         var events = Channel.CreateUnbounded<Event>();

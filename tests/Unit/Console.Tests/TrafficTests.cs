@@ -1,3 +1,4 @@
+using System.Net.Http.Headers;
 using MiniKube.Addons.Console.Traffic;
 using MiniKube.Addons.Console.Watching;
 using MiniKube.Machinery.Api.Meta;
@@ -17,6 +18,13 @@ public sealed class TrafficTests
     public void A_node_cannot_send_the_console_to_its_own_machine(string reported, string used) => Assert.Equal(used,
         NodeView.Of(new Node { Status = new NodeStatus { Addresses = [new NodeAddress { Type = "InternalIP", Address = reported }] } })
             .Address);
+
+    [Fact]
+    public async Task The_charset_that_a_node_names_is_ignored()
+    {
+        using var http = new HttpClient(new UnknownCharset());
+        Assert.Equal("text", await TrafficFeed.ReadAsync(http, "10.89.0.11", default));
+    }
 
     [Fact]
     public void The_connections_of_all_nodes_are_added_and_new_counters_left_out()
@@ -68,5 +76,11 @@ public sealed class TrafficTests
         Assert.Equal(["shop/web", "shop/db", "kube-system/dns"], shown.Select(s => s.Key));
         var endpoint = Assert.Single(shown.SelectMany(s => s.Endpoints));
         Assert.Equal(("shop/web-1", "10.244.1.2:8080"), (endpoint.Pod, endpoint.Addresses.Single()));
+    }
+
+    private sealed class UnknownCharset : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage { Content = new StringContent("text", new MediaTypeHeaderValue("text/plain", "x")) });
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using MiniKube.Addons.Console.Watching;
 
@@ -56,11 +57,13 @@ internal sealed class TrafficFeed(ObjectFeed objects, OpenPages pages, TimeProvi
         .ToDictionary(g => g.Key, g => g.Sum(c => c.Value - before[c.Key]) / interval.TotalSeconds);
 
     /// <summary>Empty if the proxy does not respond.</summary>
-    private static async Task<string> ReadAsync(HttpClient http, string address, CancellationToken cancellationToken)
+    internal static async Task<string> ReadAsync(HttpClient http, string address, CancellationToken cancellationToken)
     {
         try
         {
-            return await http.GetStringAsync(new UriBuilder("http", address, MetricsPort, "/metrics").Uri, cancellationToken);
+            // GetStringAsync would throw if the node named an unknown charset.
+            var url = new UriBuilder("http", address, MetricsPort, "/metrics").Uri;
+            return Encoding.UTF8.GetString(await http.GetByteArrayAsync(url, cancellationToken));
         }
         catch (Exception e) when (e is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {

@@ -71,7 +71,10 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
             if (VersionOf(next) > _latestEvent) happened.Add(next);
         if (happened.Count == 0) return [];
         _latestEvent = happened.Max(VersionOf);
-        return [.. happened.Select(TimelineEntry.Of).OfType<TimelineEntry>().OrderBy(e => e.Time)
+        // Users choose the times of their Events. Those in the future would displace all later entries from the page.
+        var now = time.GetUtcNow();
+        return [.. happened.Select(TimelineEntry.Of).OfType<TimelineEntry>()
+            .Select(e => e.Time > now ? e with { Time = now } : e).OrderBy(e => e.Time)
             .Select(e => JsonSerializer.Serialize(e, ConsoleJson.Default.TimelineEntry))];
     }
 
