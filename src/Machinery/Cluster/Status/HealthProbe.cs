@@ -1,23 +1,28 @@
 using System.Net.Sockets;
+using System.Text;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Status;
 
-/// <summary>Asks a process whether it is healthy.</summary>
+/// <summary>Asks a process whether it is healthy. The response is not trusted, because it may come from a node.</summary>
 internal static class HealthProbe
 {
     private const string UnixScheme = "unix://";
+    private const int MaxResponse = 4 * 1024 * 1024;
 
     /// <summary>Certificates are not checked: no secret is sent, and all addresses are this machine's.</summary>
     public static HttpClient CreateClient(TimeSpan timeout) => new(new SocketsHttpHandler
     {
         UseProxy = false,
+        AllowAutoRedirect = false,
         ConnectTimeout = timeout,
         SslOptions = ClientTls.Unverified(),
     })
     {
         Timeout = timeout,
+        MaxResponseContentBufferSize = MaxResponse,
     };
 
     /// <summary>Null if it is healthy, else the reason why not.</summary>
@@ -31,8 +36,8 @@ internal static class HealthProbe
         {
             using var response = await http.GetAsync(new Uri(process.HealthUrl), cancellationToken).ConfigureAwait(false);
             if (response.IsSuccessStatusCode) return null;
-            var body = await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-            return $"health check failed with status {(int)response.StatusCode}: {FirstFailure(body)}";
+            var body = Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken).ConfigureAwait(false));
+            return $"health check failed with status {(int)response.StatusCode}: {FirstFailure(LongText.Shorten(body))}";
         }
         catch (HttpRequestException e)
         {
