@@ -33,7 +33,9 @@ public sealed class EtcdProcess : IAsyncDisposable
         var folder = new TemporaryFolder();
         var (client, peer) = ($"http://127.0.0.1:{Ports.Take()}", $"http://127.0.0.1:{Ports.Take()}");
         await prepare(folder["data"], peer);
-        var process = ChildProcess.Start("etcd", new StoreMember("one", folder["data"], client, peer).Flags($"one={peer}"));
+        var flags = new StoreMember("one", folder["data"], client, peer).Flags($"one={peer}");
+        // etcd hashes a password within the time limit of the request, which a busy machine can exceed.
+        var process = ChildProcess.Start("etcd", [.. flags, "--bcrypt-cost=4"]);
         var etcd = new EtcdProcess(process, folder, client);
         await process.WaitUntilAsync(() => etcd.AnswersAsync(hasUsers));
         return etcd;
