@@ -6,7 +6,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// the pool gets threads for those that wait, so that other requests and the responses of the store do not time out.</summary>
 internal sealed class LongWork(SemaphoreSlim turns)
 {
-    /// <summary>Longer texts go through <see cref="Parse"/>.</summary>
+    /// <summary>The size above which JSON must be parsed with <see cref="Parse"/>.</summary>
     public const int LargeTextBytes = 128 * 1024;
 
     /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>

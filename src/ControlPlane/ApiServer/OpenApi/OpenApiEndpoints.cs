@@ -70,7 +70,7 @@ public sealed class OpenApiEndpoints
         return Encoded(path, Build).WriteAsync(http);
     }
 
-    /// <summary>Requests that have waited for their turn find the document that another one has built.</summary>
+    /// <summary>Returns the cached document, or builds it. The number of concurrent builds is limited.</summary>
     private StaticDocument Encoded(string key, Func<string, StaticDocument> build) =>
         _encoded.GetValueOrDefault(key) ?? LongWork.Printing.InTurn(() => _encoded.GetOrAdd(key, build));
 

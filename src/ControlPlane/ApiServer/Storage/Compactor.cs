@@ -70,7 +70,7 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeSpan re
         StorageLog.Compacted(log, revision);
     }
 
-    /// <summary>A full store refuses the update of the key, and only compaction can make room. Then every server compacts.</summary>
+    /// <summary>Whether this server should compact. If the store is full, the key cannot be updated, so every server does.</summary>
     private async Task<bool> TryTakeTurnAsync(long revision, CancellationToken cancellationToken)
     {
         try

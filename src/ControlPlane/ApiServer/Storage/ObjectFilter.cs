@@ -53,7 +53,7 @@ public sealed class ObjectFilter
     /// them.</summary>
     public bool NeedsConversion => _converted.Length > 0;
 
-    /// <summary>The key after those of the namespace: '0' follows '/'. Null for all namespaces.</summary>
+    /// <summary>The exclusive end of the namespace's key range ('0' follows '/'). Null for all namespaces.</summary>
     private string? End => _ns.Length == 0 ? null : _ns + "0";
 
     public bool MatchesConverted(StoredObject served) =>
@@ -101,7 +101,7 @@ public sealed class ObjectFilter
                 yield return obj;
     }
 
-    /// <summary>The number of objects in the namespace from this one on, whether they match or not.</summary>
+    /// <summary>Counts the given object and those that follow it in the namespace. Selectors are ignored.</summary>
     public int CountFrom(SortedObjects items, StoredObject first) =>
         (End is { } end ? items.CountBelow(end) : items.Count) - items.CountBelow(first.Key);
 

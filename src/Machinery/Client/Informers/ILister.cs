@@ -12,7 +12,7 @@ public interface ILister<T>
 
     IReadOnlyCollection<T> InNamespace(string ns);
 
-    /// <summary>The objects under each of the values, all as of the same moment.</summary>
+    /// <summary>Returns the objects for all given index values, from one snapshot of the cache.</summary>
     /// <exception cref="ArgumentException">There is no such index.</exception>
     IReadOnlyCollection<T> ByIndex(string index, params ReadOnlySpan<string> values);
 }

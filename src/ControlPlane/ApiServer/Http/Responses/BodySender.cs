@@ -11,8 +11,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
 /// use it.</summary>
 public sealed class BodySender(TimeProvider time)
 {
-    /// <summary>With the headers of its frames and TLS records, a piece fits into the buffers of 64 KiB that follow, and into one packet
-    /// on loopback.</summary>
+    /// <summary>Slightly less than 64 KiB, so that a piece fits into one output buffer with its HTTP/2 and TLS headers.</summary>
     public const int PieceBytes = 63 * 1024;
 
     /// <summary>The size of Kestrel's own buffers.</summary>

@@ -26,7 +26,7 @@ public static class DocumentRules
             obj.SetStatus(status);
     }
 
-    /// <summary>What an object goes through when it comes from a client, and again if admission has changed it.</summary>
+    /// <summary>Applies defaults and size limits, and removes duplicate owners. Runs again if admission changes the object.</summary>
     /// <param name="when">For warnings.</param>
     /// <exception cref="StatusException">413, 422, 429.</exception>
     public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")

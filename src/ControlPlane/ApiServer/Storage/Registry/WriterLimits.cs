@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
-/// <summary>Lower limits for writers that must leave room for the changes of others. What exceeds them already may not grow.</summary>
+/// <summary>Size limits that leave room for changes by other clients. An object that already exceeds them cannot grow.</summary>
 /// <param name="items">Of a list outside the metadata.</param>
 internal sealed class WriterLimits(string subject, int bytes, int values, int items = int.MaxValue)
 {

@@ -79,7 +79,7 @@ public sealed class JobController : KeyedController
         }
     }
 
-    /// <summary>Includes the pods that were waiting for the Job to adopt them.</summary>
+    /// <summary>Enqueues the pods of a deleted Job, including those that it had not adopted yet.</summary>
     private void EnqueueOrphans(Job deleted)
     {
         foreach (var pod in _pods.Lister.ClaimableBy(deleted)) EnqueueIfOrphan(pod);

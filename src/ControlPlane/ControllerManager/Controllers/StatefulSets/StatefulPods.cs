@@ -80,7 +80,7 @@ public static class StatefulPods
         }
     }
 
-    /// <summary>Whether the claim is named like those of the set.</summary>
+    /// <summary>Whether the claim's name matches a volume claim template of the set.</summary>
     public static bool MayUse(StatefulSet set, PersistentVolumeClaim claim) =>
         (set.Spec?.VolumeClaimTemplates ?? []).Any(t => claim.Name.StartsWith(ClaimName(t, set.Name + "-"), StringComparison.Ordinal));
 
