@@ -11,6 +11,9 @@ namespace MiniKube.Benchmarks.Store;
 /// <summary>Some members of one kind on loopback, with the same flags for both kinds.</summary>
 internal sealed class BenchmarkCluster : IAsyncDisposable
 {
+    /// <summary>Nothing is compacted, so a fast store fills the default of 2 GiB before the last row.</summary>
+    private const string Quota = "--quota-backend-bytes=8589934592";
+
     private readonly string _program;
     private readonly string _folder;
     private readonly int _firstPort;
@@ -55,7 +58,7 @@ internal sealed class BenchmarkCluster : IAsyncDisposable
         var members = Enumerable.Range(0, Members)
             .Select(i => new StoreMember($"m{i}", Path.Combine(_folder, $"m{i}"), Url(i, peer: false), Url(i, peer: true)))
             .ToList();
-        var info = new ProcessStartInfo(_program, members[member].Flags(StoreMember.InitialCluster(members)))
+        var info = new ProcessStartInfo(_program, [.. members[member].Flags(StoreMember.InitialCluster(members)), Quota])
         {
             RedirectStandardError = true,
             RedirectStandardOutput = true,

@@ -16,16 +16,17 @@ internal static class RestartBenchmark
         long keys = (long)options.RestartMebibytes * 1024;
         await Task.WhenAll(Enumerable.Range(0, Writers).Select(w => FillAsync(cluster, keys * w / Writers, keys * (w + 1) / Writers)));
         var seconds = new List<double>();
-        for (var round = 0; round < options.Rounds; round++)
-        {
-            await cluster.KillAsync(0);
-            var clock = Stopwatch.StartNew();
-            cluster.Start(0);
-            await cluster.WaitAsync(0, pauseMilliseconds: 10);
-            seconds.Add(clock.Elapsed.TotalSeconds);
-        }
-
+        for (var round = 0; round < options.Rounds; round++) seconds.Add(await StolenTime.AvoidAsync(() => RestartAsync(cluster)));
         return seconds.Order().ElementAt(seconds.Count / 2);
+    }
+
+    private static async Task<double> RestartAsync(BenchmarkCluster cluster)
+    {
+        await cluster.KillAsync(0);
+        var clock = Stopwatch.StartNew();
+        cluster.Start(0);
+        await cluster.WaitAsync(0, pauseMilliseconds: 10);
+        return clock.Elapsed.TotalSeconds;
     }
 
     private static async Task FillAsync(BenchmarkCluster cluster, long from, long to)
