@@ -116,6 +116,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Images = _images,
             ImageContents = new ContainerdSnapshots(_parts.Channel, _parts.Time),
             NodeName = _parts.Settings.NodeName,
+            IsReportedInUse = volume => _agent.HasReported(volume),
             Time = _parts.Time,
         });
         var records = new VolumeRecords(_parts.Paths, _parts.Log, () => _agent?.Wake());

@@ -195,6 +195,7 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
             Images = _world.Images,
             ImageContents = new FakeImageContents(),
             NodeName = "node-1",
+            IsReportedInUse = _ => false,
             Time = TimeProvider.System,
         });
         var moments = new Moments(killedAt);

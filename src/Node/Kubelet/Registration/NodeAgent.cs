@@ -18,10 +18,11 @@ public sealed class NodeAgent(
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500);
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
+    private readonly Lock _volumesGate = new();
     private volatile KubeNode? _node;
     private IReadOnlyList<NodeCondition> _conditions = [];
     private IReadOnlyList<ContainerImage> _images = [];
-    private IReadOnlyList<string> _volumes = [];
+    private volatile IReadOnlyList<string> _volumes = [];
     private IReadOnlyList<NodeRuntimeHandler> _handlers = [];
     private DateTimeOffset _reported;
     private bool? _ready;
@@ -32,6 +33,12 @@ public sealed class NodeAgent(
 
     /// <summary>Whether runtime and network were ready at the last look.</summary>
     public bool IsReady => _ready == true;
+
+    /// <summary>Whether the API server has stored that the volume is in use, and no report is under way that would remove it.</summary>
+    public bool HasReported(string volume)
+    {
+        lock (_volumesGate) return _volumes.Contains(volume);
+    }
 
     /// <summary>The API server's Node object changed.</summary>
     public void Observe(KubeNode node) => _node = node;
@@ -151,7 +158,7 @@ public sealed class NodeAgent(
             if (readiness.Problem is null || _images.Count == 0) _images = await ImagesAsync(cancellationToken);
             var report = NodeBuilder.Status(settings, facts, readiness.Version, conditions, _images);
             var status = JsonNode.Parse(ApiJson.Serialize(report with { RuntimeHandlers = readiness.Handlers }))!;
-            var volumes = volumesInUse();
+            var volumes = BeginVolumeReport();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
             if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
@@ -175,6 +182,16 @@ public sealed class NodeAgent(
             // What could not be told is told as soon as the server is back, though not more often than it is looked.
             _conditions = [];
             return true;
+        }
+    }
+
+    private IReadOnlyList<string> BeginVolumeReport()
+    {
+        lock (_volumesGate)
+        {
+            var volumes = volumesInUse();
+            _volumes = [.. _volumes.Intersect(volumes)];
+            return volumes;
         }
     }
 

@@ -30,6 +30,9 @@ public sealed record VolumeServices
 
     public required string NodeName { get; init; }
 
+    /// <summary>Whether a volume is among the <c>volumesInUse</c> of the Node.</summary>
+    public required Func<string, bool> IsReportedInUse { get; init; }
+
     public required TimeProvider Time { get; init; }
 }
 
@@ -42,8 +45,8 @@ public static class VolumeTypes
         new HostPathType(),
         new LocalType(NodePressures.IsScarceAt),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time)),
-        new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.Time), services.Storage,
-            services.Tokens, services.Paths),
+        new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
+            services.Storage, services.Tokens, services.Paths),
         new ImageType(services.Images, services.ImageContents, services.Paths),
     ];
 }

@@ -6,7 +6,8 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 /// <summary>Waits until the control plane has attached a volume to this node. Nodes may only read single attachments, not watch them.
 /// </summary>
-public sealed class CsiAttachments(IStorageObjects objects, string nodeName, TimeProvider time)
+/// <param name="isReported">Whether the status of the node says that a volume is in use. Until then, the controller may detach it.</param>
+public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Func<string, bool> isReported, TimeProvider time)
 {
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(250);
@@ -14,9 +15,16 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Tim
 
     /// <returns>What the driver's controller wants its part on the node to know.</returns>
     /// <exception cref="VolumeException">It cannot be attached, or not soon.</exception>
+    /// <exception cref="ObjectUnavailableException">The attachment cannot be read, or the use of the volume cannot be reported.</exception>
     public async Task<IReadOnlyDictionary<string, string>> WaitAsync(string driver, string handle, CancellationToken cancellationToken)
     {
         var end = time.GetUtcNow() + Longest;
+        while (!isReported(VolumeAttachments.UniqueNameOf(handle, driver)))
+        {
+            if (time.GetUtcNow() >= end)
+                throw new ObjectUnavailableException("volume has not been added to the list of VolumesInUse in the node's volume status");
+            await Task.Delay(FirstPause, time, cancellationToken);
+        }
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
             var attachment = await FindAsync(VolumeAttachments.NameOf(handle, driver, nodeName), cancellationToken);
