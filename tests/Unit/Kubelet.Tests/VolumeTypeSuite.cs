@@ -81,6 +81,18 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_inline_volume_does_not_take_the_place_of_a_PersistentVolume_of_its_name()
+    {
+        var (volume, pod) = Sample("csi by claim");
+        pod = pod.With(s => s with { Volumes = [Sample("csi in the pod").Volume.Volume with { Name = volume.SpecName }, volume.Volume] });
+        var kubelet = Kubelet(volume);
+        var refusal = await Assert.ThrowsAsync<VolumeException>(() => kubelet.SetUpAsync(pod, Facts, CancellationToken.None));
+        Assert.EndsWith("rename the inline volume", refusal.Message, StringComparison.Ordinal);
+        await kubelet.TearDownAsync(pod.Uid, CancellationToken.None);
+        AssertNothingLeft(pod);
+    }
+
+    [Fact]
     public async Task A_device_is_staged_once_and_unstaged_when_its_last_pod_has_gone()
     {
         var (volume, first) = Sample("csi by claim");

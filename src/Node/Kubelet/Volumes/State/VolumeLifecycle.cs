@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Volumes.Types;
+using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 namespace MiniKube.Node.Kubelet.Volumes.State;
 
@@ -29,9 +30,8 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             Type = type.Name,
             Device = device,
         };
-        if (record.Source.IsForOnePod && records.List().Any(r => r.Device == device && r.PodUid != record.PodUid))
-            throw Failure("MountVolume.SetUp", record,
-                new VolumeException("volume uses the ReadWriteOncePod access mode and is already in use by another pod"));
+        if (known is null && records.List().Select(other => Conflict(record, other)).FirstOrDefault(c => c is not null) is { } conflict)
+            throw Failure("MountVolume.SetUp", record, new VolumeException(conflict));
         if (record.Mounted?.IsStale(context.Now) == true) record = record with { Phase = VolumePhase.Stale };
         while (VolumePlanner.Next(records.List(), record, wanted: true) is { } step)
         {
@@ -57,6 +57,17 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             if (step == VolumeStep.Unpublish) records.Put(record with { Phase = VolumePhase.Staged, Mounted = null });
             else records.Remove(record);
         }
+    }
+
+    private static string? Conflict(VolumeRecord record, VolumeRecord other)
+    {
+        if (other.PodUid != record.PodUid)
+            return record.Source.IsForOnePod && other.Device == record.Device
+                ? "volume uses the ReadWriteOncePod access mode and is already in use by another pod" : null;
+        // Both would be mounted on the same folder. It cannot have another name, because CSI drivers read the volume's name from it.
+        return (other.Type, record.Type) is (CsiType.TypeName, CsiType.TypeName)
+            && other.Source.SpecName == record.Source.SpecName && other.Device != record.Device
+            ? "the pod has an inline volume and a PersistentVolume of this name; rename the inline volume" : null;
     }
 
     private static async Task<VolumeRecord> ForwardAsync(IVolumeType type, VolumeStep step, VolumeRecord record, VolumeContext context,
