@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Hosting.Files;
+
 namespace MiniKube.Machinery.Cluster;
 
 /// <summary>Where the files of a cluster are. All of them are in one state folder.</summary>
@@ -78,7 +80,7 @@ public sealed record ClusterPaths(string Root)
     {
         foreach (var entry in new DirectoryInfo(Root).EnumerateFileSystemInfos())
         {
-            if (entry is DirectoryInfo { LinkTarget: null } folder) folder.Delete(recursive: true);
+            if (entry is DirectoryInfo { LinkTarget: null }) FolderRemoval.Remove(entry.FullName);
             else entry.Delete();
         }
 

@@ -11,6 +11,18 @@ public sealed class ClusterLayoutTests
     private static IReadOnlyList<ProcessSpec> Plan(ClusterSpec spec) => ClusterLayout.Plan(spec, Paths);
 
     [Fact]
+    public async Task The_state_is_deleted_even_if_a_file_name_is_not_text()
+    {
+        var root = Directory.CreateTempSubdirectory("mk-wipe-").FullName;
+        using var shell = System.Diagnostics.Process.Start("bash", ["-c", @"mkdir -p $0/nodes/$'\xff'", root]);
+        await shell.WaitForExitAsync();
+
+        new ClusterPaths(root).Delete();
+
+        Assert.False(Directory.Exists(root));
+    }
+
+    [Fact]
     public void Default_cluster_has_twenty_one_processes_with_unique_names_and_addresses()
     {
         var processes = Plan(new ClusterSpec());
