@@ -15,7 +15,7 @@ public sealed class DaemonSetController : KeyedController
     private readonly ILister<DaemonSet> _sets;
     private readonly OwnedObjects<DaemonSet, Pod> _pods;
     private readonly ILister<Node> _nodes;
-    private readonly ILister<ControllerRevision> _revisions;
+    private readonly OwnedObjects<DaemonSet, ControllerRevision> _revisions;
     private readonly RevisionWriter _revisionWriter;
 
     public DaemonSetController(ControllerContext context)
@@ -24,7 +24,8 @@ public sealed class DaemonSetController : KeyedController
         var sets = Watch<DaemonSet>();
         var nodes = Watch<Node>();
         var revisions = Watch<ControllerRevision>();
-        (_sets, _nodes, _revisions) = (sets.Lister, nodes.Lister, revisions.Lister);
+        (_sets, _nodes) = (sets.Lister, nodes.Lister);
+        _revisions = WatchOwned<DaemonSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<DaemonSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client);
         EnqueueOnChange(sets);
@@ -36,7 +37,7 @@ public sealed class DaemonSetController : KeyedController
     {
         if (_sets.Get(key) is not { IsBeingDeleted: false, Spec.Template: { } template } set) return;
         var (pods, upToDate) = await _pods.ClaimAsync(set, cancellationToken);
-        var known = _revisions.OwnedBy(set);
+        var (known, _) = await _revisions.ClaimAsync(set, cancellationToken, mayAdopt: r => r.Labels.ContainsKey(DaemonPods.HashLabel));
         var hashesInUse = pods.Select(p => p.Labels.GetValueOrDefault(DaemonPods.HashLabel)).ToHashSet(StringComparer.Ordinal);
         var inUse = known.Where(r => hashesInUse.Contains(r.Labels.GetValueOrDefault(DaemonPods.HashLabel)))
             .Select(r => r.Name)

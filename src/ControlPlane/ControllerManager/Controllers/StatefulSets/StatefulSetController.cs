@@ -15,7 +15,7 @@ public sealed class StatefulSetController : KeyedController
 {
     private readonly ILister<StatefulSet> _sets;
     private readonly OwnedObjects<StatefulSet, Pod> _pods;
-    private readonly ILister<ControllerRevision> _revisions;
+    private readonly OwnedObjects<StatefulSet, ControllerRevision> _revisions;
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly RevisionWriter _revisionWriter;
 
@@ -23,7 +23,8 @@ public sealed class StatefulSetController : KeyedController
         : base(context, "statefulset-controller")
     {
         var (sets, claims) = (Watch<StatefulSet>(), Watch<PersistentVolumeClaim>());
-        (_sets, _claims, _revisions) = (sets.Lister, claims.Lister, Watch<ControllerRevision>().Lister);
+        (_sets, _claims) = (sets.Lister, claims.Lister);
+        _revisions = WatchOwned<StatefulSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<StatefulSet, Pod>(s => s.Spec?.Selector);
         _revisionWriter = new RevisionWriter(Client);
         EnqueueOnChange(sets);
@@ -36,7 +37,7 @@ public sealed class StatefulSetController : KeyedController
     {
         if (_sets.Get(key) is not { Spec.Template: { } template } set) return;
         var (pods, _) = await _pods.ClaimAsync(set, cancellationToken, mayAdopt: p => StatefulPods.OrdinalOf(set, p) is not null);
-        var known = _revisions.OwnedBy(set);
+        var (known, _) = await _revisions.ClaimAsync(set, cancellationToken);
         var inUse = pods.Select(p => p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) ?? "")
             .Append(set.Status?.CurrentRevision ?? "")
             .ToHashSet(StringComparer.Ordinal);

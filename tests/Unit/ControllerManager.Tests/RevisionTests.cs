@@ -1,0 +1,35 @@
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class RevisionTests
+{
+    private static readonly ObjectMeta Name = new() { Namespace = "default", Name = "web" };
+    private static readonly LabelSelector Web = new() { MatchLabels = App };
+
+    [Fact]
+    public Task A_StatefulSet_adopts_orphaned_revisions() =>
+        AdoptsAsync(new StatefulSet { Metadata = Name, Spec = new() { Replicas = 0, Selector = Web, Template = Template("v1") } });
+
+    [Fact]
+    public Task A_DaemonSet_adopts_orphaned_revisions() =>
+        AdoptsAsync(new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } });
+
+    private static async Task AdoptsAsync<T>(T set)
+        where T : class, IKubeObject
+    {
+        await using var world = new ControllerWorld();
+        var labels = new Dictionary<string, string>(App) { ["controller-revision-hash"] = "old" };
+        await world.CreateAsync(new ControllerRevision { Metadata = Name with { Name = "web-old", Labels = labels }, Revision = 7 });
+        await world.UntilCachedAsync<ControllerRevision>(_ => true);
+
+        var owner = await world.CreateAsync(set);
+
+        await world.Api.UntilAsync(() => world.All<ControllerRevision>().Count == 2, "a new revision");
+        Assert.Equal([7L, 8L], world.All<ControllerRevision>().Select(r => r.Revision).Order());
+        Assert.All(world.All<ControllerRevision>(), r => Assert.Equal(owner.Uid, r.ControllerRef?.Uid));
+    }
+}
