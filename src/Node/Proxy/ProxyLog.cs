@@ -31,6 +31,9 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Route to pods {Destination} via {Gateway}")]
     public static partial void RouteSet(this ILogger log, string destination, string gateway);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "No route to pods {Destination} via {Gateway}; will keep trying: {Problem}")]
+    public static partial void RouteRefused(this ILogger log, string destination, string gateway, string problem);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed route to pods {Destination}")]
     public static partial void RouteRemoved(this ILogger log, string destination);
 

@@ -30,7 +30,7 @@ public sealed class ProxyLoop
     private readonly FlowRemoval _flows;
     private readonly RefusedServices _refused;
     private readonly IReadOnlyList<IPNetwork> _loadBalancers;
-    private readonly ICommandRunner _commands;
+    private readonly Dictionary<IpFamily, RouteTable> _routes;
     private readonly HealthCheckPorts _healthChecks;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -48,7 +48,8 @@ public sealed class ProxyLoop
         HealthCheckPorts healthChecks, ProxyMetrics metrics, IEventRecorder events, TimeProvider time, ILogger log)
     {
         (_healthChecks, _server) = (healthChecks, server);
-        (_options, _nodeName, _commands, _metrics, _time, _log) = (options, nodeName, commands, metrics, time, log);
+        (_options, _nodeName, _metrics, _time, _log) = (options, nodeName, metrics, time, log);
+        _routes = options.Families.ToDictionary(family => family, family => new RouteTable(commands, family, log));
         _families = [.. IpFamily.ParseNetworks(options.ClusterCidr).Select(n => new FamilyRules($"{n}", options.UsesNftables, commands))];
         _addresses = new LoopbackAddresses(commands);
         _flows = new FlowRemoval(commands, time, log);
@@ -157,11 +158,9 @@ public sealed class ProxyLoop
 
     private async Task SyncRoutesAsync(IpFamily family, CancellationToken cancellationToken)
     {
-        var table = new RouteTable(_commands, family);
+        var table = _routes[family];
         var plan = RoutePlan.Between(RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family), await table.ListAsync(cancellationToken));
         await table.ApplyAsync(plan, cancellationToken);
-        foreach (var route in plan.Replace) _log.RouteSet(route.Destination, route.Gateway);
-        foreach (var route in plan.Delete) _log.RouteRemoved(route.Destination);
     }
 
     /// <summary>Somebody may flush tables or routes behind our back (a firewall's reload): look for it now and then.</summary>

@@ -62,7 +62,7 @@ internal static class ProxyProcess
         {
             await new IptablesSync(new ProcessIptables(commands, family)).RemoveAllAsync(cancellationToken);
             await new NftablesSync(commands, NftRules.TableOf(family)).RemoveAsync(cancellationToken);
-            var routes = new RouteTable(commands, family);
+            var routes = new RouteTable(commands, family, log);
             await routes.ApplyAsync(RoutePlan.Between([], await routes.ListAsync(cancellationToken)), cancellationToken);
         }
         await new LoopbackAddresses(commands).ApplyAsync([], cancellationToken);

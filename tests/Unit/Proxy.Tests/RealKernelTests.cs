@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
@@ -96,17 +97,15 @@ public sealed class RealKernelTests : IAsyncLifetime
     {
         await _node.RequireAsync("ip", ["addr", "add", "10.89.0.11/24", "dev", "lo"], null, CancellationToken.None);
         await _node.RequireAsync("ip", ["route", "add", "192.0.2.0/24", "via", "10.89.0.1", "dev", "lo"], null, CancellationToken.None);
-        var table = new RouteTable(_node, IpFamily.V4);
+        var table = new RouteTable(_node, IpFamily.V4, NullLogger.Instance);
         Route[] wanted = [new("10.244.2.0/24", "10.89.0.12"), new("10.244.3.0/24", "10.89.0.13")];
         await table.ApplyAsync(RoutePlan.Between(wanted, await table.ListAsync(CancellationToken.None)), CancellationToken.None);
         Assert.Equal(wanted, await table.ListAsync(CancellationToken.None));
         await table.ApplyAsync(RoutePlan.Between([wanted[0]], await table.ListAsync(CancellationToken.None)), CancellationToken.None);
         Assert.Equal([wanted[0]], await table.ListAsync(CancellationToken.None));
         Assert.Contains("192.0.2.0/24", await _node.RequireAsync("ip", ["route"], null, CancellationToken.None), StringComparison.Ordinal);
-        var refused =
-            await Assert.ThrowsAsync<CommandException>(
-                () => table.ApplyAsync(new RoutePlan([new Route("10.244.7.0/24", "203.0.113.9")], []), CancellationToken.None));
-        Assert.Contains("10.244.7.0/24", refused.Message, StringComparison.Ordinal);
+        await table.ApplyAsync(new RoutePlan([new Route("10.244.7.0/24", "203.0.113.9"), wanted[1]], []), CancellationToken.None);
+        Assert.Equal(wanted, await table.ListAsync(CancellationToken.None));
     }
 
     /// <summary>One Service of each sort, so that every form of rule passes through the kernel and back.</summary>

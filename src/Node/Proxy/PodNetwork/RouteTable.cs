@@ -1,14 +1,16 @@
 using System.Text.Json;
+using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Commands;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
 
 /// <summary>The kernel's routes that this program set, told apart from others by their protocol number.</summary>
-public sealed class RouteTable(ICommandRunner commands, IpFamily family)
+public sealed class RouteTable(ICommandRunner commands, IpFamily family, ILogger log)
 {
     private const string Protocol = "89";
     private readonly string _family = family == IpFamily.V4 ? "-4" : "-6";
+    private readonly HashSet<Route> _refused = [];
 
     public async Task<IReadOnlyList<Route>> ListAsync(CancellationToken cancellationToken)
     {
@@ -20,20 +22,22 @@ public sealed class RouteTable(ICommandRunner commands, IpFamily family)
                        route.TryGetProperty("gateway", out var via) ? via.GetString() ?? "" : "")];
     }
 
-    /// <summary>Carries the plan out as far as it goes.</summary>
-    /// <exception cref="CommandException">At least one route was refused; all others were tried.</exception>
+    /// <summary>Carries the plan out. A node can report any address, so a route that the kernel refuses is only logged, once.</summary>
+    /// <exception cref="CommandException">A route cannot be removed.</exception>
     public async Task ApplyAsync(RoutePlan plan, CancellationToken cancellationToken)
     {
-        var failures = new List<string>();
+        _refused.IntersectWith(plan.Replace);
         foreach (var route in plan.Replace)
-            await TryAsync([_family, "route", "replace", route.Destination, "via", route.Gateway, "proto", Protocol]);
-        foreach (var route in plan.Delete) await TryAsync([_family, "route", "del", route.Destination, "proto", Protocol]);
-        if (failures.Count > 0) throw new CommandException(string.Join("; ", failures));
-
-        async Task TryAsync(IReadOnlyList<string> arguments)
         {
-            var result = await commands.RunAsync("ip", arguments, null, cancellationToken);
-            if (result.ExitCode != 0) failures.Add($"ip {string.Join(' ', arguments)}: {result.Error.Trim()}");
+            var result = await commands.RunAsync(
+                "ip", [_family, "route", "replace", route.Destination, "via", route.Gateway, "proto", Protocol], null, cancellationToken);
+            if (result.ExitCode == 0) log.RouteSet(route.Destination, route.Gateway);
+            else if (_refused.Add(route)) log.RouteRefused(route.Destination, route.Gateway, result.Error.Trim());
+        }
+        foreach (var route in plan.Delete)
+        {
+            await commands.RequireAsync("ip", [_family, "route", "del", route.Destination, "proto", Protocol], null, cancellationToken);
+            log.RouteRemoved(route.Destination);
         }
     }
 }
