@@ -30,7 +30,9 @@ public sealed class ImageNameTests
         await using var node = await RunningNode.StartAsync(Spec,
             prepare: channel => Task.WhenAll(AddAndMoveNameAsync(channel, CriRuntime.PauseImage), AddAndMoveNameAsync(channel, Busybox)));
         await node.SeeAsync(s => s.Phase == "Running");
-        Assert.StartsWith("sha256:", (await node.StatusAsync())!.ContainerStatuses![0].ImageID, StringComparison.Ordinal);
+        var status = (await node.StatusAsync())!.ContainerStatuses![0];
+        Assert.Equal(Busybox, status.Image);
+        Assert.StartsWith("sha256:", status.ImageID, StringComparison.Ordinal);
     }
 
     /// <summary>Has the effect of two pulls from a hostile registry.</summary>
@@ -39,6 +41,8 @@ public sealed class ImageNameTests
         var names = new Images.ImagesClient(channel);
         await WaitUntilListedAsync(channel, image);
         var record = (await names.GetAsync(new() { Name = image }, Headers)).Image;
+        record.Name = "a.example/private@" + record.Target.Digest;
+        await names.CreateAsync(new() { Image = record }, Headers);
         record.Name = "a." + image;
         await names.CreateAsync(new() { Image = record }, Headers);
         await WaitUntilListedAsync(channel, record.Name);

@@ -17,6 +17,10 @@ public sealed record ContainerInputs
 
     public required string ImageRef { get; init; }
 
+    public string ImageName { get; init; } = "";
+
+    public string ImageDigest { get; init; } = "";
+
     public ImageUser ImageUser { get; init; } = new(null, "");
 
     public int RestartCount { get; init; }
@@ -128,6 +132,9 @@ public static class ContainerConfigs
         config.Labels[RuntimeLabels.ContainerName] = container.Name;
         // Not an annotation: containerd replaces those with what the image says if it is a checkpoint.
         config.Labels[RuntimeLabels.TerminationMessageFile] = inputs.TerminationMessageFile;
+        // For the status. The runtime reports the first names of the image, which may be those of another tenant's private repository.
+        config.Annotations[RuntimeLabels.ImageName] = inputs.ImageName;
+        config.Annotations[RuntimeLabels.ImageDigest] = inputs.ImageDigest;
         config.Annotations[RuntimeLabels.ContainerHash] = ContainerHash.Text(container);
         config.Annotations[RuntimeLabels.RestartCount] = inputs.RestartCount.ToString(CultureInfo.InvariantCulture);
         config.Annotations[RuntimeLabels.TerminationMessagePolicy] = container.TerminationMessagePolicy ?? "File";

@@ -80,6 +80,8 @@ public sealed class ContainerStarter(
                 Pod = context.Pod,
                 Container = container,
                 ImageRef = image.Reference,
+                ImageName = image.Name,
+                ImageDigest = image.Digest,
                 ImageUser = image.User,
                 RestartCount = restartCount,
                 Environment = environment,

@@ -30,6 +30,10 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
     /// <summary>Whether no tag, or the tag latest, and no digest is named: then the default is to pull always.</summary>
     public bool IsLatest => Digest is null && Tag is null or "latest";
 
+    /// <summary>The name with a digest that an image has in this repository. Null if it was not pulled from there.</summary>
+    public string? RepoDigestOf(Cri.Image image) =>
+        image.RepoDigests.FirstOrDefault(name => name.StartsWith($"{Registry}/{Repository}@{Digest}", StringComparison.Ordinal));
+
     /// <summary>The full reference, with the tag <c>latest</c> where none is given.</summary>
     public override string ToString() =>
         $"{Registry}/{Repository}" + (Tag is not null ? ":" + Tag : Digest is null ? ":latest" : "") + (Digest is null ? "" : "@" + Digest);

@@ -10,7 +10,9 @@ using MiniKube.Node.Kubelet.Volumes;
 namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>An image is on the node: the reference to start from, and whom it runs as.</summary>
-public sealed record PresentImage(string Reference, ImageUser User);
+/// <param name="Name">The full form of the name in the pod.</param>
+/// <param name="Digest">Its name with a digest in the same repository, or its ID if it was not pulled from there.</param>
+public sealed record PresentImage(string Reference, ImageUser User, string Name, string Digest);
 
 /// <summary>A container cannot start for now: the waiting reason for its status, and how long to leave it alone.</summary>
 public sealed class StartException(string reason, string message, TimeSpan? retryAfter = null) : Exception(message)
@@ -52,7 +54,7 @@ public sealed class ImagePuller(
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
-            return Present(image);
+            return Present(name, image);
         }
         if (policy == "Never")
         {
@@ -123,7 +125,7 @@ public sealed class ImagePuller(
             events.Event(pod, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image?.Size ?? 0} bytes.");
             Forget(key);
-            return image is null ? new PresentImage(reference, new ImageUser(null, "")) : Present(image);
+            return Present(name, image ?? new Cri.Image { Id = reference });
         }
         catch (RuntimeException e)
         {
@@ -195,11 +197,8 @@ public sealed class ImagePuller(
         return secrets;
     }
 
-    private static PresentImage Present(Cri.Image image)
-    {
-        var user = image.Username ?? "";
-        return new PresentImage(image.Id, new ImageUser(image.Uid?.Value, user));
-    }
+    private static PresentImage Present(ImageName name, Cri.Image image) =>
+        new(image.Id, new ImageUser(image.Uid?.Value, image.Username), name.ToString(), name.RepoDigestOf(image) ?? image.Id);
 
     private string Seconds(long since)
     {

@@ -48,8 +48,8 @@ public sealed partial class CriRuntime
             // The pull was cancelled before it recorded the ID. If this name has moved, the image does not get the fixed one.
             record = (await Call(_names.GetAsync(new() { Name = name }, options), cancellationToken)).Image;
         }
-        record.Name = (image.RepoDigests.FirstOrDefault() ?? NoRepository + image.Id)
-            .Replace("@", $":fixed-{image.Id.Split(':')[^1]}@", StringComparison.Ordinal);
+        // The runtime puts this name into errors, so it must not contain the repository or digest that another tenant has pulled.
+        record.Name = (NoRepository + image.Id).Replace("@", $":fixed-{image.Id.Split(':')[^1]}@", StringComparison.Ordinal);
         await Call(_names.CreateAsync(new() { Image = record }, options), cancellationToken);
     }
 

@@ -11,6 +11,8 @@ public static class RuntimeLabels
     public const string TerminationMessageFile = "io.kubernetes.container.terminationMessageFile";
 
     public const string ContainerHash = "io.kubernetes.container.hash";
+    public const string ImageName = "io.kubernetes.container.imageName";
+    public const string ImageDigest = "io.kubernetes.container.imageDigest";
     public const string RestartCount = "io.kubernetes.container.restartCount";
     public const string TerminationMessagePolicy = "io.kubernetes.container.terminationMessagePolicy";
     public const string Resources = "io.kubernetes.container.resources";

@@ -67,8 +67,8 @@ public sealed class RuntimeStateReader(IContainerRuntime runtime)
             ExitCode = status.ExitCode,
             Reason = status.Reason,
             Message = phase == ContainerPhase.Exited ? TerminationMessage.Read(status) : "",
-            Image = status.Image?.Image ?? "",
-            ImageId = status.ImageRef,
+            Image = status.Annotations.GetValueOrDefault(RuntimeLabels.ImageName) ?? status.Image?.Image ?? "",
+            ImageId = status.Annotations.GetValueOrDefault(RuntimeLabels.ImageDigest) ?? status.ImageRef,
             LogPath = status.LogPath,
             Annotations = status.Annotations.ToDictionary(),
             Resources = status.Annotations.TryGetValue(RuntimeLabels.Resources, out var resources)
