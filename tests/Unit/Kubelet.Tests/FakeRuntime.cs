@@ -30,6 +30,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public HashSet<string> Images { get; } = ["docker.io/library/busybox:1.36"];
 
+    public List<string> Digests { get; } = [];
+
     public IReadOnlyList<Cri.RuntimeHandler> Handlers { get; set; } = [];
 
     public Cri.PodSandboxConfig? LastSandbox { get; private set; }
@@ -229,7 +231,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
         Task.FromResult<IReadOnlyList<Cri.FilesystemUsage>>([]);
 
     public Task<Cri.Image?> ImageStatusAsync(string image, CancellationToken cancellationToken) =>
-        Task.FromResult(Images.Contains(image) ? new Cri.Image { Id = "sha256:1", RepoTags = { image } } : null);
+        Task.FromResult(Images.Contains(image) ? new Cri.Image { Id = "sha256:1", RepoTags = { image }, RepoDigests = { Digests } } : null);
 
     public Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
         CancellationToken cancellationToken) =>

@@ -25,6 +25,28 @@ public sealed class ImageTests
     [InlineData("//x")]
     public void What_is_no_reference_is_refused(string text) => Assert.Null(ImageName.Parse(text));
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task An_image_stays_private_if_its_pull_is_interrupted(bool restarts, bool isImported)
+    {
+        await using var world = new WorkerWorld();
+        world.Secret = new() { Data = new Dictionary<string, byte[]> { [".dockercfg"] = """{"silent.example":{}}"""u8.ToArray() } };
+        var container = new Container { Image = "silent.example/app:1" };
+        var owner = new Pod { Metadata = new() { Uid = "owner" }, Spec = new() { ImagePullSecrets = [new() { Name = "registry" }] } };
+        world.Runtime.SilentPull.SetCanceled();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => world.Images.EnsureAsync(owner, container, new(), default));
+        world.Runtime.Images.Add(container.Image);
+        if (!isImported) world.Runtime.Digests.Add("silent.example/app@sha256:2");
+
+        using var puller = restarts ? world.NewPuller() : world.Images;
+        var refusal = await Record.ExceptionAsync(
+            () => puller.EnsureAsync(Samples.Pod(), container with { ImagePullPolicy = "Never" }, new(), default));
+
+        Assert.Equal(isImported ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+    }
+
     [Fact]
     public void Pull_secrets_are_matched_by_registry_and_path()
     {

@@ -21,8 +21,10 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public FakeRuntime Runtime { get; }
 
-    public ImagePuller Images => field ??= new ImagePuller(Runtime, this, Doubling(), this, Time, 3,
-        new ImageAccess(Path.Combine(_folder, "image-access")));
+    public ImagePuller Images => field ??= NewPuller();
+
+    /// <summary>What is found under any name.</summary>
+    public Secret? Secret { get; set; }
 
     public FakeImageContents ImageFiles { get; } = new();
 
@@ -123,7 +125,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             ? throw new ObjectUnavailableException("away")
             : Task.FromResult(name == "cfg" ? new ConfigMap { Data = new Dictionary<string, string> { ["k"] = "v" } } : null);
 
-    public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult<Secret?>(null);
+    public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult(Secret);
+
+    public ImagePuller NewPuller() => new(Runtime, this, Doubling(), this, Time, 3, new ImageAccess(Path.Combine(_folder, "image-access")));
 
     public IReadOnlyCollection<Service> List() => [];
 

@@ -14,6 +14,9 @@ public sealed class ImageAccess(string folder)
     private const int MaxLines = 1000;
     private readonly Lock _gate = new();
 
+    /// <summary>Where <see cref="PendingPulls"/> are saved.</summary>
+    public string PullFolder => Path.Combine(folder, "pulls");
+
     /// <param name="credentials">What the pod has for this image. Only read if it matters: the pod may have to restart while the API server
     /// is away.</param>
     public async Task<bool> AllowsAsync(Pod pod, ImageName name, string id, Func<Task<IReadOnlyList<Cri.AuthConfig>>> credentials)
@@ -31,6 +34,9 @@ public sealed class ImageAccess(string folder)
         if (credentials is not null) Add(name, id, LineOf(credentials), LineOf(pod));
         else if (Read(name, id) is not null) File.Delete(FileOf(name, id));
     }
+
+    /// <summary>The image may have been pulled with credentials, but it is not known with which.</summary>
+    public void Restrict(ImageName name, string id) => Add(name, id);
 
     /// <summary>Forgets a pod that no longer exists.</summary>
     public void Forget(string podUid)

@@ -33,12 +33,8 @@ public sealed class ImagePuller(
 {
     private sealed record Failure(DateTimeOffset At, string Message);
 
-    /// <param name="Name">As the runtime lists it.</param>
-    /// <param name="IdBefore">The image that had this name before the pull, if any.</param>
-    private sealed record Pull(string Name, string? IdBefore);
-
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<Pull, bool> _pulls = new(ReferenceEqualityComparer.Instance);
+    private readonly PendingPulls _pulls = new(images, access);
     private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
     private readonly SemaphoreSlim _slots = new(3 * pullsPerNamespace);
 
@@ -49,8 +45,9 @@ public sealed class ImagePuller(
         var text = container.Image ?? "";
         var name = ImageName.Parse(text) ?? throw Invalid(pod, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
+        await _pulls.SettleAsync(cancellationToken);
         var image = await FindAsync(pod, name, cancellationToken);
-        if (image is not null && policy != "Always" && !IsBeingPulled(image)
+        if (image is not null && policy != "Always" && !_pulls.MayHaveAdded(image)
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
@@ -64,22 +61,16 @@ public sealed class ImagePuller(
             events.Event(pod, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        var pull = new Pull((name.Digest is null ? name : name with { Tag = null }).ToString(), image?.Id);
-        _pulls[pull] = true;
+        var pull = _pulls.Begin(name, image?.Id);
         try
         {
-            return await PullAsync(pod, text, name, sandbox, cancellationToken);
+            return await PullAsync(pod, text, name, pull, sandbox, cancellationToken);
         }
         finally
         {
-            _pulls.TryRemove(pull, out _);
+            _pulls.End(pull);
         }
     }
-
-    /// <summary>The runtime shows a new image before its pull has returned, and so before <see cref="ImageAccess"/> knows who may use it.
-    /// </summary>
-    private bool IsBeingPulled(Cri.Image image) => _pulls.Any(
-        p => p.Key.IdBefore != image.Id && (image.RepoTags.Contains(p.Key.Name) || image.RepoDigests.Contains(p.Key.Name)));
 
     private StartException Invalid(Pod pod, string text)
     {
@@ -102,7 +93,7 @@ public sealed class ImagePuller(
         }
     }
 
-    private async Task<PresentImage> PullAsync(Pod pod, string text, ImageName name, Cri.PodSandboxConfig sandbox,
+    private async Task<PresentImage> PullAsync(Pod pod, string text, ImageName name, PendingPull pull, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
     {
         var key = $"{pod.Uid}/image/{text}";
@@ -118,10 +109,11 @@ public sealed class ImagePuller(
         try
         {
             var started = time.GetTimestamp();
-            var (reference, credentials) = await PullWithCredentialsAsync(pod, name, sandbox, cancellationToken);
+            var (reference, credentials) = await PullWithCredentialsAsync(pod, name, pull, sandbox, cancellationToken);
             var image = await images.ImageStatusAsync(reference, cancellationToken)
                 ?? await images.ImageStatusAsync(name.ToString(), cancellationToken);
             access.Pulled(pod, name, image?.Id ?? reference, credentials);
+            _pulls.Remove(pull);
             events.Event(pod, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image?.Size ?? 0} bytes.");
             Forget(key);
@@ -159,10 +151,12 @@ public sealed class ImagePuller(
         PullSecrets.For(name, await SecretsAsync(pod, cancellationToken));
 
     private async Task<(string Reference, Cri.AuthConfig? Credentials)> PullWithCredentialsAsync(Pod pod, ImageName name,
-        Cri.PodSandboxConfig sandbox, CancellationToken cancellationToken)
+        PendingPull pull, Cri.PodSandboxConfig sandbox, CancellationToken cancellationToken)
     {
         RuntimeException? last = null;
-        foreach (var auth in await CredentialsAsync(pod, name, cancellationToken))
+        var credentials = await CredentialsAsync(pod, name, cancellationToken);
+        if (credentials.Count > 0) _pulls.Save(pull);
+        foreach (var auth in credentials)
         {
             try
             {

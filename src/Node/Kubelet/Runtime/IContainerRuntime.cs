@@ -85,4 +85,7 @@ public sealed class RuntimeException(string code, string detail, Exception? inne
     public string Detail { get; } = detail;
 
     public bool IsNotFound => Code == "NotFound";
+
+    /// <summary>The response exceeds the size limit of a message.</summary>
+    public bool IsTooLarge => Code == "ResourceExhausted";
 }
