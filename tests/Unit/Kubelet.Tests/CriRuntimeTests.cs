@@ -2,11 +2,20 @@ using System.Net;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using Names = Containerd.Images.V1;
 
 namespace MiniKube.Kubelet.Tests;
 
 public sealed class CriRuntimeTests
 {
+    [Fact]
+    public async Task Images_are_listed_even_if_the_list_is_too_large()
+    {
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HugeImageRuntime() });
+        var images = await new CriRuntime(channel, TimeProvider.System).ListImagesAsync(default);
+        Assert.Equal([("good", true), ("huge", false)], images.Select(i => (i.Id, i.Pinned)));
+    }
+
     [Fact]
     public async Task A_pod_whose_statistics_hang_does_not_hide_those_of_the_others()
     {
@@ -31,15 +40,29 @@ public sealed class CriRuntimeTests
         }
 
         private static Cri.PodSandbox Sandbox(string id) => new() { Id = id, Labels = { [RuntimeLabels.PodUid] = id } };
-
-        private static HttpResponseMessage Response(StatusCode code, IMessage message) => new()
-        {
-            Version = HttpVersion.Version20,
-            Content = new ByteArrayContent([0, 0, 0, 0, (byte)message.CalculateSize(), .. message.ToByteArray()])
-            {
-                Headers = { ContentType = new("application/grpc") },
-            },
-            TrailingHeaders = { { "grpc-status", code.ToString("D") } },
-        };
     }
+
+    /// <summary>Has two images. Every response with the details of the second one is too large.</summary>
+    private sealed class HugeImageRuntime : HttpMessageHandler
+    {
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            Names.Image[] names = [new() { Name = "good" }, new() { Name = "huge" }];
+            if (request.RequestUri!.Segments[^1] == "List")
+                return Response(StatusCode.OK, new Names.ListImagesResponse { Images = { names } });
+            var isGood = (await request.Content!.ReadAsStringAsync(cancellationToken)).Contains("good", StringComparison.Ordinal);
+            return Response(isGood ? StatusCode.OK : StatusCode.ResourceExhausted,
+                new Cri.ImageStatusResponse { Image = new() { Id = "good", Pinned = true } });
+        }
+    }
+
+    private static HttpResponseMessage Response(StatusCode code, IMessage message) => new()
+    {
+        Version = HttpVersion.Version20,
+        Content = new ByteArrayContent([0, 0, 0, 0, (byte)message.CalculateSize(), .. message.ToByteArray()])
+        {
+            Headers = { ContentType = new("application/grpc") },
+        },
+        TrailingHeaders = { { "grpc-status", code.ToString("D") } },
+    };
 }

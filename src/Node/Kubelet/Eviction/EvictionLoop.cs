@@ -61,7 +61,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         if (!evicted && EvictionPlan.First(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
     }
 
-    /// <summary>A few images with a huge configuration make the runtime's list of images too large. That must not stop evictions.</summary>
+    /// <summary>A failure to list or remove images must not stop evictions.</summary>
     private async Task<bool> TryFreeDiskAsync(CancellationToken cancellationToken)
     {
         try

@@ -18,8 +18,24 @@ public sealed partial class CriRuntime
         return (await Call(_images.PullImageAsync(request, options), cancellationToken)).ImageRef;
     }
 
-    public async Task<IReadOnlyList<Cri.Image>> ListImagesAsync(CancellationToken cancellationToken) =>
-        [.. (await Call(_images.ListImagesAsync(new Cri.ListImagesRequest(), Options(cancellationToken)), cancellationToken)).Images];
+    public async Task<IReadOnlyList<Cri.Image>> ListImagesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return [.. (await Call(_images.ListImagesAsync(new(), Options(cancellationToken)), cancellationToken)).Images];
+        }
+        catch (RuntimeException e) when (e.IsTooLarge)
+        {
+            // The list contains the user of each image, which can have any length. Without a list, no image would be removed again.
+            var ids = _names.ListAsync(new() { Filters = { "name~=^sha256:" } }, Options(cancellationToken).WithHeaders(Namespace));
+            var images = new List<Cri.Image>();
+            foreach (var record in (await Call(ids, cancellationToken)).Images)
+            {
+                if (await ImageWithoutUserAsync(record.Name, cancellationToken) is { } image) images.Add(image);
+            }
+            return images;
+        }
+    }
 
     public Task RemoveImageAsync(string image, CancellationToken cancellationToken) =>
         IgnoreMissing(
@@ -29,4 +45,18 @@ public sealed partial class CriRuntime
     public async Task<IReadOnlyList<Cri.FilesystemUsage>> ImageFileSystemsAsync(CancellationToken cancellationToken) =>
         [.. (await Call(_images.ImageFsInfoAsync(new Cri.ImageFsInfoRequest(), Options(cancellationToken)),
             cancellationToken)).ImageFilesystems];
+
+    private async Task<Cri.Image?> ImageWithoutUserAsync(string id, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var image = await ImageStatusAsync(id, cancellationToken);
+            image?.Username = "";
+            return image;
+        }
+        catch (RuntimeException e) when (e.IsTooLarge)
+        {
+            return new Cri.Image { Id = id };
+        }
+    }
 }
