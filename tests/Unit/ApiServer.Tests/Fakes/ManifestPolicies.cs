@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ApiServer.Tests.Fakes;
 
-/// <summary>The admission policies of a manifest in deploy/manifests.</summary>
+/// <summary>The admission policies of a manifest in deploy.</summary>
 internal static class ManifestPolicies
 {
     public static void AddTo(InMemoryObjects objects, string file)
