@@ -101,8 +101,32 @@ public sealed class ImageTests
     }
 
     [Fact]
-    public void An_unreadable_pull_secret_counts_for_nothing() =>
+    public void A_huge_name_is_refused() => Assert.Null(ImageName.Parse(new string('a', 2000)));
+
+    [Theory]
+    [InlineData(0, PullSecrets.MaxCredentials)]
+    [InlineData(PullSecrets.MaxBytes / 4, 3)]
+    public async Task The_credentials_that_are_tried_for_a_pod_are_limited(int padding, int pulls)
+    {
+        await using var world = new WorkerWorld();
+        var content = Encoding.UTF8.GetBytes("""{"docker.io":{}}""" + new string(' ', padding));
+        world.Secret = new() { Data = new Dictionary<string, byte[]> { [".dockercfg"] = content } };
+        world.Runtime.PullError = "denied";
+        var secrets = Enumerable.Range(0, 50).Select(i => new LocalObjectReference { Name = $"s{i}" });
+        var pod = Samples.Pod().With(s => s with { ImagePullSecrets = [.. secrets] });
+
+        await Assert.ThrowsAsync<StartException>(() => world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default));
+
+        Assert.Equal(pulls, world.Runtime.Calls.Count);
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("[]")]
+    [InlineData("""{"auths":{"a":{},"a":{}}}""")]
+    [InlineData("""{"auths":{"\ud800":{}}}""")]
+    public void An_unreadable_pull_secret_counts_for_nothing(string json) =>
         Assert.Empty(
             PullSecrets.For(ImageName.Parse("busybox")!,
-                [new Secret { Data = new Dictionary<string, byte[]> { [".dockerconfigjson"] = "{"u8.ToArray() } }]));
+                [new Secret { Data = new Dictionary<string, byte[]> { [".dockerconfigjson"] = Encoding.UTF8.GetBytes(json) } }]));
 }

@@ -5,10 +5,13 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
 {
     private const string Hub = "docker.io";
 
+    /// <summary>More than the longest name (255), tag (128) and digest together.</summary>
+    private const int MaxLength = 1024;
+
     /// <returns>Null if the text is not an image reference.</returns>
     public static ImageName? Parse(string text)
     {
-        if (string.IsNullOrWhiteSpace(text) || text.Any(c => char.IsWhiteSpace(c) || c > 127)) return null;
+        if (string.IsNullOrWhiteSpace(text) || text.Length > MaxLength || text.Any(c => char.IsWhiteSpace(c) || c > 127)) return null;
         string? digest = null, tag = null;
         var rest = text;
         if (rest.IndexOf('@') is var at and >= 0) (rest, digest) = (rest[..at], rest[(at + 1)..]);

@@ -188,7 +188,12 @@ public sealed class ImagePuller(
                 // The pull may still succeed without it, and its failure says why.
             }
         }
-        return secrets;
+        var bytes = 0;
+        var used = secrets.TakeWhile(secret => (bytes += PullSecrets.ContentOf(secret).Length) <= PullSecrets.MaxBytes).ToList();
+        if (used.Count < secrets.Count)
+            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
+                $"The image pull secrets exceed {PullSecrets.MaxBytes} bytes; {secrets[used.Count].Name} and those after it are not used.");
+        return used;
     }
 
     private static PresentImage Present(ImageName name, Cri.Image image) =>

@@ -1,38 +1,40 @@
 using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>Credentials in pull secrets (<c>kubernetes.io/dockerconfigjson</c> and the older <c>dockercfg</c>). Pure.</summary>
 public static class PullSecrets
 {
-    /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
-    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets)
-    {
-        var matches = new List<(int Length, Cri.AuthConfig Auth)>();
-        foreach (var (key, entry) in secrets.SelectMany(Entries))
-        {
-            var location = Location(key);
-            if (Fits(location, image)) matches.Add((location.Length, Auth(entry)));
-        }
-        return [.. matches.OrderByDescending(m => m.Length).Select(m => m.Auth)];
-    }
+    /// <summary>Of all pull secrets of a pod. They are parsed for each attempt to start a container.</summary>
+    public const int MaxBytes = 256 * 1024;
 
-    private static IEnumerable<KeyValuePair<string, JsonObject>> Entries(Secret secret)
+    public const int MaxCredentials = 32;
+
+    /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
+    public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets) =>
+        [.. secrets.SelectMany(s => Matches(image, s)).OrderByDescending(m => m.Length).Select(m => m.Auth).Take(MaxCredentials)];
+
+    public static byte[] ContentOf(Secret secret) =>
+        secret.Data?.GetValueOrDefault(".dockerconfigjson") ?? secret.Data?.GetValueOrDefault(".dockercfg") ?? [];
+
+    private static List<(int Length, Cri.AuthConfig Auth)> Matches(ImageName image, Secret secret)
     {
-        JsonNode? node = null;
+        if (ContentOf(secret) is not { Length: > 0 } content) return [];
         try
         {
-            if (secret.Data?.TryGetValue(".dockerconfigjson", out var config) == true) node = JsonNode.Parse(config)?["auths"];
-            else if (secret.Data?.TryGetValue(".dockercfg", out var old) == true) node = JsonNode.Parse(old);
+            using var document = JsonDocument.Parse(content);
+            var entries = secret.Data!.ContainsKey(".dockerconfigjson") ? document.RootElement.GetProperty("auths") : document.RootElement;
+            var matches = from entry in entries.EnumerateObject()
+                          let location = Location(entry.Name)
+                          where entry.Value.ValueKind == JsonValueKind.Object && Fits(location, image)
+                          select (location.Length, Auth(entry.Value));
+            return [.. matches.Take(MaxCredentials)];
         }
-        catch (JsonException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException)
         {
             return [];
         }
-        return node is JsonObject entries
-            ? entries.Where(p => p.Value is JsonObject).Select(p => KeyValuePair.Create(p.Key, p.Value!.AsObject())) : [];
     }
 
     private static string Location(string key)
@@ -55,7 +57,7 @@ public static class PullSecrets
         return dot > 0 && image.Registry[dot..] == location[1..];
     }
 
-    private static Cri.AuthConfig Auth(JsonObject entry)
+    private static Cri.AuthConfig Auth(JsonElement entry)
     {
         var auth = new Cri.AuthConfig
         {
@@ -72,6 +74,6 @@ public static class PullSecrets
         return auth;
     }
 
-    private static string Text(JsonObject entry, string name) =>
-        entry[name] is JsonValue value && value.TryGetValue<string>(out var text) ? text : "";
+    private static string Text(JsonElement entry, string name) =>
+        entry.TryGetProperty(name, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
 }
