@@ -23,10 +23,9 @@ internal sealed class PeerReceiver(PeerService peers, int maxMessageBytes)
             if (await ReadPrefaceAsync(input, connection.ConnectionClosed)) await ReceiveAsync(connection, input);
             else await next(connection);
         }
-        catch (Exception e) when (
-            e is ConnectionResetException or ConnectionAbortedException or OperationCanceledException or FormatException
-                or InvalidProtocolBufferException or InvalidDataException)
+        catch (Exception e) when (e is IOException or OperationCanceledException or FormatException or InvalidDataException)
         {
+            // TLS reports an aborted connection as an IOException.
             connection.Abort();
         }
     }
