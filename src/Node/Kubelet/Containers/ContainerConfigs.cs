@@ -76,8 +76,8 @@ public static class ContainerConfigs
             config.Linux.SecurityContext.NamespaceOptions.Pid = Cri.NamespaceMode.Target;
             config.Linux.SecurityContext.NamespaceOptions.TargetId = target;
         }
-        config.Command.AddRange(Expand(container.Command, env));
-        config.Args.AddRange(Expand(container.Args, env));
+        config.Command.AddRange(Expand(container.Command, env, EnvironmentBuilder.SizeLimit(pod)));
+        config.Args.AddRange(Expand(container.Args, env, EnvironmentBuilder.SizeLimit(pod)));
         config.Envs.AddRange(inputs.Environment.Select(p => new Cri.KeyValue { Key = p.Key, Value = ByteString.CopyFromUtf8(p.Value) }));
         config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(Checked(mount), inputs.Users)));
         config.Devices.AddRange(inputs.Devices);
@@ -101,15 +101,14 @@ public static class ContainerConfigs
     private static Cri.Mount MapIds(Cri.Mount mount, Cri.UserNamespace? users) =>
         users is null ? mount : new Cri.Mount(mount) { UidMappings = { users.Uids }, GidMappings = { users.Gids } };
 
-    private static IEnumerable<string> Expand(IEnumerable<string>? texts, IReadOnlyDictionary<string, string> env)
+    private static IEnumerable<string> Expand(IEnumerable<string>? texts, IReadOnlyDictionary<string, string> env, int limit)
     {
         var size = 0L;
         foreach (var text in texts ?? [])
         {
             var expanded = VariableExpansion.Expand(text, name => env.GetValueOrDefault(name));
             size += expanded.Length;
-            if (size > EnvironmentBuilder.MaxSize)
-                throw new ContainerConfigException($"the container's command is larger than {EnvironmentBuilder.MaxSize} bytes");
+            if (size > limit) throw new ContainerConfigException($"the container's command is larger than {limit} bytes");
             yield return expanded;
         }
     }

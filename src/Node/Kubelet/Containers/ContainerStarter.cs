@@ -107,7 +107,8 @@ public sealed class ContainerStarter(
         var pod = context.Pod;
         try
         {
-            var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false);
+            var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false,
+                EnvironmentBuilder.SizeLimit(pod));
             var environment = await environments.BuildAsync(pod, container, node.Facts(pod, context.PodAddresses), links,
                 cancellationToken);
             checkpoint.Save(pod.Uid, container.Name, environment);

@@ -17,12 +17,28 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     /// <summary>Linux gives a process no more, three quarters of 8 MiB, for its arguments and environment.</summary>
     public const int MaxSize = 6 * 1024 * 1024;
 
+    /// <summary>For all containers of a pod. The runtime keeps their environments in memory that is not counted for any pod.</summary>
+    private const int MaxPodSize = 4 * MaxSize;
+
+    /// <summary>What a variable takes in addition to its name and value.</summary>
+    private const int VariableOverhead = 64;
+
+    /// <summary>The maximum size of the environment of each container of the pod, and of its command and its arguments.</summary>
+    public static int SizeLimit(Pod pod)
+    {
+        var containers = (pod.Spec?.Containers?.Count ?? 0) + (pod.Spec?.InitContainers?.Count ?? 0)
+            + (pod.Spec?.EphemeralContainers?.Count ?? 0);
+        return Math.Min(MaxSize, MaxPodSize / Math.Max(1, containers));
+    }
+
+    public static int SizeOf(string name, string value) => name.Length + value.Length + VariableOverhead;
+
     /// <exception cref="ContainerConfigException">A referenced object or key does not exist.</exception>
     /// <exception cref="ObjectUnavailableException">A referenced object cannot be read now.</exception>
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> BuildAsync(
         Pod pod, Container container, PodFacts facts, IReadOnlyDictionary<string, string> services, CancellationToken cancellationToken)
     {
-        var result = new OrderedEnvironment();
+        var result = new OrderedEnvironment(SizeLimit(pod));
         foreach (var source in container.EnvFrom ?? []) await AddAllAsync(result, pod, source, cancellationToken);
         foreach (var variable in container.Env ?? [])
         {
@@ -87,7 +103,7 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
             : $"couldn't find key {selector.Key} in Secret {pod.Namespace}/{selector.Name}");
     }
 
-    private sealed class OrderedEnvironment
+    private sealed class OrderedEnvironment(int limit)
     {
         private readonly List<string> _order = [];
         private readonly Dictionary<string, string> _values = new(StringComparer.Ordinal);
@@ -100,8 +116,8 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
             if (!_values.ContainsKey(name)) _order.Add(name);
 
             // Replaced values count as well, because a pod can refer to the same ConfigMap thousands of times.
-            _size += name.Length + value.Length;
-            if (_size > MaxSize) throw new ContainerConfigException($"the container's environment is larger than {MaxSize} bytes");
+            _size += SizeOf(name, value);
+            if (_size > limit) throw new ContainerConfigException($"the container's environment is larger than {limit} bytes");
             _values[name] = value;
         }
 

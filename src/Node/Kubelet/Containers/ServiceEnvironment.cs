@@ -9,7 +9,9 @@ public static class ServiceEnvironment
     private const string MasterNamespace = "default";
     private static readonly string[] MasterServices = ["kubernetes"];
 
-    public static IReadOnlyDictionary<string, string> Build(IEnumerable<Service> services, string podNamespace, bool enableLinks)
+    /// <exception cref="ContainerConfigException">The size of the variables exceeds the limit.</exception>
+    public static IReadOnlyDictionary<string, string> Build(IEnumerable<Service> services, string podNamespace, bool enableLinks,
+        int limit = EnvironmentBuilder.MaxSize)
     {
         var chosen = new Dictionary<string, Service>(StringComparer.Ordinal);
         foreach (var service in services.Where(HasClusterIp).OrderBy(s => s.Namespace == podNamespace ? 1 : 0))
@@ -18,32 +20,39 @@ public static class ServiceEnvironment
             if (isMaster || (enableLinks && service.Namespace == podNamespace)) chosen[service.Name] = service;
         }
         var env = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var service in chosen.Values.OrderBy(s => s.Name, StringComparer.Ordinal)) Add(env, service);
+        var size = 0;
+        foreach (var (name, value) in chosen.Values.OrderBy(s => s.Name, StringComparer.Ordinal).SelectMany(Variables))
+        {
+            size += EnvironmentBuilder.SizeOf(name, value);
+            if (size > limit)
+                throw new ContainerConfigException($"the variables of Services exceed {limit} bytes; set enableServiceLinks to false");
+            env[name] = value;
+        }
         return env;
     }
 
     private static bool HasClusterIp(Service service) => service.Spec?.ClusterIP is { Length: > 0 } ip && ip != "None";
 
-    private static void Add(Dictionary<string, string> env, Service service)
+    private static IEnumerable<(string Name, string Value)> Variables(Service service)
     {
         var ports = service.Spec?.Ports ?? [];
-        if (ports.Count == 0) return;
+        if (ports.Count == 0) yield break;
         var prefix = Prefix(service.Name);
         var ip = service.Spec!.ClusterIP!;
-        env[prefix + "_SERVICE_HOST"] = ip;
-        env[prefix + "_SERVICE_PORT"] = Number(ports[0].Port);
+        yield return (prefix + "_SERVICE_HOST", ip);
+        yield return (prefix + "_SERVICE_PORT", Number(ports[0].Port));
         foreach (var port in ports.Where(p => !string.IsNullOrEmpty(p.Name)))
-            env[prefix + "_SERVICE_PORT_" + Prefix(port.Name!)] = Number(port.Port);
+            yield return (prefix + "_SERVICE_PORT_" + Prefix(port.Name!), Number(port.Port));
         for (var i = 0; i < ports.Count; i++)
         {
             var protocol = (ports[i].Protocol is { Length: > 0 } p ? p : "TCP").ToUpperInvariant();
             var url = $"{protocol.ToLowerInvariant()}://{IpFamily.WithPort(ip, ports[i].Port)}";
-            if (i == 0) env[prefix + "_PORT"] = url;
+            if (i == 0) yield return (prefix + "_PORT", url);
             var portPrefix = $"{prefix}_PORT_{Number(ports[i].Port)}_{protocol}";
-            env[portPrefix] = url;
-            env[portPrefix + "_PROTO"] = protocol.ToLowerInvariant();
-            env[portPrefix + "_PORT"] = Number(ports[i].Port);
-            env[portPrefix + "_ADDR"] = ip;
+            yield return (portPrefix, url);
+            yield return (portPrefix + "_PROTO", protocol.ToLowerInvariant());
+            yield return (portPrefix + "_PORT", Number(ports[i].Port));
+            yield return (portPrefix + "_ADDR", ip);
         }
     }
 
