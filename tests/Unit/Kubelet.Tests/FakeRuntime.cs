@@ -30,6 +30,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public HashSet<string> Images { get; } = ["docker.io/library/busybox:1.36"];
 
+    public Cri.ExecSyncResponse ExecResponse { get; } = new();
+
     public List<string> Digests { get; } = [];
 
     public IReadOnlyList<Cri.RuntimeHandler> Handlers { get; set; } = [];
@@ -215,7 +217,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     public Task<Cri.ExecSyncResponse> ExecSyncAsync(string id, IEnumerable<string> command, TimeSpan timeout,
         CancellationToken cancellationToken) =>
             Do($"exec {NameOf(id)} {string.Join(' ', command)}",
-                () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : new Cri.ExecSyncResponse());
+                () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : ExecResponse);
 
     public Task<Uri> ExecAsync(Cri.ExecRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
 

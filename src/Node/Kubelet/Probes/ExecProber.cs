@@ -1,3 +1,4 @@
+using System.Text;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Probes;
@@ -17,7 +18,7 @@ public sealed class ExecProber(IContainerRuntime runtime) : IProber
         try
         {
             var response = await runtime.ExecSyncAsync(containerId, command, timeout, cancellationToken);
-            var output = response.Stdout.ToStringUtf8() + response.Stderr.ToStringUtf8();
+            var output = Beginning(response.Stdout.Span) + Beginning(response.Stderr.Span);
             if (output.Length > MaxOutput) output = output[..MaxOutput];
             return response.ExitCode == 0 ? ProbeOutcome.Success(output) : ProbeOutcome.Failure(output);
         }
@@ -38,4 +39,6 @@ public sealed class ExecProber(IContainerRuntime runtime) : IProber
                 ? ProbeOutcome.Failure(e.Message) : ProbeOutcome.Unknown(e.Message);
         }
     }
+
+    private static string Beginning(ReadOnlySpan<byte> output) => Encoding.UTF8.GetString(output[..Math.Min(output.Length, MaxOutput)]);
 }
