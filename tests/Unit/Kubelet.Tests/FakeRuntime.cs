@@ -30,6 +30,10 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
 
     public HashSet<string> Images { get; } = ["docker.io/library/busybox:1.36"];
 
+    public Cri.ExecSyncResponse ExecResponse { get; } = new();
+
+    public List<string> Digests { get; } = [];
+
     public IReadOnlyList<Cri.RuntimeHandler> Handlers { get; set; } = [];
 
     public Cri.PodSandboxConfig? LastSandbox { get; private set; }
@@ -213,7 +217,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
     public Task<Cri.ExecSyncResponse> ExecSyncAsync(string id, IEnumerable<string> command, TimeSpan timeout,
         CancellationToken cancellationToken) =>
             Do($"exec {NameOf(id)} {string.Join(' ', command)}",
-                () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : new Cri.ExecSyncResponse());
+                () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : ExecResponse);
 
     public Task<Uri> ExecAsync(Cri.ExecRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
 
@@ -229,7 +233,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
         Task.FromResult<IReadOnlyList<Cri.FilesystemUsage>>([]);
 
     public Task<Cri.Image?> ImageStatusAsync(string image, CancellationToken cancellationToken) =>
-        Task.FromResult(Images.Contains(image) ? new Cri.Image { Id = "sha256:1", RepoTags = { image } } : null);
+        Task.FromResult(Images.Contains(image) ? new Cri.Image { Id = "sha256:1", RepoTags = { image }, RepoDigests = { Digests } } : null);
 
     public Task<string> PullImageAsync(string image, Cri.AuthConfig? auth, Cri.PodSandboxConfig? sandbox,
         CancellationToken cancellationToken) =>

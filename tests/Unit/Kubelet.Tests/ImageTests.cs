@@ -25,6 +25,28 @@ public sealed class ImageTests
     [InlineData("//x")]
     public void What_is_no_reference_is_refused(string text) => Assert.Null(ImageName.Parse(text));
 
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task An_image_stays_private_if_its_pull_is_interrupted(bool restarts, bool isImported)
+    {
+        await using var world = new WorkerWorld();
+        world.Secret = new() { Data = new Dictionary<string, byte[]> { [".dockercfg"] = """{"silent.example":{}}"""u8.ToArray() } };
+        var container = new Container { Image = "silent.example/app:1" };
+        var owner = new Pod { Metadata = new() { Uid = "owner" }, Spec = new() { ImagePullSecrets = [new() { Name = "registry" }] } };
+        world.Runtime.SilentPull.SetCanceled();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => world.Images.EnsureAsync(owner, container, new(), default));
+        world.Runtime.Images.Add(container.Image);
+        if (!isImported) world.Runtime.Digests.Add("silent.example/app@sha256:2");
+
+        using var puller = restarts ? world.NewPuller() : world.Images;
+        var refusal = await Record.ExceptionAsync(
+            () => puller.EnsureAsync(Samples.Pod(), container with { ImagePullPolicy = "Never" }, new(), default));
+
+        Assert.Equal(isImported ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+    }
+
     [Fact]
     public void Pull_secrets_are_matched_by_registry_and_path()
     {
@@ -71,6 +93,8 @@ public sealed class ImageTests
             Assert.False(await Allows("job-1"));
             access.Pulled(Named("stranger"), name, "sha256:1", null);
             Assert.True(await Allows("anybody"));
+            access.Pulled(Named("owner"), name, "sha256:1", key);
+            Assert.True(await Allows("anybody"));
         }
         finally
         {
@@ -79,8 +103,32 @@ public sealed class ImageTests
     }
 
     [Fact]
-    public void An_unreadable_pull_secret_counts_for_nothing() =>
+    public void A_huge_name_is_refused() => Assert.Null(ImageName.Parse(new string('a', 2000)));
+
+    [Theory]
+    [InlineData(0, PullSecrets.MaxCredentials)]
+    [InlineData(PullSecrets.MaxBytes / 4, 3)]
+    public async Task The_credentials_that_are_tried_for_a_pod_are_limited(int padding, int pulls)
+    {
+        await using var world = new WorkerWorld();
+        var content = Encoding.UTF8.GetBytes("""{"docker.io":{}}""" + new string(' ', padding));
+        world.Secret = new() { Data = new Dictionary<string, byte[]> { [".dockercfg"] = content } };
+        world.Runtime.PullError = "denied";
+        var secrets = Enumerable.Range(0, 50).Select(i => new LocalObjectReference { Name = $"s{i}" });
+        var pod = Samples.Pod().With(s => s with { ImagePullSecrets = [.. secrets] });
+
+        await Assert.ThrowsAsync<StartException>(() => world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default));
+
+        Assert.Equal(pulls, world.Runtime.Calls.Count);
+    }
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("[]")]
+    [InlineData("""{"auths":{"a":{},"a":{}}}""")]
+    [InlineData("""{"auths":{"\ud800":{}}}""")]
+    public void An_unreadable_pull_secret_counts_for_nothing(string json) =>
         Assert.Empty(
             PullSecrets.For(ImageName.Parse("busybox")!,
-                [new Secret { Data = new Dictionary<string, byte[]> { [".dockerconfigjson"] = "{"u8.ToArray() } }]));
+                [new Secret { Data = new Dictionary<string, byte[]> { [".dockerconfigjson"] = Encoding.UTF8.GetBytes(json) } }]));
 }

@@ -17,6 +17,10 @@ public sealed record ContainerInputs
 
     public required string ImageRef { get; init; }
 
+    public string ImageName { get; init; } = "";
+
+    public string ImageDigest { get; init; } = "";
+
     public ImageUser ImageUser { get; init; } = new(null, "");
 
     public int RestartCount { get; init; }
@@ -72,8 +76,8 @@ public static class ContainerConfigs
             config.Linux.SecurityContext.NamespaceOptions.Pid = Cri.NamespaceMode.Target;
             config.Linux.SecurityContext.NamespaceOptions.TargetId = target;
         }
-        config.Command.AddRange(Expand(container.Command, env));
-        config.Args.AddRange(Expand(container.Args, env));
+        config.Command.AddRange(Expand(container.Command, env, EnvironmentBuilder.SizeLimit(pod)));
+        config.Args.AddRange(Expand(container.Args, env, EnvironmentBuilder.SizeLimit(pod)));
         config.Envs.AddRange(inputs.Environment.Select(p => new Cri.KeyValue { Key = p.Key, Value = ByteString.CopyFromUtf8(p.Value) }));
         config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(Checked(mount), inputs.Users)));
         config.Devices.AddRange(inputs.Devices);
@@ -97,15 +101,14 @@ public static class ContainerConfigs
     private static Cri.Mount MapIds(Cri.Mount mount, Cri.UserNamespace? users) =>
         users is null ? mount : new Cri.Mount(mount) { UidMappings = { users.Uids }, GidMappings = { users.Gids } };
 
-    private static IEnumerable<string> Expand(IEnumerable<string>? texts, IReadOnlyDictionary<string, string> env)
+    private static IEnumerable<string> Expand(IEnumerable<string>? texts, IReadOnlyDictionary<string, string> env, int limit)
     {
         var size = 0L;
         foreach (var text in texts ?? [])
         {
             var expanded = VariableExpansion.Expand(text, name => env.GetValueOrDefault(name));
             size += expanded.Length;
-            if (size > EnvironmentBuilder.MaxSize)
-                throw new ContainerConfigException($"the container's command is larger than {EnvironmentBuilder.MaxSize} bytes");
+            if (size > limit) throw new ContainerConfigException($"the container's command is larger than {limit} bytes");
             yield return expanded;
         }
     }
@@ -128,6 +131,9 @@ public static class ContainerConfigs
         config.Labels[RuntimeLabels.ContainerName] = container.Name;
         // Not an annotation: containerd replaces those with what the image says if it is a checkpoint.
         config.Labels[RuntimeLabels.TerminationMessageFile] = inputs.TerminationMessageFile;
+        // For the status. The runtime reports the first names of the image, which may be those of another tenant's private repository.
+        config.Annotations[RuntimeLabels.ImageName] = inputs.ImageName;
+        config.Annotations[RuntimeLabels.ImageDigest] = inputs.ImageDigest;
         config.Annotations[RuntimeLabels.ContainerHash] = ContainerHash.Text(container);
         config.Annotations[RuntimeLabels.RestartCount] = inputs.RestartCount.ToString(CultureInfo.InvariantCulture);
         config.Annotations[RuntimeLabels.TerminationMessagePolicy] = container.TerminationMessagePolicy ?? "File";

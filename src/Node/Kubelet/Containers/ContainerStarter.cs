@@ -80,6 +80,8 @@ public sealed class ContainerStarter(
                 Pod = context.Pod,
                 Container = container,
                 ImageRef = image.Reference,
+                ImageName = image.Name,
+                ImageDigest = image.Digest,
                 ImageUser = image.User,
                 RestartCount = restartCount,
                 Environment = environment,
@@ -105,7 +107,8 @@ public sealed class ContainerStarter(
         var pod = context.Pod;
         try
         {
-            var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false);
+            var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false,
+                EnvironmentBuilder.SizeLimit(pod));
             var environment = await environments.BuildAsync(pod, container, node.Facts(pod, context.PodAddresses), links,
                 cancellationToken);
             checkpoint.Save(pod.Uid, container.Name, environment);

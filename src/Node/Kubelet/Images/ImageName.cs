@@ -5,10 +5,13 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
 {
     private const string Hub = "docker.io";
 
+    /// <summary>More than the longest name (255), tag (128) and digest together.</summary>
+    private const int MaxLength = 1024;
+
     /// <returns>Null if the text is not an image reference.</returns>
     public static ImageName? Parse(string text)
     {
-        if (string.IsNullOrWhiteSpace(text) || text.Any(c => char.IsWhiteSpace(c) || c > 127)) return null;
+        if (string.IsNullOrWhiteSpace(text) || text.Length > MaxLength || text.Any(c => char.IsWhiteSpace(c) || c > 127)) return null;
         string? digest = null, tag = null;
         var rest = text;
         if (rest.IndexOf('@') is var at and >= 0) (rest, digest) = (rest[..at], rest[(at + 1)..]);
@@ -29,6 +32,10 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
 
     /// <summary>Whether no tag, or the tag latest, and no digest is named: then the default is to pull always.</summary>
     public bool IsLatest => Digest is null && Tag is null or "latest";
+
+    /// <summary>The name with a digest that an image has in this repository. Null if it was not pulled from there.</summary>
+    public string? RepoDigestOf(Cri.Image image) =>
+        image.RepoDigests.FirstOrDefault(name => name.StartsWith($"{Registry}/{Repository}@{Digest}", StringComparison.Ordinal));
 
     /// <summary>The full reference, with the tag <c>latest</c> where none is given.</summary>
     public override string ToString() =>
