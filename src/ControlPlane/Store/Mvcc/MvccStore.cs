@@ -108,15 +108,13 @@ internal sealed class MvccStore : IDisposable
         CompactRevision = compactRevision;
     }
 
-    /// <summary>
-    /// Adds a key with its whole history. <paramref name="values"/> has one element for each version, empty for deletions; the caller may
-    /// reuse it.
-    /// </summary>
-    public void RestoreKey(byte[] key, KeyVersion[] versions, ReadOnlySpan<ReadOnlyMemory<byte>> values)
+    public void RestoreValue(KeyVersion version, ReadOnlySpan<byte> value) => _values.Write(version.ValueId, value);
+
+    /// <summary>Adds a key with its whole history, whose values have been restored.</summary>
+    public void RestoreKey(byte[] key, KeyVersion[] versions)
     {
         for (var i = 0; i < versions.Length; i++)
         {
-            if (versions[i].ValueLength > 0) _values.Write(versions[i].ValueId, values[i].Span);
             Size += Cost(key, versions[i]);
             if (i > 0 || versions[i].IsDeletion) _candidates.AddUnordered(versions[i], key);
         }

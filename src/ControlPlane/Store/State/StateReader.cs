@@ -6,57 +6,69 @@ using MiniKube.Store.V1;
 
 namespace MiniKube.ControlPlane.Store.State;
 
-/// <summary>
-/// A key of a saved state with all its versions, and a value for each. The values belong to the reader and are overwritten when it reads
-/// the next key.
-/// </summary>
-internal readonly record struct RestoredKey(byte[] Key, KeyVersion[] Versions, ReadOnlyMemory<byte>[] Values);
+/// <summary>A key of a saved state with all its versions.</summary>
+internal readonly record struct RestoredKey(byte[] Key, KeyVersion[] Versions);
 
 /// <summary>Reads what <see cref="StateWriter"/> wrote.</summary>
-/// <param name="source">Should be buffered, because it is read in small steps. It stays open.</param>
+/// <param name="source">It stays open.</param>
+/// <param name="takeValue">Receives the value of each version, before its key is returned.</param>
 /// <remarks>Throws <see cref="InvalidDataException"/> or <see cref="EndOfStreamException"/> for anything else.</remarks>
-internal sealed class StateReader(Stream source)
+internal sealed class StateReader(Stream source, Action<KeyVersion, ReadOnlySpan<byte>> takeValue)
 {
-    private const int MaxFrame = 1 << 30;
+    private const int MaxField = 1 << 30;
 
-    /// <summary>Size of a version without its value.</summary>
-    private const int VersionSize = 48;
-
-    private readonly byte[] _length = new byte[4];
-    private byte[] _frame = new byte[4096];
+    private readonly List<KeyVersion> _versions = [];
+    private byte[] _buffer = new byte[64 << 10];
+    private ReadOnlyMemory<byte> _unread;
 
     public async Task<StateHead> ReadHeadAsync(CancellationToken cancellationToken)
     {
-        var magic = new byte[StateWriter.Magic.Length];
-        await source.ReadExactlyAsync(magic, cancellationToken);
-        if (!magic.AsSpan().SequenceEqual(StateWriter.Magic)) throw new InvalidDataException("not a state of this store");
-        var size = await ReadFrameAsync(cancellationToken);
-        return ParseHead(_frame.AsSpan(0, size));
+        var magic = await ReadAsync(StateWriter.Magic.Length, cancellationToken);
+        if (!magic.Span.SequenceEqual(StateWriter.Magic)) throw new InvalidDataException("not a state of this store");
+        var size = ToInt(await ReadAsync(4, cancellationToken));
+        return ParseHead((await ReadAsync(size, cancellationToken)).Span);
     }
 
     /// <summary>Null at the end of the state.</summary>
-    public async Task<RestoredKey?> ReadKeyAsync(CancellationToken cancellationToken)
+    public async ValueTask<RestoredKey?> ReadKeyAsync(CancellationToken cancellationToken)
     {
-        var size = await ReadFrameAsync(cancellationToken);
-        return size == 0 ? null : ParseKey(_frame.AsMemory(0, size));
-    }
-
-    private async ValueTask<int> ReadFrameAsync(CancellationToken cancellationToken)
-    {
-        await source.ReadExactlyAsync(_length, cancellationToken);
-        var size = BinaryPrimitives.ReadInt32LittleEndian(_length);
-        if (size is < 0 or > MaxFrame) throw new InvalidDataException($"invalid frame of {size} bytes in the state");
-        for (var read = 0; read < size;)
+        var size = ToInt(await ReadAsync(4, cancellationToken));
+        if (size == 0) return null;
+        var keyLength = ToInt(await ReadAsync(4, cancellationToken));
+        var key = (await ReadAsync(keyLength, cancellationToken)).ToArray();
+        _versions.Clear();
+        for (var left = ToInt(await ReadAsync(4, cancellationToken)); left > 0; left--)
         {
-            // Allocate only for bytes that have arrived, because the length may be wrong.
-            if (read == _frame.Length) Array.Resize(ref _frame, (int)Math.Min(size, read * 2L));
-            var piece = Math.Min(size, _frame.Length) - read;
-            await source.ReadExactlyAsync(_frame.AsMemory(read, piece), cancellationToken);
-            read += piece;
+            var version = ParseVersion((await ReadAsync(StateWriter.VersionSize, cancellationToken)).Span);
+            if (version.ValueLength != 0) takeValue(version, (await ReadAsync(version.ValueLength, cancellationToken)).Span);
+            _versions.Add(version);
         }
 
-        return size;
+        KeyVersion[] versions = [.. _versions];
+        return size == StateWriter.FrameLength(key, versions)
+            ? new RestoredKey(key, versions)
+            : throw new InvalidDataException("a key does not match the length of its frame in the state");
     }
+
+    /// <summary>The next bytes, which are valid until the next call.</summary>
+    private async ValueTask<ReadOnlyMemory<byte>> ReadAsync(int size, CancellationToken cancellationToken)
+    {
+        if (size is < 0 or > MaxField) throw new InvalidDataException($"invalid field of {size} bytes in the state");
+        while (_unread.Length < size)
+        {
+            // Allocate only for bytes that have arrived, because the length may be wrong.
+            if (_unread.Length == _buffer.Length) _buffer = new byte[_buffer.Length * 2];
+            _unread.CopyTo(_buffer);
+            var read = await source.ReadAtLeastAsync(_buffer.AsMemory(_unread.Length), 1, cancellationToken: cancellationToken);
+            _unread = _buffer.AsMemory(0, _unread.Length + read);
+        }
+
+        var taken = _unread[..size];
+        _unread = _unread[size..];
+        return taken;
+    }
+
+    private static int ToInt(ReadOnlyMemory<byte> bytes) => BinaryPrimitives.ReadInt32LittleEndian(bytes.Span);
 
     private static StateHead ParseHead(ReadOnlySpan<byte> frame)
     {
@@ -77,24 +89,9 @@ internal sealed class StateReader(Stream source)
         return new StateHead(revision, compacted, alarms, leases, auth) { Renewals = renewals };
     }
 
-    private static RestoredKey ParseKey(ReadOnlyMemory<byte> bytes)
-    {
-        var frame = bytes.Span;
-        var key = Take(ref frame, TakeInt(ref frame)).ToArray();
-        var versions = new KeyVersion[TakeCount(ref frame, VersionSize)];
-        var values = new ReadOnlyMemory<byte>[versions.Length];
-        for (var i = 0; i < versions.Length; i++)
-        {
-            versions[i] = new KeyVersion(
-                TakeLong(ref frame), TakeInt(ref frame), TakeInt(ref frame), TakeLong(ref frame), TakeLong(ref frame), TakeLong(ref frame),
-                (int)TakeLong(ref frame));
-            var at = bytes.Length - frame.Length;
-            Take(ref frame, versions[i].ValueLength);
-            values[i] = bytes.Slice(at, versions[i].ValueLength);
-        }
-
-        return new RestoredKey(key, versions, values);
-    }
+    private static KeyVersion ParseVersion(ReadOnlySpan<byte> frame) => new(
+        TakeLong(ref frame), TakeInt(ref frame), TakeInt(ref frame), TakeLong(ref frame), TakeLong(ref frame), TakeLong(ref frame),
+        (int)TakeLong(ref frame));
 
     private static ReadOnlySpan<byte> Take(ref ReadOnlySpan<byte> frame, int size)
     {

@@ -19,7 +19,8 @@ internal sealed record StateHead(
 
 /// <summary>
 /// Writes a state: a magic number, followed by frames that start with their length. The first frame is the head, then there is one for each
-/// key, and an empty frame marks the end. Numbers are little-endian and of fixed size.
+/// key, and an empty frame marks the end. Numbers are little-endian and of fixed size. The history of one key can take gigabytes,
+/// so it is written and read one version at a time, and the length of its frame is capped.
 /// </summary>
 internal static class StateWriter
 {
@@ -37,14 +38,26 @@ internal static class StateWriter
         var cursor = new KeyCursor(view.Root, KeyRange.All);
         while (cursor.MoveNext())
         {
-            WriteKey(buffer, cursor.Current, view);
-            if (buffer.WrittenCount < FlushAt) continue;
-            await target.WriteAsync(buffer.WrittenMemory, cancellationToken);
-            buffer.ResetWrittenCount();
+            var history = cursor.Current;
+            var count = BeginKey(buffer, history.Key, history.Until(view.Revision));
+            for (var i = 0; i < count; i++)
+            {
+                WriteWithValue(buffer, history.Versions[i], view.Values);
+                if (buffer.WrittenCount < FlushAt) continue;
+                await target.WriteAsync(buffer.WrittenMemory, cancellationToken);
+                buffer.ResetWrittenCount();
+            }
         }
 
         WriteInt(buffer, 0);
         await target.WriteAsync(buffer.WrittenMemory, cancellationToken);
+    }
+
+    public static int FrameLength(byte[] key, ReadOnlySpan<KeyVersion> versions)
+    {
+        long size = 4 + key.Length + 4;
+        foreach (var version in versions) size += VersionSize + version.ValueLength;
+        return int.CreateSaturating(size);
     }
 
     private static void WriteHead(ArrayBufferWriter<byte> buffer, StateHead head)
@@ -79,24 +92,23 @@ internal static class StateWriter
         }
     }
 
-    private static void WriteKey(ArrayBufferWriter<byte> buffer, KeyHistory history, MvccView view)
+    /// <returns>The number of versions that must follow.</returns>
+    private static int BeginKey(ArrayBufferWriter<byte> buffer, byte[] key, ReadOnlySpan<KeyVersion> versions)
     {
-        var size = 4 + history.Key.Length + 4;
-        var versions = history.Until(view.Revision);
-        foreach (var version in versions) size += VersionSize + version.ValueLength;
-        WriteInt(buffer, size);
-        WriteInt(buffer, history.Key.Length);
-        buffer.Write(history.Key);
+        WriteInt(buffer, FrameLength(key, versions));
+        WriteInt(buffer, key.Length);
+        buffer.Write(key);
         WriteInt(buffer, versions.Length);
-        foreach (var version in versions)
-        {
-            WriteVersion(buffer.GetSpan(VersionSize), version);
-            buffer.Advance(VersionSize);
-            if (version.ValueLength == 0) continue;
-            var value = view.Values.Read(version.ValueId)
-                ?? throw new InvalidDataException($"the value of revision {version.Main} is missing");
-            buffer.Write(value.Span);
-        }
+        return versions.Length;
+    }
+
+    private static void WriteWithValue(ArrayBufferWriter<byte> buffer, in KeyVersion version, IValueTier values)
+    {
+        WriteVersion(buffer.GetSpan(VersionSize), version);
+        buffer.Advance(VersionSize);
+        if (version.ValueLength == 0) return;
+        var value = values.Read(version.ValueId) ?? throw new InvalidDataException($"the value of revision {version.Main} is missing");
+        buffer.Write(value.Span);
     }
 
     private static void WriteVersion(Span<byte> target, in KeyVersion version)

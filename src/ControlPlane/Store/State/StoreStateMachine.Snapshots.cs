@@ -54,7 +54,7 @@ internal sealed partial class StoreStateMachine
 
     private async Task RestoreAsync(Stream source, CancellationToken cancellationToken)
     {
-        var reader = new StateReader(new BufferedStream(source, 64 * 1024));
+        var reader = new StateReader(source, _keys.RestoreValue);
         var head = await reader.ReadHeadAsync(cancellationToken);
         _unpublished.Clear();
         _leases.Clear();
@@ -72,7 +72,7 @@ internal sealed partial class StoreStateMachine
         _keys.Reset(head.Revision, head.CompactRevision);
         while (await reader.ReadKeyAsync(cancellationToken) is { } key)
         {
-            _keys.RestoreKey(key.Key, key.Versions, key.Values);
+            _keys.RestoreKey(key.Key, key.Versions);
             var last = key.Versions[^1];
             if (last.Lease != 0) _leases.Move(ByteString.CopyFrom(key.Key), 0, last.Lease);
         }

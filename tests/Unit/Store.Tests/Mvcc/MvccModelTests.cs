@@ -107,6 +107,32 @@ public sealed class MvccModelTests
         }
     }
 
+    /// <summary>Memory streams never wait, so everything runs on this thread.</summary>
+    [Fact]
+    public async Task The_history_of_a_key_is_saved_and_restored_without_holding_it_in_memory()
+    {
+        using var store = new MvccStore(new MemoryValueTier());
+        var value = ByteString.CopyFrom(new byte[100_000]);
+        for (var i = 0; i < 100; i++)
+        {
+            var txn = store.Begin();
+            txn.Put([1], txn.Find([1]), value, 0);
+            txn.Commit();
+        }
+
+        store.Publish();
+        using var bytes = new MemoryStream(11_000_000);
+        long restored = 0, before = GC.GetAllocatedBytesForCurrentThread();
+        await StateWriter.WriteAsync(bytes, new StateHead(store.Revision, 0, [], [], AuthState.Initial), store.View, default);
+        bytes.Position = 0;
+        var reader = new StateReader(bytes, (_, read) => restored += read.Length);
+        await reader.ReadHeadAsync(default);
+        await reader.ReadKeyAsync(default);
+
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 3_000_000);
+        Assert.Equal(10_000_000, restored);
+    }
+
     private static StoreStateMachine State() =>
         new(
             new MemoryValueTier(), new MiniKube.ControlPlane.Store.Watch.WatchHub(),

@@ -82,7 +82,7 @@ internal sealed class EtcdSnapshotReader : IDisposable
         _keys.Reset(Math.Max(revision, compacted), -1);
         foreach (var (key, versions) in _histories)
         {
-            _keys.RestoreKey(key.ToByteArray(), [.. versions], new ReadOnlyMemory<byte>[versions.Count]);
+            _keys.RestoreKey(key.ToByteArray(), [.. versions]);
             if (!versions[^1].IsDeletion) LiveKeys++;
         }
 
