@@ -59,9 +59,6 @@ public sealed partial class RaftNode
     /// <summary>Last index of the log.</summary>
     public ulong LastIndex => _log.LastIndex;
 
-    /// <summary>Size of the entries in memory.</summary>
-    public long LogBytes => _log.Bytes;
-
     /// <summary>The configuration in force.</summary>
     public ConfState Configuration => _tracker.Configuration;
 

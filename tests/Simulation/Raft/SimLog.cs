@@ -41,6 +41,6 @@ internal sealed class SimLog
         _log.Dispose();
         _disk.Crash(random);
         (_log, WalContents contents) = WriteAheadLog.Open(_disk, Options);
-        return contents;
+        return contents with { Entries = [.. contents.Entries.Select(e => e with { Data = e.Data.ToArray() })] };
     }
 }

@@ -97,7 +97,7 @@ public sealed partial class ConsensusHost : IConsensus, IPeerReports, ILogSpace,
     public async Task FreeSpaceAsync(CancellationToken cancellationToken)
     {
         await _applier.TakeSnapshotAsync(cancellationToken);
-        if (await _snapshots.NewestAsync(cancellationToken) is not { } newest) return;
+        if (await _snapshots.NewestAsync(cancellationToken) is not { } newest || newest.Index > _applier.AppliedIndex) return;
         var marked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _disk.Enqueue(new DiskWork.Confirm(marked));
         await marked.Task.WaitAsync(cancellationToken);

@@ -41,13 +41,8 @@ public sealed record ConsensusOptions
     /// <summary>Entries kept for followers that are slightly behind. Those further behind get a snapshot.</summary>
     public ulong CatchUpEntries { get; init; } = 5_000;
 
-    /// <summary>How many of these entries, the newest, are kept in memory. The others are read from the log on demand.</summary>
+    /// <summary>How many of these entries, the newest, are kept in memory at most. The others are read from the log on demand.</summary>
     public ulong EntriesInMemory { get; init; } = 256;
-
-    /// <summary>
-    /// If the kept entries exceed this many bytes, half of them are dropped; above twice as many, even if a follower needs them.
-    /// </summary>
-    public long CatchUpBytes { get; init; } = 8 << 20;
 
     /// <summary>Largest request.</summary>
     public int MaxRequestBytes { get; init; } = 2 << 20;

@@ -7,10 +7,11 @@ internal sealed partial class CoreLoop
 {
     private const int MaxMessagesAtOnce = 1024;
 
-    /// <summary>
-    /// With no other member, entries are dropped from memory in groups of this size, so that the rest of the list is seldom moved.
-    /// </summary>
-    private const ulong SingleMemberSlack = 32;
+    /// <summary>For a responsive follower, up to this many times the usual number of entries are kept.</summary>
+    private const ulong SlowFollowerFactor = 20;
+
+    /// <summary>The write-ahead log no longer has the entries up to this index.</summary>
+    private ulong _released;
 
     private void TakeTicks(int ticks)
     {
@@ -34,7 +35,8 @@ internal sealed partial class CoreLoop
         ulong applied = _inbox.Applied;
         if (applied == _applied) return;
         _applied = applied;
-        Trim(applied);
+        _core.ReportApplied(applied);
+        _offloader.Applied(applied);
     }
 
     /// <summary>A snapshot is finished only when the state machine has it too.</summary>
@@ -57,6 +59,7 @@ internal sealed partial class CoreLoop
             switch (command)
             {
                 case CoreCommand.SnapshotStored stored: _core.ReportSnapshotStored(stored.Point); break;
+                case CoreCommand.LogReleased released: _released = released.Through; break;
                 case CoreCommand.SnapshotSent sent: _core.ReportSnapshotSent(sent.Member, sent.Success); break;
                 case CoreCommand.SnapshotInstalled when _installing is { } installed:
                     _installing = null;
@@ -70,21 +73,17 @@ internal sealed partial class CoreLoop
     }
 
     /// <summary>
-    /// Keeps only the end of the log, for followers that are a little behind, and in memory only the newest entries of that. What a
-    /// responsive follower still lacks is kept too, up to a limit in bytes. Without followers nothing is kept for long: after a start that
-    /// is the whole log.
+    /// Keeps the end of the log for followers that are a little behind, and what a responsive follower still lacks, as far as the
+    /// write-ahead log has them. Their payloads are on disk, so their size does not matter. Entries are dropped in groups, so that the
+    /// rest of the list is seldom moved.
     /// </summary>
-    private void Trim(ulong applied)
+    private void Trim()
     {
-        _core.ReportApplied(applied);
-        _offloader.Applied(applied);
-        ulong first = _core.FirstIndex;
-        bool tooLarge = _core.LogBytes > _options.CatchUpBytes, alone = tooLarge && _core.Configuration.AllMembers().Length == 1;
-        ulong keep = alone ? 0 : tooLarge ? (_core.LastIndex - first) / 2 : _options.CatchUpEntries;
-        ulong slack = alone ? Math.Min(SingleMemberSlack, _options.CatchUpEntries / 4) : _options.CatchUpEntries / 4;
-        if (applied < first + keep + slack) return;
-        ulong through = applied - keep;
-        _core.Compact(_core.LogBytes > _options.CatchUpBytes * 2 ? through : Math.Min(through, _core.SlowestMatch()));
+        if (_released >= _core.FirstIndex) _core.Compact(_released);
+        ulong keep = _options.CatchUpEntries;
+        if (_applied < _core.FirstIndex + keep + (keep / 4)) return;
+        bool tooLong = _applied > _core.FirstIndex + (keep * SlowFollowerFactor);
+        _core.Compact(tooLong ? _applied - keep : Math.Min(_applied - keep, _core.SlowestMatch()));
     }
 
     private void TakeMessages()

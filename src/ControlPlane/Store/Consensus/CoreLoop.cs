@@ -75,6 +75,7 @@ internal sealed partial class CoreLoop : ITurnLoop
         TakeTicks(_clock.Take());
         TakeProgress();
         TakeCommands();
+        Trim();
         TakeMessages();
         TakeProposals();
         TakeReads();

@@ -155,15 +155,20 @@ internal sealed class DiskWriter(
                 break;
             case DiskWork.MarkSnapshot mark:
                 core.Post(new CoreCommand.SnapshotStored(mark.Point));
-                if (mark.ReleaseThrough > 0) wal.Release(mark.ReleaseThrough);
+                Release(mark.ReleaseThrough, all: false);
                 break;
             case DiskWork.FreeSpace space:
-                if (space.Through > 0) wal.Release(space.Through, all: true);
+                Release(space.Through, all: true);
                 break;
             case DiskWork.Confirm confirm:
                 confirm.Durable.TrySetResult();
                 break;
         }
+    }
+
+    private void Release(ulong through, bool all)
+    {
+        if (through > 0 && wal.Release(through, all) is { } last) core.Post(new CoreCommand.LogReleased(last));
     }
 
     private IReadOnlyList<TaskCompletionSource> TakeRetries()

@@ -6,22 +6,30 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// Frees the memory of old payloads in the core's log: those of entries that are applied and not among the newest. They are replaced by
 /// memory that is read from the write-ahead log on demand. Used by the core loop only.
 /// </summary>
-/// <param name="inMemory">How many entries keep their payloads.</param>
+/// <param name="inMemory">How many entries keep their payloads, unless these are large.</param>
 internal sealed class PayloadOffloader(RaftNode core, ulong inMemory)
 {
-    private readonly Queue<(ReadOnlyMemory<Entry> Entries, ReadOnlyMemory<byte>[] OnDisk)> _waiting = new();
+    private const long MaxBytes = 8 << 20;
+
+    private readonly Queue<(ReadOnlyMemory<Entry> Entries, ReadOnlyMemory<byte>[] OnDisk, long Bytes)> _waiting = new();
+    private long _bytes;
 
     /// <summary>Entries have become durable.</summary>
-    public void Add(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte>[] onDisk) => _waiting.Enqueue((entries, onDisk));
+    public void Add(ReadOnlyMemory<Entry> entries, ReadOnlyMemory<byte>[] onDisk)
+    {
+        long bytes = 0;
+        foreach (ref readonly Entry entry in entries.Span) bytes += entry.Size;
+        _waiting.Enqueue((entries, onDisk, bytes));
+        _bytes += bytes;
+    }
 
     /// <summary>Everything up to an index is applied.</summary>
     public void Applied(ulong index)
     {
-        while (_waiting.TryPeek(out (ReadOnlyMemory<Entry> Entries, ReadOnlyMemory<byte>[] OnDisk) oldest)
-            && oldest.Entries.Span[^1].Index + inMemory <= index)
+        while (_waiting.TryPeek(out var oldest) && oldest.Entries.Span[^1].Index + (_bytes > MaxBytes ? 0 : inMemory) <= index)
         {
             core.Replace(oldest.Entries.Span, oldest.OnDisk);
-            _waiting.Dequeue();
+            _bytes -= _waiting.Dequeue().Bytes;
         }
     }
 }

@@ -4,15 +4,20 @@ using System.Runtime.InteropServices;
 namespace MiniKube.ControlPlane.Store.Wal;
 
 /// <summary>
-/// Consecutive entries of a segment whose payloads are read from the disk when they are accessed. The segment must not change meanwhile:
-/// call <see cref="Keep"/> before deleting or reusing it. Reading is thread-safe.
+/// Consecutive entries of a segment whose payloads are read from the disk when they are accessed, and stay in memory only as long as
+/// they are used. Reading is thread-safe.
 /// </summary>
 /// <param name="at">Position of the first frame in the segment.</param>
 /// <param name="previous">Checksum of the previous frame.</param>
 internal abstract class WalPayloads(IWalDisk disk, WalSegment segment, int at, uint previous) : MemoryManager<byte>
 {
+    private volatile WeakReference<byte[]>? _cached;
+
     /// <summary>Total size of the frames.</summary>
     protected int Length { get; private set; }
+
+    /// <summary>Size of the frames that are in the file.</summary>
+    protected virtual int Readable => Length;
 
     /// <summary>Adds the frame at this position of the segment; false if it has to go into a new group.</summary>
     /// <param name="payload">Its payload.</param>
@@ -25,13 +30,6 @@ internal abstract class WalPayloads(IWalDisk disk, WalSegment segment, int at, u
         if (fits) Length = start + size;
         return fits;
     }
-
-    /// <summary>Returns all frames, reading them if necessary.</summary>
-    /// <exception cref="WalCorruptException">They have changed.</exception>
-    public abstract byte[] Load();
-
-    /// <summary>Reads all frames and keeps them in memory, because the segment will be removed.</summary>
-    public abstract void Keep();
 
     public override Span<byte> GetSpan() => Load();
 
@@ -57,15 +55,31 @@ internal abstract class WalPayloads(IWalDisk disk, WalSegment segment, int at, u
     }
 
     /// <summary>Reads and verifies that many bytes, which end with a complete frame.</summary>
-    protected byte[] Read(int length)
+    /// <exception cref="WalCorruptException">They have changed.</exception>
+    /// <exception cref="WalReleasedException">The segment was released before or while it was read.</exception>
+    protected void Read(Span<byte> bytes)
     {
+        try
+        {
+            ReadFrames(bytes);
+        }
+        catch (IOException failure) when (!disk.List().Contains(segment.Name))
+        {
+            throw new WalReleasedException($"{segment.Name} is no longer part of the log", failure);
+        }
+    }
+
+    private byte[] Load()
+    {
+        int length = Readable;
+        if (_cached?.TryGetTarget(out byte[]? cached) == true && cached.Length >= length) return cached;
         byte[] bytes = GC.AllocateUninitializedArray<byte>(length);
         Read(bytes);
+        _cached = new WeakReference<byte[]>(bytes);
         return bytes;
     }
 
-    /// <inheritdoc cref="Read(int)"/>
-    protected void Read(Span<byte> bytes)
+    private void ReadFrames(Span<byte> bytes)
     {
         using (IWalFile file = disk.Open(segment.Name)) file.Read(at, bytes);
         uint checksum = previous;

@@ -2,17 +2,13 @@ namespace MiniKube.ControlPlane.Store.Wal;
 
 /// <summary>
 /// Payloads of a segment that was found when the log was opened. They were verified then and stay on the disk, so that a restarted member
-/// never has the whole log in memory. The applier reads them with <see cref="CopyTo"/>. For everybody else they are read once, and kept as
-/// long as a payload is in use.
+/// never has the whole log in memory. The applier reads them with <see cref="CopyTo"/>.
 /// </summary>
 internal sealed class WalRecoveredPayloads(
     IWalDisk disk, WalSegment segment, int at, uint previous) : WalPayloads(disk, segment, at, previous)
 {
     /// <summary>Maximum size of a group with more than one frame.</summary>
     public const int MaxBytes = 1 << 20;
-
-    private readonly Lock _lock = new();
-    private byte[]? _bytes;
 
     /// <summary>
     /// The next group of the log, until it has been reached. It is then cleared, because a group that stays in use would otherwise keep all
@@ -29,26 +25,5 @@ internal sealed class WalRecoveredPayloads(
 
     /// <summary>Copies all frames without keeping them in memory.</summary>
     /// <exception cref="WalCorruptException">They have changed.</exception>
-    public void CopyTo(Span<byte> target)
-    {
-        lock (_lock)
-        {
-            if (_bytes is { } known) known.CopyTo(target);
-            else Read(target[..Length]);
-        }
-    }
-
-    public override byte[] Load()
-    {
-        if (Volatile.Read(ref _bytes) is { } known) return known;
-        lock (_lock)
-        {
-            if (_bytes is { } loaded) return loaded;
-            byte[] bytes = Read(Length);
-            Volatile.Write(ref _bytes, bytes);
-            return bytes;
-        }
-    }
-
-    public override void Keep() => Load();
+    public void CopyTo(Span<byte> target) => Read(target[..Length]);
 }

@@ -12,7 +12,6 @@ namespace MiniKube.ControlPlane.Store.Wal;
 internal sealed class WalReplay(IWalDisk disk)
 #pragma warning restore CA1001
 {
-    private readonly List<WeakReference<WalPayloads>> _payloads = [];
     private readonly List<Entry> _entries = [];
     private readonly List<SnapshotPoint> _marks = [];
     private WalRecoveredPayloads? _recovered;
@@ -31,9 +30,6 @@ internal sealed class WalReplay(IWalDisk disk)
 
     /// <summary>The next index when the segment was started.</summary>
     public ulong SegmentFirstIndex { get; private set; }
-
-    /// <summary>The payloads of the segment's entries, as long as they are in use.</summary>
-    public List<WeakReference<WalPayloads>> SegmentPayloads => [.. _payloads];
 
     /// <summary>Index after the last entry.</summary>
     public ulong NextIndex => _entries.Count > 0 ? _entries[^1].Index + 1 : _marks.Count > 0 ? _marks[^1].Index + 1 : 0;
@@ -54,7 +50,6 @@ internal sealed class WalReplay(IWalDisk disk)
         int at = header.Size;
         uint checksum = header.Checksum;
         _isRecoveredFull = true;
-        _payloads.Clear();
         while (Frame.IsValid(bytes[at..], checksum, out Frame frame) && frame.Type != FrameType.SegmentHeader)
         {
             if (frame.Type == FrameType.Entry)
@@ -113,7 +108,6 @@ internal sealed class WalReplay(IWalDisk disk)
         var next = new WalRecoveredPayloads(disk, segment, at, previous);
         if (_recovered is not null) _recovered.Next = next;
         (_recovered, _isRecoveredFull) = (next, false);
-        _payloads.Add(new WeakReference<WalPayloads>(next));
         next.TryTake(at, frame, out payload);
         return payload;
     }

@@ -46,7 +46,7 @@ public sealed partial class WriteAheadLog
         {
             WalSegment next = segments[read.Count];
             if (ReadSegment(disk, next, replay, read.Count == segments.Count - 1, ref buffer))
-                read.Add(new SegmentInUse(next, replay.SegmentFirstIndex, replay.SegmentPayloads));
+                read.Add(new SegmentInUse(next, replay.SegmentFirstIndex));
             else DeleteUnstarted(disk, segments);
         }
 
@@ -104,7 +104,7 @@ public sealed partial class WriteAheadLog
     private void Continue(List<SegmentInUse> segments, WalReplay replay, WalContents contents)
     {
         foreach (SegmentInUse segment in segments) _segments.Enqueue(segment);
-        (_current, _payloads) = (segments[^1].Segment, segments[^1].Payloads);
+        _current = segments[^1].Segment;
         _file = _disk.Open(_current.Name);
         _written = _durable = replay.End;
         _checksum = replay.LastChecksum;

@@ -30,20 +30,20 @@ public sealed partial class WriteAheadLog
     /// <summary>Releases segments whose entries are all covered by a durable, marked snapshot.</summary>
     /// <param name="all">Frees as much space as possible: no segment is kept for reuse, and the current one is given up too if the next one
     /// is ready and smaller.</param>
-    public void Release(ulong through, bool all = false)
+    /// <returns>The index up to which payloads can no longer be read; null if nothing was released.</returns>
+    public ulong? Release(ulong through, bool all = false)
     {
         if (all && _spare is { } next && next.Length < _file.Length) BeginNextSegment(0);
-        if (_segments.Count < 2 || _segments.ElementAt(1).FirstIndex > through + 1) return;
+        if (_segments.Count < 2 || _segments.ElementAt(1).FirstIndex > through + 1) return null;
         Flush(sync: true);
         while (_segments.Count > 1 && _segments.ElementAt(1).FirstIndex <= through + 1)
         {
-            SegmentInUse oldest = _segments.Dequeue();
-            foreach (WeakReference<WalPayloads> payloads in oldest.Payloads)
-                if (payloads.TryGetTarget(out WalPayloads? wanted)) wanted.Keep();
-            string name = oldest.Segment.Name;
+            string name = _segments.Dequeue().Segment.Name;
             if (!all && IsReusable(name)) _disk.Rename(name, WalSegment.UnfinishedSpare);
             else _disk.Delete(name);
         }
+
+        return _segments.Peek().FirstIndex - 1;
     }
 
     /// <summary>Tries again to create the next segment after a shortage.</summary>
@@ -161,13 +161,12 @@ public sealed partial class WriteAheadLog
         Span<byte> header = stackalloc byte[SegmentHeader.PayloadSize];
         SegmentHeader.Encode(header, _owner, previous);
         WriteFrame(FrameType.SegmentHeader, 0, segment.Sequence, _nextIndex, header);
-        (_appended, _payloads) = (null, []);
-        _segments.Enqueue(new SegmentInUse(segment, _nextIndex, _payloads));
+        _appended = null;
+        _segments.Enqueue(new SegmentInUse(segment, _nextIndex));
         if (_mark != SnapshotPoint.Origin) Append(_mark);
         Append(_hardState);
     }
 
     /// <param name="FirstIndex">The next index when the segment was started.</param>
-    /// <param name="Payloads">Its payloads that may still be in use.</param>
-    private readonly record struct SegmentInUse(WalSegment Segment, ulong FirstIndex, List<WeakReference<WalPayloads>> Payloads);
+    private readonly record struct SegmentInUse(WalSegment Segment, ulong FirstIndex);
 }

@@ -24,7 +24,6 @@ public sealed partial class WriteAheadLog : IDisposable
     private HardState _hardState;
     private SnapshotPoint _mark = SnapshotPoint.Origin;
     private ulong _nextIndex;
-    private List<WeakReference<WalPayloads>> _payloads = [];
     private readonly List<WalAppendedPayloads> _unflushed = [];
 #pragma warning disable CA2213 // it holds memory only; the payloads' holders have it
     private WalAppendedPayloads? _appended;
@@ -132,7 +131,6 @@ public sealed partial class WriteAheadLog : IDisposable
         if (_appended?.TryTake(place, size, length, out ReadOnlyMemory<byte> payload) != true)
         {
             _appended = new WalAppendedPayloads(_disk, _current, place, _checksum);
-            _payloads.Add(new WeakReference<WalPayloads>(_appended));
             _appended.TryTake(place, size, length, out payload);
         }
 

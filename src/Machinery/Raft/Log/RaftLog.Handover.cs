@@ -28,7 +28,7 @@ internal sealed partial class RaftLog
     /// <summary>Replaces the whole log by a snapshot.</summary>
     public void Restore(SnapshotPoint snapshot)
     {
-        Remove(0, _entries.Count);
+        _entries.Clear();
         ClipHandover(0);
         _baseIndex = snapshot.Index;
         _baseTerm = snapshot.Term;

@@ -16,7 +16,6 @@ internal sealed partial class RaftLog
         _baseIndex = recovered.Snapshot.Index;
         _baseTerm = recovered.Snapshot.Term;
         _entries = [.. recovered.Entries];
-        foreach (Entry entry in _entries) Bytes += entry.Size;
         for (int i = 0; i < _entries.Count; i++)
         {
             if (_entries[i].Index != _baseIndex + 1 + (ulong)i)
@@ -44,9 +43,6 @@ internal sealed partial class RaftLog
 
     public ulong Applied { get; private set; }
 
-    /// <summary>Total size of the entries in memory.</summary>
-    public long Bytes { get; private set; }
-
     /// <summary>The term of the entry at an index; false if it is compacted or does not exist yet.</summary>
     public bool TryTerm(ulong index, out ulong term)
     {
@@ -66,7 +62,6 @@ internal sealed partial class RaftLog
     {
         if (entry.Index != LastIndex + 1) throw new RaftInvariantException($"append of {entry.Index} after {LastIndex}");
         _entries.Add(entry);
-        Bytes += entry.Size;
     }
 
     /// <summary>
@@ -163,7 +158,7 @@ internal sealed partial class RaftLog
         if (through > Applied || through > Stable)
             throw new RaftInvariantException($"compaction of {through} beyond applied {Applied} or stable {Stable}");
         _baseTerm = At(through).Term;
-        Remove(0, Offset(through) + 1);
+        _entries.RemoveRange(0, Offset(through) + 1);
         _baseIndex = through;
     }
 
@@ -174,13 +169,7 @@ internal sealed partial class RaftLog
     private void Truncate(ulong from)
     {
         if (from <= Committed) throw new RaftInvariantException($"entry {from} conflicts with the committed {Committed}");
-        Remove(Offset(from), (int)(LastIndex - from + 1));
+        _entries.RemoveRange(Offset(from), (int)(LastIndex - from + 1));
         ClipHandover(from - 1);
-    }
-
-    private void Remove(int start, int count)
-    {
-        for (int i = start; i < start + count; i++) Bytes -= _entries[i].Size;
-        _entries.RemoveRange(start, count);
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
+using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Raft;
 
 namespace MiniKube.Store.Tests.Consensus;
@@ -37,7 +38,21 @@ internal sealed class InProcessNetwork
             }
 
             if (message.Type == MessageType.Snapshot) _ = SendSnapshotAsync(peer, message);
-            else _ = peer.ReceiveAsync(message, more: false, CancellationToken.None).AsTask();
+            else Deliver(peer, message);
+        }
+
+        /// <summary>Copies the payloads, which may be in the sender's log.</summary>
+        private void Deliver(IPeerReports peer, Message message)
+        {
+            try
+            {
+                Entry[] entries = [.. message.Entries.ToArray().Select(e => e with { Data = e.Data.ToArray() })];
+                _ = peer.ReceiveAsync(message with { Entries = entries }, more: false, CancellationToken.None).AsTask();
+            }
+            catch (WalReleasedException)
+            {
+                _self!.Unreachable(message.To);
+            }
         }
 
         public void SetMembers(MemberList members)

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.Store.Consensus;
+using MiniKube.Machinery.Raft;
 
 namespace MiniKube.Store.Tests.Consensus;
 
@@ -30,6 +31,40 @@ public sealed class RetentionTests
             return proposals.Take(new RequestEnvelope(RequestKind.State, proposals.Run, number))!;
         });
         Assert.Equal(0, proposals.Count);
+    }
+
+    [Fact]
+    public void Large_payloads_leave_the_log_although_they_are_few()
+    {
+        var core = new RaftNode(new RaftConfig { Id = 1, Random = new Random(1) }, RecoveredState.Bootstrap([(1, default)]));
+        var offloader = new PayloadOffloader(core, inMemory: 256);
+        ReadOnlyMemory<byte> onDisk = new byte[1 << 20];
+        Work();
+        core.CampaignIfAlone();
+        Work();
+        AssertCollected(() => Enumerable.Range(0, 10).Select(_ => Commit()).ToList()[0]);
+        GC.KeepAlive(offloader);
+
+        byte[] Commit()
+        {
+            var payload = new byte[onDisk.Length];
+            Assert.Equal(ProposeOutcome.Accepted, core.Propose(payload));
+            Work();
+            return payload;
+        }
+
+        void Work()
+        {
+            while (core.HasReady)
+            {
+                Ready ready = core.Ready();
+                core.Advance(ready);
+                if (!ready.Entries.IsEmpty) offloader.Add(ready.Entries, [onDisk]);
+            }
+
+            core.ReportApplied(core.Committed);
+            offloader.Applied(core.Committed);
+        }
     }
 
     private static void AssertCollected(Func<object> use)

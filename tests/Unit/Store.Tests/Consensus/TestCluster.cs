@@ -54,7 +54,6 @@ internal sealed class TestCluster : IAsyncDisposable
             SnapshotCount = _snapshotCount,
             CatchUpEntries = 5,
             EntriesInMemory = 1,
-            CatchUpBytes = 256,
             Wal = new WalOptions { SegmentBytes = 256 << 10, FirstSegmentBytes = 64 << 10 },
         };
         ConsensusHost host = await ConsensusHost.StartAsync(options, machine, _transport(member), CancellationToken.None);

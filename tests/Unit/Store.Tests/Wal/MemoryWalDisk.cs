@@ -37,7 +37,7 @@ public sealed class MemoryWalDisk : IWalDisk
 
     public IWalFile Open(string name)
     {
-        lock (_files) return new MemoryFile(this, _files[name]);
+        lock (_files) return new MemoryFile(this, _files.GetValueOrDefault(name) ?? throw new FileNotFoundException(name));
     }
 
     public void Rename(string from, string to)

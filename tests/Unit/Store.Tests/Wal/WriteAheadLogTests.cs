@@ -258,6 +258,7 @@ public sealed class WriteAheadLogTests
         int reads = _disk.Reads;
         Assert.All(contents.Entries, e => Assert.Equal(300, e.Data.Length));
         Assert.Equal(reads, _disk.Reads);
+        using var inUse = contents.Entries[0].Data.Pin();
         for (ulong i = 1; i <= 100; i++) Assert.Equal(EntryAt(i, 1, 300).Data.ToArray(), contents.Entries[(int)i - 1].Data.ToArray());
         Assert.Equal(reads + 1, _disk.Reads);
     }
@@ -277,13 +278,8 @@ public sealed class WriteAheadLogTests
             if (i % 90 == 0) Check(2 * (int)i - 1);
         }
 
-        int reads = _disk.Reads;
         Assert.True(log.SegmentCount > 2);
-        log.Append(new SnapshotPoint(790, 1, Three));
-        log.Release(790);
-        Assert.Equal(1, log.SegmentCount);
         for (int i = 0; i < onDisk.Count; i++) Check(i);
-        Assert.InRange(_disk.Reads - reads, 1, 20);
         Assert.True(onDisk[13].IsEmpty);
 
         void Check(int place) => Assert.Equal(EntryAt((ulong)place + 1, 1, onDisk[place].Length).Data.ToArray(), onDisk[place].ToArray());
@@ -309,15 +305,15 @@ public sealed class WriteAheadLogTests
     }
 
     [Fact]
-    public void Payloads_remain_readable_after_their_segment_is_released()
+    public void Releasing_a_segment_does_not_read_its_payloads_into_memory()
     {
         WriteMany(400);
         WalContents contents = Reopen(out WriteAheadLog again);
-        int segments = again.SegmentCount;
-        again.Release(390);
-        Assert.True(again.SegmentCount < segments);
+        int reads = _disk.Reads, last = (int)again.Release(390)!;
         again.Dispose();
-        foreach (Entry entry in contents.Entries) Assert.Equal(EntryAt(entry.Index, 1, 300).Data.ToArray(), entry.Data.ToArray());
+        Assert.Equal(reads, _disk.Reads);
+        Assert.Throws<WalReleasedException>(() => contents.Entries[last - 1].Data.ToArray());
+        Assert.All(contents.Entries.Skip(last), e => Assert.Equal(EntryAt(e.Index, 1, 300).Data.ToArray(), e.Data.ToArray()));
     }
 
     [Fact]

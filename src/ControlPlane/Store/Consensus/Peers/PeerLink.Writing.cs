@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Store.Wal;
 using MiniKube.Machinery.Raft;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;
@@ -93,12 +94,16 @@ internal sealed partial class PeerLink
         return _frame.Count > 0;
     }
 
-    /// <summary>Older entries are read from the disk. If this fails, a new connection would not help.</summary>
+    /// <summary>Older entries are read from the disk. If they are damaged, a new connection would not help.</summary>
     private void Add(Message message)
     {
         try
         {
             _frame.Add(message);
+        }
+        catch (WalReleasedException)
+        {
+            Lost(message);
         }
         catch (Exception damage) when (damage is IOException or UnauthorizedAccessException)
         {
