@@ -101,5 +101,5 @@ public sealed class CacheWatcher : IDisposable
         return false;
     }
 
-    private static long SizeOf(WatchItem item) => item.Object?.Size ?? 0;
+    private static long SizeOf(WatchItem item) => item.Change?.Size ?? item.Object?.Size ?? 0;
 }

@@ -21,6 +21,9 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 
     public long Revision => Object.ResourceVersion;
 
+    /// <summary>At least half of what the event keeps in memory.</summary>
+    public int Size => Math.Max(Object.Size, Previous?.Size ?? 0);
+
     /// <summary>
     /// The deletion event for watchers whose selector the object no longer matches: the previous state at the revision of this event.
     /// </summary>

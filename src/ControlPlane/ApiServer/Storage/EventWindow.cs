@@ -38,7 +38,7 @@ internal sealed class EventWindow
     public void Add(CachedEvent change)
     {
         change.Previous?.MarkOutdated();
-        _bytes += change.Object.Size;
+        _bytes += change.Size;
         while (_count > 0 && (_count >= MaxEvents || _bytes > MaxBytes))
             DropOldest();
         if (_count == _ring.Length)
@@ -68,7 +68,7 @@ internal sealed class EventWindow
         CachedEvent oldest = _ring[_first];
         _ring[_first] = null!;
         (Start, CanBeExtended) = (oldest.Revision, false);
-        _bytes -= oldest.Object.Size;
+        _bytes -= oldest.Size;
         _first = (_first + 1) % _ring.Length;
         _count--;
     }

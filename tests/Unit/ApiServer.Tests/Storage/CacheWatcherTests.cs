@@ -9,6 +9,21 @@ public sealed class CacheWatcherTests
         new ObjectFilter(StoredObjects.ConfigMaps, "", Selector.Everything, FieldSelector.Everything), bookmarks: true);
 
     [Fact]
+    public void The_previous_state_of_an_object_that_has_shrunk_counts_towards_the_limits()
+    {
+        var shrunk = new CachedEvent(ChangeType.Modified, StoredObjects.ConfigMap("ns", "a", revision: 2), Change(1 << 20).Object);
+        var window = new EventWindow();
+        for (int i = 0; i < 20; i++)
+        {
+            window.Add(shrunk);
+            _watcher.Push(new WatchItem(WatchItemType.Modified, shrunk.Object, 2, shrunk));
+        }
+
+        Assert.Equal(8, window.After(0).Count());
+        Assert.True(_watcher.TooSlow);
+    }
+
+    [Fact]
     public void What_a_client_does_not_read_is_kept_up_to_a_limit_and_then_dropped()
     {
         int kept = 0;
