@@ -34,6 +34,9 @@ public static class ApiLimits
     /// <summary>The maximum length of a list in the spec or status of an object that a node writes.</summary>
     public const int NodeWriteItems = 9000;
 
+    /// <summary>The mirror pods of a node. It can create them in any namespace, where they take space from the tenant.</summary>
+    public const int MirrorPods = 110;
+
     /// <summary>The volumes of a pod.</summary>
     public const int PodVolumes = 1000;
 

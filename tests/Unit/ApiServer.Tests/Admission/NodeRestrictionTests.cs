@@ -137,6 +137,22 @@ public sealed class NodeRestrictionTests
     public async Task It_evicts_its_own_pods(string pod, string? refusal) =>
         await CheckAsync(Write(_objects, "pods", "{}", name: pod, user: Node, subresource: "eviction"), refusal);
 
+    [Theory]
+    [InlineData("n1", 109, null)]
+    [InlineData("n2", 110, null)]
+    [InlineData("n1", 110, "at most 110 mirror pods")]
+    public async Task Its_mirror_pods_are_limited(string owner, int existing, string? refusal)
+    {
+        for (int i = 0; i < existing; i++) _objects.With("", "pods", Mirror($"m{i}", owner));
+        await CheckAsync(Write(_objects, "pods", Mirror("new", "n1"), user: Node), refusal);
+
+        static string Mirror(string name, string node) => $$$"""
+            {"metadata":{"name":"{{{name}}}","namespace":"default","annotations":{"kubernetes.io/config.mirror":"x"},
+             "ownerReferences":[{"apiVersion":"v1","kind":"Node","name":"n1","uid":"n1-uid","controller":true}]},
+             "spec":{"nodeName":"{{{node}}}","containers":[]}}
+            """;
+    }
+
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)
     {
         var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));

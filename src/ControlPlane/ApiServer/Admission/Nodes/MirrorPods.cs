@@ -1,5 +1,8 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
@@ -18,6 +21,16 @@ internal static class MirrorPods
         await OwnerAsync(a, node, pod.Metadata?.OwnerReferences ?? [], cancellationToken);
         if (PodReferences.Of(pod).FirstOrDefault() is { Resource: { } referenced })
             throw a.Forbidden($"node \"{node}\" can not create pods that reference {referenced}");
+        if (await CountAsync(a.Context.Objects, node, cancellationToken) >= ApiLimits.MirrorPods)
+            throw a.Forbidden($"node \"{node}\" can have at most {ApiLimits.MirrorPods} mirror pods");
+    }
+
+    private static async ValueTask<int> CountAsync(IObjectReader objects, string node, CancellationToken cancellationToken)
+    {
+        var pods = objects.Resource("", "pods");
+        var own = new ObjectFilter(pods, "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
+        return own.Select((await objects.FreshSnapshotAsync(pods, cancellationToken)).Items)
+            .Count(pod => PodMetadataRules.IsMirror(pod.As<Pod>()));
     }
 
     private static async ValueTask OwnerAsync(AdmissionAttributes a, string node, IReadOnlyList<OwnerReference> owners,
