@@ -29,4 +29,18 @@ public sealed class FullStoreTests
         await stop.CancelAsync();
         await compacting;
     }
+
+    [Fact]
+    public async Task Large_objects_do_not_all_expire_in_one_revision()
+    {
+        using var folder = new TemporaryFolder();
+        await using var member = new OurMember(folder["data"]);
+        await member.StartAsync();
+        var options = new StoreOptions { Servers = [member.Address], WriteBudget = TimeSpan.FromMinutes(1) };
+        using var connection = new StoreConnection(options, TimeProvider.System);
+        using var pool = new LeasePool(new StoreClient(connection, options), TimeProvider.System);
+        var leases = new HashSet<long>();
+        for (var i = 0; i < 20; i++) leases.Add(await pool.TakeAsync(TimeSpan.FromHours(1), 1 << 20, default));
+        Assert.Equal(3, leases.Count);
+    }
 }

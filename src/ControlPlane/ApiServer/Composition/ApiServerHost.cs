@@ -64,6 +64,7 @@ public static class ApiServerHost
             .Add("caches", storage.Caches.RunAsync)
             .Add("custom resources", custom.RunAsync)
             .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
+            .Add("space of the store", storage.Space.RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);

@@ -21,7 +21,8 @@ public sealed class StorageParts : IDisposable
         Caches = new CacheSet([.. ResourceTable.All, .. ResourceTable.Internal], Connection, Client, Keys, Encryption, time, log);
         Served = new ServedResources(Caches, ResourceTable.All);
         Leases = new LeasePool(Client, time);
-        Registry = new ObjectRegistry(Client, Caches, Leases, Keys, time);
+        Space = new StoreSpace(Client, Caches, time);
+        Registry = new ObjectRegistry(Client, Caches, Leases, Space, Keys, time);
         Reader = new CacheReader(Caches, Registry);
         Compactor = new Compactor(Client, options.Store.CompactionInterval, options.Store.HistoryRetention, time, log);
     }
@@ -42,6 +43,8 @@ public sealed class StorageParts : IDisposable
     public ServedResources Served { get; }
 
     public LeasePool Leases { get; }
+
+    public StoreSpace Space { get; }
 
     public FieldTracking Fields => Registry.Fields;
 

@@ -64,6 +64,9 @@ public sealed partial class KindCache
 
     internal string Folder => _folder;
 
+    /// <summary>The objects that can be read; none while the cache is not loaded.</summary>
+    internal IEnumerable<StoredObject> Objects => _contents?.Items.Range() ?? [];
+
     private sealed record Contents(SortedObjects Items, long LastChange, UnreadableObjects Unreadable);
 
     /// <summary>Loads the cache if it is not loaded yet.</summary>

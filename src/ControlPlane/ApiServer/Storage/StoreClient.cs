@@ -129,7 +129,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     {
         var (status, _) = await connection.CallAsync((m, o) => m.Maintenance.StatusAsync(new StatusRequest(), o), options.ReadBudget,
             cancellationToken, isLocal: true);
-        return new StoreSize(status.DbSizeInUse, status.DbSizeQuota,
+        return new StoreSize(status.DbSizeInUse, status.DbSizeQuota != 0 ? status.DbSizeQuota : options.QuotaBytes,
             IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)));
     }
 
@@ -187,7 +187,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
 public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current);
 
 /// <summary>The size of the data with its history, and the limit above which the store rejects all writes.</summary>
-/// <param name="ReportedQuota">Not positive if the store reports none.</param>
+/// <param name="ReportedQuota">Not positive if neither the store nor a flag names one.</param>
 /// <param name="IsFull">Whether the store has raised its alarm, and rejects writes.</param>
 public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFull = false)
 {
@@ -195,4 +195,9 @@ public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFu
     private const long UsualQuota = 2L * 1024 * 1024 * 1024;
 
     public long Quota => ReportedQuota > 0 ? ReportedQuota : UsualQuota;
+
+    public long Free => ReportedQuota > 0 ? Quota - Used : Quota;
+
+    /// <summary>Large writes are waiting for a compaction: see <see cref="StoreSpace"/>.</summary>
+    public bool IsNearlyFull => Free < Quota / 8;
 }

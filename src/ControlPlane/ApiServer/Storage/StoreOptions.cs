@@ -23,6 +23,9 @@ public sealed record StoreOptions
     [Flag("etcd-compaction-interval", "The interval of compaction requests. If 0, the compaction request from the API server is disabled.")]
     public TimeSpan CompactionInterval { get; init; } = TimeSpan.FromMinutes(5);
 
+    [Flag("etcd-quota-bytes", "The --quota-backend-bytes of an etcd that does not report it (before version 3.6).")]
+    public long QuotaBytes { get; init; }
+
     [Flag("history-retention", "How long earlier revisions stay readable, while the store uses less than a quarter of its quota.")]
     public TimeSpan HistoryRetention { get; init; }
 

@@ -9,7 +9,7 @@ public class CompactionPaceTests
 
     [Theory]
     [InlineData(500, 1000)]
-    [InlineData(950, 1000)]
+    [InlineData(850, 1000)]
     [InlineData(3_000_000_000, 0)]
     public void A_quiet_store_is_compacted_once_in_an_interval(long used, long quota)
     {
@@ -18,10 +18,12 @@ public class CompactionPaceTests
         Assert.Equal(2, turns);
     }
 
-    [Fact]
-    public void A_full_store_is_compacted_although_it_cannot_grow()
+    [Theory]
+    [InlineData(500, true)]
+    [InlineData(900, false)]
+    public void A_store_is_compacted_while_writes_are_refused(long used, bool hasAlarm)
     {
-        var (pace, full) = (new CompactionPace(Interval), new StoreSize(950, 1000, IsFull: true));
+        var (pace, full) = (new CompactionPace(Interval), new StoreSize(used, 1000, hasAlarm));
         Assert.True(pace.IsDue(Requests.Now, full));
         Assert.True(pace.IsDue(Requests.Now.AddSeconds(5), full));
     }

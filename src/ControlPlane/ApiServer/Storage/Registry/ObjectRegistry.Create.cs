@@ -29,7 +29,7 @@ public sealed partial class ObjectRegistry
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             DocumentRules.Normalize(c.Resource, obj);
             DocumentRules.SetPendingOwners(obj);
-            WriterLimits.Check(c, obj, null);
+            CheckSize(c, obj, null);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);
             written = !c.DryRun;
@@ -85,7 +85,7 @@ public sealed partial class ObjectRegistry
                 if (await GetAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is null)
                     return;
             }
-            else if (await PutAsync(c.Resource, obj, 0, cancellationToken))
+            else if (await PutAsync(c, obj, 0, cancellationToken))
             {
                 return;
             }

@@ -48,7 +48,7 @@ public sealed partial class ObjectRegistry
                 DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));
             else if ((request.ManagesFields || mutated) && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
-            WriterLimits.Check(c, obj, old);
+            CheckSize(c, obj, old);
             written = null; // unknown until the store responds
             Attempt<UpdateResult> made = await WriteChangeAsync(c, obj, old, expected, cancellationToken);
             written = made.IsWritten;
@@ -147,7 +147,7 @@ public sealed partial class ObjectRegistry
         old.Compact();
         bool written = finished
             ? await RemoveAsync(c, obj, expected, cancellationToken)
-            : await PutAsync(c.Resource, obj, expected, cancellationToken);
+            : await PutAsync(c, obj, expected, cancellationToken);
         return written ? Attempt<UpdateResult>.Written(result) : Attempt<UpdateResult>.Overtaken;
     }
 

@@ -12,7 +12,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 /// <summary>Performs all writes of objects: system metadata, strategy, schema, admission, and one guarded transaction in the store, retried
 /// if the verb allows it. One instance serves all kinds.</summary>
-public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, LeasePool leases, StorageKeys keys, TimeProvider time)
+public sealed partial class ObjectRegistry(
+    StoreClient client, CacheSet caches, LeasePool leases, StoreSpace space, StorageKeys keys, TimeProvider time)
 {
     private const int GenerateAttempts = 8;
 
@@ -58,17 +59,19 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     /// Writes the object if the store has it at the expected revision (0: not at all). A written object has its new resourceVersion. Once
     /// the write has been sent, it is completed even if the request is cancelled: what is released depends on its result.
     /// </summary>
-    private async Task<bool> PutAsync(ResourceDescriptor resource, ApiObject obj, long expected, CancellationToken cancellationToken)
+    private async Task<bool> PutAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
+        space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
         try
         {
-            long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, cancellationToken) : 0;
+            long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
             WriteResult result = await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.Read(resource, bytes, result.Revision).Json);
@@ -82,13 +85,19 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         }
     }
 
-    private async Task<long> TakeLeaseAsync(TimeSpan ttl, CancellationToken cancellationToken)
+    private void CheckSize(RequestContext c, ApiObject obj, ApiObject? old)
+    {
+        WriterLimits.Check(c, obj, old);
+        space.CheckGrowth(c, obj, old);
+    }
+
+    private async Task<long> TakeLeaseAsync(TimeSpan ttl, int bytes, CancellationToken cancellationToken)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(LeaseLimit);
         try
         {
-            return await leases.TakeAsync(ttl, limit.Token);
+            return await leases.TakeAsync(ttl, bytes, limit.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
