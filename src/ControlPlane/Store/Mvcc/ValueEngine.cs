@@ -82,6 +82,17 @@ internal sealed class ValueEngine : IDisposable
     public ByteString? Read(long id)
     {
         if (Volatile.Read(ref _largeBytes) != 0 && _large.TryGetValue(id, out var large)) return large;
+        while (true)
+        {
+            // A read can miss a value that a compaction moves at the same time.
+            var begin = _store.Log.BeginAddress;
+            var value = ReadFromLog(id);
+            if (value is not null || begin == _store.Log.BeginAddress) return value;
+        }
+    }
+
+    private ByteString? ReadFromLog(long id)
+    {
         if (!_readers.TryTake(out var session)) session = _store.NewSession(_functions);
         try
         {
@@ -114,7 +125,14 @@ internal sealed class ValueEngine : IDisposable
     {
         using var session = _store.NewSession(_functions);
         if (whole) _store.Log.ShiftReadOnlyAddress(_store.Log.TailAddress, wait: true);
-        session.Compact(_store.Log.SafeReadOnlyAddress, CompactionType.Lookup);
+
+        // One file at a time: FasterKV copies up to 256 values of any size at once, and keeps their buffers forever.
+        for (long at = _store.Log.BeginAddress, end = _store.Log.SafeReadOnlyAddress; at < end;)
+        {
+            at = Math.Min(((at / SegmentBytes) + 1) * SegmentBytes, end);
+            session.Compact(at, CompactionType.Lookup);
+        }
+
         _store.Log.Truncate();
     }
 
