@@ -109,12 +109,12 @@ public sealed partial class KindCache
     {
         var items = new List<StoredObject>();
         UnreadableObjects unreadable = UnreadableObjects.None;
-        long revision = 0;
+        long revision = 0, first = 0;
         for (string from = _folder; ;)
         {
-            RangeResponse page = await _client.RangeAsync(from, end, revision, PageSize, serializable, CancellationToken.None);
-            if (revision == 0)
-                revision = page.Header.Revision;
+            (RangeResponse page, revision) = await ReadPageAsync(from, end, revision, serializable);
+            if (first == 0)
+                first = revision;
             await _encryption.FetchKeysAsync(Resource, page.Kvs);
             foreach (KeyValue kv in page.Kvs)
             {
@@ -125,8 +125,23 @@ public sealed partial class KindCache
                     unreadable = unreadable.With(Tail(kv), kv);
             }
             if (!page.More || page.Kvs.Count == 0)
-                return new Listing(items, unreadable, revision);
+                return new Listing(items, unreadable, first, revision);
             from = page.Kvs[^1].Key.ToStringUtf8() + "\0";
+        }
+    }
+
+    /// <summary>Reads at the current revision if the given one is 0 or has been compacted. A store that grows fast is compacted every few
+    /// seconds, so a long listing that started again would never end.</summary>
+    private async Task<(RangeResponse Page, long Revision)> ReadPageAsync(string from, string end, long revision, bool serializable)
+    {
+        try
+        {
+            RangeResponse page = await _client.RangeAsync(from, end, revision, PageSize, serializable, CancellationToken.None);
+            return (page, revision == 0 ? page.Header.Revision : revision);
+        }
+        catch (RpcException e) when (revision > 0 && !serializable && StoreErrors.IsCompacted(e))
+        {
+            return await ReadPageAsync(from, end, 0, serializable);
         }
     }
 
@@ -164,7 +179,8 @@ public sealed partial class KindCache
         return decoded.IsUnreadable ? throw UnreadableObjects.Error(kv) : decoded.Object;
     }
 
-    private sealed record Listing(List<StoredObject> Items, UnreadableObjects Unreadable, long Revision);
+    /// <param name="First">The revision of the first page. The changes between it and that of the last page may be missing.</param>
+    private sealed record Listing(List<StoredObject> Items, UnreadableObjects Unreadable, long First, long Revision);
 }
 
 /// <summary>Objects at an earlier revision.</summary>

@@ -12,6 +12,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// hold no lock; changes come from the feed's one loop, in revision order. Loaded on first use.</summary>
 public sealed partial class KindCache
 {
+    private static readonly TimeSpan FeedTimeout = TimeSpan.FromSeconds(30);
+
     private readonly Lock _gate = new();
     private readonly EventWindow _window = new();
     private readonly List<CacheWatcher> _watchers = [];
@@ -139,15 +141,17 @@ public sealed partial class KindCache
         int gapsBefore = _gaps;
         long atLeast = Math.Max(_feed.Revision, _missing);
         await Task.Yield();
-        var (items, unreadable, revision) = await ReadNowAsync(atLeast);
-        var sorted = SortedObjects.From(items);
+        var (items, unreadable, first, revision) = await ReadNowAsync(atLeast);
+        var listed = new Contents(SortedObjects.From(items), first, unreadable);
+        bool hasChanges = first == revision || await _feed.WaitForAsync(revision, FeedTimeout, CancellationToken.None);
         lock (_gate)
         {
-            if (_gaps != gapsBefore)
+            if (_gaps != gapsBefore || !hasChanges)
                 throw new RpcException(new Status(StatusCode.Aborted, "changes were missed while the cache was being filled"));
+            listed = Apply(listed, pending.Where(c => c.Kv.ModRevision <= revision), []) with { LastChange = revision };
             _window.Reset(revision);
             // Readers take no lock: they must not see the contents without the changes that arrived in the meantime.
-            _contents = Apply(new Contents(sorted, revision, unreadable), pending, []);
+            _contents = Apply(listed, pending, []);
             _pending = null;
         }
         StorageLog.CacheFilled(_log, Resource.QualifiedResource, items.Count, revision);

@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
@@ -18,8 +19,12 @@ internal sealed class SilentStore
     /// <summary>Called when a write arrives.</summary>
     public Action OnWrite { get; set; } = () => { };
 
+    /// <summary>Called when a read arrives.</summary>
+    public Action<RangeRequest> OnRead { get; set; } = _ => { };
+
     public RangeResponse Range(RangeRequest request)
     {
+        OnRead(request);
         lock (_gate)
         {
             var (from, end) = (request.Key.ToStringUtf8(), request.RangeEnd.ToStringUtf8());
@@ -79,10 +84,14 @@ internal sealed class SilentKv(SilentStore store) : KV.KVBase
 
 internal sealed class SilentWatch : Watch.WatchBase
 {
+    /// <summary>What a test has the store tell after all.</summary>
+    public Channel<WatchResponse> Responses { get; } = Channel.CreateUnbounded<WatchResponse>();
+
     public override async Task Watch(IAsyncStreamReader<WatchRequest> requests, IServerStreamWriter<WatchResponse> responses,
         ServerCallContext context)
     {
         await responses.WriteAsync(new WatchResponse { Created = true, Header = new ResponseHeader { Revision = 1 } });
-        await Task.Delay(Timeout.Infinite, context.CancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await foreach (WatchResponse response in Responses.Reader.ReadAllAsync(context.CancellationToken))
+            await responses.WriteAsync(response);
     }
 }

@@ -1,0 +1,31 @@
+using Etcdserverpb;
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using Mvccpb;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+public sealed partial class StaleCacheTests
+{
+    [Fact]
+    public async Task A_cache_is_loaded_although_the_store_is_compacted_between_its_pages()
+    {
+        long revision = (await CreateAsync("second")).Metadata.Revision;
+        Event deletion = Change(Event.Types.EventType.Delete, "cached", revision + 1, "");
+        var store = _app.Services.GetRequiredService<SilentStore>();
+        store.OnRead = request =>
+        {
+            request.Limit = 1;
+            if (request.Revision == 0) return;
+            store.Write(new() { Compare = { new Compare { Key = deletion.Kv.Key, ModRevision = 2 } }, Success = { new RequestOp() } });
+            _app.Services.GetRequiredService<SilentWatch>().Responses.Writer.TryWrite(new WatchResponse { Events = { deletion } });
+            throw new RpcException(new Status(StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted"));
+        };
+
+        Cache.Invalidate(revision);
+        await Cache.EnsureLoadedAsync(default);
+
+        Assert.Equal(["second"], Cache.Snapshot().Items.Range().Select(o => o.Name));
+        Assert.Equal(revision + 1, Cache.BackfillEnd);
+    }
+}
