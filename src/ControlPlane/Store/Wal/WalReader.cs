@@ -16,8 +16,8 @@ internal sealed class WalReader(TaskScheduler background)
     private Slot? _current;
 
     /// <summary>
-    /// The bytes of a payload. If they are borrowed, they are valid until the next call. Payloads that do not come from the log's files
-    /// stay valid.
+    /// The bytes of a payload. If they are borrowed, they are valid until the next call. Payloads that were appended since the start
+    /// stay valid, even when their segment is released.
     /// </summary>
     /// <exception cref="WalCorruptException">They have changed since the log was opened.</exception>
     public (ReadOnlyMemory<byte> Bytes, bool IsBorrowed) Read(ReadOnlyMemory<byte> payload)
@@ -25,7 +25,7 @@ internal sealed class WalReader(TaskScheduler background)
         if (!MemoryMarshal.TryGetMemoryManager(payload, out WalRecoveredPayloads? payloads, out int start, out int length))
         {
             Close();
-            return (payload, false);
+            return (MemoryMarshal.TryGetMemoryManager(payload, out WalAppendedPayloads? _) ? payload.ToArray() : payload, false);
         }
 
         if (_current?.Payloads != payloads) MoveTo(payloads);

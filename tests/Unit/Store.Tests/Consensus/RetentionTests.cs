@@ -33,8 +33,10 @@ public sealed class RetentionTests
         Assert.Equal(0, proposals.Count);
     }
 
-    [Fact]
-    public void Large_payloads_leave_the_log_although_they_are_few()
+    [Theory]
+    [InlineData(10, true)]
+    [InlineData(70, false)]
+    public void Large_payloads_leave_the_log_although_they_are_few(int count, bool areApplied)
     {
         var core = new RaftNode(new RaftConfig { Id = 1, Random = new Random(1) }, RecoveredState.Bootstrap([(1, default)]));
         var offloader = new PayloadOffloader(core, inMemory: 256);
@@ -42,7 +44,7 @@ public sealed class RetentionTests
         Work();
         core.CampaignIfAlone();
         Work();
-        AssertCollected(() => Enumerable.Range(0, 10).Select(_ => Commit()).ToList()[0]);
+        AssertCollected(() => Enumerable.Range(0, count).Select(_ => Commit()).ToList()[0]);
         GC.KeepAlive(offloader);
 
         byte[] Commit()
@@ -63,7 +65,7 @@ public sealed class RetentionTests
             }
 
             core.ReportApplied(core.Committed);
-            offloader.Applied(core.Committed);
+            if (areApplied) offloader.Applied(core.Committed);
         }
     }
 
