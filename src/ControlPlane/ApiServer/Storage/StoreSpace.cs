@@ -59,7 +59,8 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
             return;
         var share = ShareOf(c.Resource, obj.Metadata.Namespace);
         long used = shares.GetValueOrDefault(share);
-        if (used < ((size.Quota / 4 * 3) - objects) / 2 || (old is not null && (IsReport(c) || SizeOf(obj) <= SizeOf(old))))
+        long charged = c.Subresource == "status" ? 0 : used; // an eviction adds to the status, whoever asks for it
+        if (charged < ((size.Quota / 4 * 3) - objects) / 2 || (old is not null && (IsReport(c) || SizeOf(obj) <= SizeOf(old))))
             return;
         throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name,
             $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, and {used / MiB:0} MiB "

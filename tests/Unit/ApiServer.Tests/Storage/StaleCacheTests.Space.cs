@@ -23,7 +23,7 @@ public sealed partial class StaleCacheTests
     [Theory]
     [InlineData("tenants", "other", "", "configmaps", "", true)]
     [InlineData("tenants", "default", "", "events", "", true)]
-    [InlineData("tenants", "default", "", "pods", "status", false)]
+    [InlineData("tenants", "default", "", "pods", "status", true)]
     [InlineData("tenants", "default", "coordination.k8s.io", "leases", "", false)]
     [InlineData("system:nodes", "default", "", "pods", "", false)]
     [InlineData("system:nodes", "default", "", "pods", "status", true)]
