@@ -127,7 +127,7 @@ internal sealed class CompactionPace(TimeSpan interval, TimeSpan retention = def
     {
         _smallest = Math.Min(_smallest, size.Used);
         long room = size.ReportedQuota > 0 ? size.Quota - _smallest : size.Quota;
-        if (now - _last < interval && size.Used - _smallest < room / PartOfRoom && size is { IsFull: false, IsNearlyFull: false })
+        if (now - _last < interval && size.Used - _smallest < room / PartOfRoom && !size.NeedsCompaction)
             return false;
         (_last, _smallest, _hasRoom) = (now, size.Used, size.Used < size.Quota / PartForRetention);
         return true;

@@ -130,7 +130,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         var (status, _) = await connection.CallAsync((m, o) => m.Maintenance.StatusAsync(new StatusRequest(), o), options.ReadBudget,
             cancellationToken, isLocal: true);
         return new StoreSize(status.DbSizeInUse, status.DbSizeQuota != 0 ? status.DbSizeQuota : options.QuotaBytes,
-            IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)));
+            IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)), status.DbSize);
     }
 
     private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
@@ -189,15 +189,20 @@ public readonly record struct WriteResult(bool Written, long Revision, KeyValue?
 /// <summary>The size of the data with its history, and the limit above which the store rejects all writes.</summary>
 /// <param name="ReportedQuota">Not positive if neither the store nor a flag names one.</param>
 /// <param name="IsFull">Whether the store has raised its alarm, and rejects writes.</param>
-public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFull = false)
+/// <param name="FileSize">What etcd compares with its quota. It includes gaps, which a large value may not fit into.</param>
+public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFull = false, long FileSize = 0)
 {
     /// <summary>The default of etcd, whose older versions do not report the quota.</summary>
     private const long UsualQuota = 2L * 1024 * 1024 * 1024;
 
     public long Quota => ReportedQuota > 0 ? ReportedQuota : UsualQuota;
 
-    public long Free => ReportedQuota > 0 ? Quota - Used : Quota;
+    /// <summary>The room for writes. That of the file counts twice, so that it only matters if the gaps have not been reused.</summary>
+    public long Free => ReportedQuota > 0 ? Math.Min(Quota - Used, 2 * (Quota - FileSize)) : Quota;
 
-    /// <summary>Large writes are waiting for a compaction: see <see cref="StoreSpace"/>.</summary>
+    /// <summary>Large writes have to wait: see <see cref="StoreSpace"/>.</summary>
     public bool IsNearlyFull => Free < Quota / 8;
+
+    /// <summary>Writes are refused until the store is compacted. That does not shrink the file.</summary>
+    public bool NeedsCompaction => IsFull || (this with { FileSize = 0 }).IsNearlyFull;
 }

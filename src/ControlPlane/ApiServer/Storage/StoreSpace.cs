@@ -26,7 +26,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
 
     private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
 
-    /// <summary>Null while there is plenty of space, and if the quota is unknown.</summary>
+    /// <summary>Null while there is plenty of space, if the quota is unknown, and while the store itself refuses writes.</summary>
     private volatile Usage? _usage;
     private long _bytesUntilDue;
 
@@ -73,11 +73,10 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     /// <exception cref="StatusException">429.</exception>
     public void Take(UserInfo user, int bytes)
     {
-        if (_usage?.Size is { IsNearlyFull: true, IsFull: false } size && bytes * SpareWrites > size.Free
-            && !user.InGroup(UserInfo.Masters))
+        if (_usage?.Size is { IsNearlyFull: true } size && bytes * SpareWrites > size.Free && !user.InGroup(UserInfo.Masters))
         {
             throw ApiErrors.TooManyRequests($"the store is nearly full: {size.Free / MiB:0} MiB of its {size.Quota / MiB:0} MiB are free, "
-                + $"so a write of {bytes} bytes has to wait until its history has been compacted", Interval.Seconds);
+                + $"so a write of {bytes} bytes has to wait until it has been compacted or defragmented", Interval.Seconds);
         }
         if (Interlocked.Add(ref _bytesUntilDue, -bytes) < 0)
             _due.Writer.TryWrite(true);
@@ -86,7 +85,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     internal void Update(StoreSize size)
     {
         Volatile.Write(ref _bytesUntilDue, Math.Max(size.Free / PartBetweenMeasurements, LeastBetweenMeasurements));
-        _usage = size.ReportedQuota > 0 && size.Used >= size.Quota / 2 ? Count(size) : null;
+        _usage = size.Free <= size.Quota / 2 && !size.IsFull ? Count(size) : null;
     }
 
     private Usage Count(StoreSize size)

@@ -39,11 +39,13 @@ public sealed partial class StaleCacheTests
         Assert.Equal(isAllowed, Record.Exception(() => _storage.Space.CheckGrowth(c, grown, new ApiObject(Requests.Json("{}")))) is null);
     }
 
-    [Fact]
-    public async Task Large_writes_wait_while_the_store_is_nearly_full_of_history()
+    [Theory]
+    [InlineData(90_000_000, 90_000_000)]
+    [InlineData(10_000_000, 95_000_000)]
+    public async Task Large_writes_wait_while_the_store_is_nearly_full_of_history_or_gaps(long used, long file)
     {
         string large = new('x', 100_000);
-        _storage.Space.Update(new StoreSize(90_000_000, 100_000_000));
+        _storage.Space.Update(new StoreSize(used, 100_000_000, FileSize: file));
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => SetAsync("cached", large))).Code);
         await CreateAsync("small");
 
