@@ -53,7 +53,6 @@ public static class AdmissionServices
             () => s.GetRequiredService<Resources.ServedResources>().Current, s.GetRequiredService<WebhookClients>(),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())),
-        (NamespaceLifecycle.PluginName, _ => new NamespaceRecheck(new NamespaceLifecycle())),
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
@@ -66,19 +65,9 @@ public static class AdmissionServices
         }
 
         services.AddSingleton(AdmissionConfiguration.Load(options.ConfigFile));
-        foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name)))
-        {
-            // One instance for both interfaces.
-            services.AddKeyedSingleton(make, (s, _) => make(s));
-            services.AddSingleton(s => new AdmissionEntry(s.GetRequiredKeyedService<IAdmissionPlugin>(make)));
-        }
-
-        services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(
-            s => [.. s.GetServices<AdmissionEntry>().Select(e => e.Plugin).OfType<IMutatingAdmission>()]);
-        services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
-            s => [.. s.GetServices<AdmissionEntry>().Select(e => e.Plugin).OfType<IValidatingAdmission>()]);
+        foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name))) services.AddSingleton(make);
+        services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
+        services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;
     }
-
-    private sealed record AdmissionEntry(IAdmissionPlugin Plugin);
 }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -30,9 +31,23 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
         if (attributes.Namespace.Length == 0 || attributes.Operation == AdmissionOperation.Delete
             || attributes.Is("authorization.k8s.io", "localsubjectaccessreviews"))
             return;
-        var ns = await FindAsync(attributes, cancellationToken)
-            ?? throw ApiErrors.NotFound(new GroupResource("", "namespaces"), attributes.Namespace);
-        if (attributes.Operation == AdmissionOperation.Create && IsTerminating(ns)) throw Terminating(attributes);
+        var ns = Check(attributes, await FindAsync(attributes, cancellationToken));
+        attributes.Context.AdmittedNamespace ??= ns;
+    }
+
+    /// <summary>Refuses a new object if its namespace has been deleted since the request was admitted.</summary>
+    /// <param name="current">The namespace of that name in the store, if there is one.</param>
+    internal static void Confirm(RequestContext c, Namespace? current)
+    {
+        var ns = Check(new AdmissionAttributes { Context = c, Operation = AdmissionOperation.Create }, current);
+        if (ns.Metadata!.Uid != c.AdmittedNamespace!.Metadata!.Uid)
+            throw ApiErrors.Conflict(c.Resource.Type.GroupResource, c.Name, $"namespace {c.Namespace} has been deleted and created again");
+    }
+
+    private static Namespace Check(AdmissionAttributes attributes, Namespace? ns)
+    {
+        if (ns is null) throw ApiErrors.NotFound(new GroupResource("", "namespaces"), attributes.Namespace);
+        return attributes.Operation == AdmissionOperation.Create && IsTerminating(ns) ? throw Terminating(attributes) : ns;
     }
 
     // A namespace that was just created through another server may not be in this cache yet.
@@ -59,16 +74,4 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
         };
         return new StatusException(refusal.Status with { Details = refusal.Status.Details! with { Causes = [cause] } });
     }
-}
-
-/// <summary>Repeats the check at the end of admission. A namespace can be emptied and removed while a new object waits for a webhook, and
-/// the object would then appear in the next namespace of that name.</summary>
-internal sealed class NamespaceRecheck(NamespaceLifecycle lifecycle) : IValidatingAdmission
-{
-    public string Name => lifecycle.Name;
-
-    public bool Handles(AdmissionOperation operation) => operation == AdmissionOperation.Create;
-
-    public ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken) =>
-        lifecycle.AdmitAsync(attributes, cancellationToken);
 }

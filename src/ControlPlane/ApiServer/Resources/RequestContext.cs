@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -71,6 +72,9 @@ public sealed class RequestContext
     /// <summary>Counts the size of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
     /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
     public Action<long>? Hold { get; set; }
+
+    /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
+    public Namespace? AdmittedNamespace { get; set; }
 
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }

@@ -83,11 +83,13 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
 
     /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>
     /// <param name="lease">0 for none.</param>
-    public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken)
+    /// <param name="parent">Another key that must still have its mod revision.</param>
+    public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken,
+        (string Key, long Revision)? parent = null)
     {
         var id = ByteString.CopyFromUtf8(key);
         var put = new RequestOp { RequestPut = new PutRequest { Key = id, Value = UnsafeByteOperations.UnsafeWrap(value), Lease = lease } };
-        return await WriteAsync(id, expected, put, cancellationToken);
+        return await WriteAsync(id, expected, put, parent, cancellationToken);
     }
 
     /// <summary>Puts unconditionally.</summary>
@@ -108,7 +110,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
-        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } },
+        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } }, null,
             cancellationToken);
     }
 
@@ -133,9 +135,9 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)));
     }
 
-    private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
+    /// <summary>Makes a transaction depend on the mod revision of a key, and read that key if it fails.</summary>
+    private static void Guard(TxnRequest request, ByteString key, long expected)
     {
-        var request = new TxnRequest();
         request.Compare.Add(new Compare
         {
             Key = key,
@@ -143,11 +145,19 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             Result = Compare.Types.CompareResult.Equal,
             ModRevision = expected,
         });
-        request.Success.Add(operation);
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
+    }
+
+    private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, (string Key, long Revision)? parent,
+        CancellationToken cancellationToken)
+    {
+        var request = new TxnRequest { Success = { operation } };
+        Guard(request, key, expected);
+        if (parent is { } other)
+            Guard(request, ByteString.CopyFromUtf8(other.Key), other.Revision);
         var (response, retried) = await connection.CallAsync((m, o) => m.Kv.TxnAsync(request, o), options.WriteBudget, cancellationToken);
-        KeyValue? current = Current(response);
-        if (!response.Succeeded && retried)
+        KeyValue? current = Current(response, 0);
+        if (!response.Succeeded && retried && (current?.ModRevision ?? 0) != expected)
         {
             // An earlier attempt may have succeeded and lost its response. Then it is the first change after the expected revision.
             Event next = await NextAsync(key, expected > 0 ? expected : current!.CreateRevision - 1, cancellationToken);
@@ -157,7 +167,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             if (isOurs)
                 return new WriteResult(true, next.Kv.ModRevision, null);
         }
-        return new WriteResult(response.Succeeded, response.Header.Revision, current);
+        return new WriteResult(response.Succeeded, response.Header.Revision, current, Current(response, 1));
     }
 
     /// <summary>The first change of a key after a revision; there must be one.</summary>
@@ -173,18 +183,14 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         throw new RpcException(new Status(StatusCode.Unavailable, "the store did not confirm whether the write was applied"));
     }
 
-    private static KeyValue? Current(TxnResponse response)
-    {
-        if (response.Succeeded || response.Responses.Count == 0)
-            return null;
-        RangeResponse? range = response.Responses[0].ResponseRange;
-        return range is { Kvs.Count: > 0 } ? range.Kvs[0] : null;
-    }
+    private static KeyValue? Current(TxnResponse response, int guard) =>
+        response.Succeeded ? null : response.Responses.ElementAtOrDefault(guard)?.ResponseRange?.Kvs.FirstOrDefault();
 }
 
 /// <summary>The result of a guarded write. If it was refused, <c>Current</c> is the present value, or null if there is none.</summary>
 /// <param name="Revision">The store's revision after the write.</param>
-public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current);
+/// <param name="Parent">As <c>Current</c>, for the other key that the write depended on.</param>
+public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current, KeyValue? Parent = null);
 
 /// <summary>The size of the data with its history, and the limit above which the store rejects all writes.</summary>
 /// <param name="ReportedQuota">Not positive if the store reports none.</param>

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Authentication;
@@ -32,15 +31,6 @@ public class AdmissionTests
         var delete = Attributes("namespaces", null, operation: AdmissionOperation.Delete, ns: "", name: "kube-system");
         Assert.Equal("namespaces \"kube-system\" is forbidden: this namespace may not be deleted",
             (await Assert.ThrowsAsync<StatusException>(() => plugin.AdmitAsync(delete, default).AsTask())).Message);
-    }
-
-    [Fact]
-    public async Task The_namespace_of_a_new_object_is_checked_again_after_the_webhooks()
-    {
-        var services = new ServiceCollection().AddAdmission(new AdmissionOptions());
-        var last = (IValidatingAdmission)services.Last(s => s.IsKeyedService).KeyedImplementationFactory!(null!, null);
-        var create = Attributes("secrets", null, ns: "ending");
-        Assert.True((await Assert.ThrowsAsync<StatusException>(() => last.ValidateAsync(create, default).AsTask())).IsNamespaceTerminating);
     }
 
     [Fact]

@@ -39,18 +39,18 @@ internal sealed class SilentStore
         }
     }
 
-    /// <summary>A write that is guarded by one key's mod revision, as all of the server's are.</summary>
+    /// <summary>A write that is guarded by mod revisions, as all of the server's are.</summary>
     public TxnResponse Write(TxnRequest request)
     {
         OnWrite();
         lock (_gate)
         {
             var key = request.Compare[0].Key.ToStringUtf8();
-            if ((_keys.GetValueOrDefault(key)?.ModRevision ?? 0) != request.Compare[0].ModRevision)
+            if (request.Compare.Any(c => (_keys.GetValueOrDefault(c.Key.ToStringUtf8())?.ModRevision ?? 0) != c.ModRevision))
                 return new TxnResponse
                 {
                     Header = Header(),
-                    Responses = { new ResponseOp { ResponseRange = Range(request.Failure[0].RequestRange) } },
+                    Responses = { request.Failure.Select(read => new ResponseOp { ResponseRange = Range(read.RequestRange) }) },
                 };
             _revision++;
             if (request.Success[0].RequestPut is { } put)
@@ -64,6 +64,17 @@ internal sealed class SilentStore
                 };
             else _keys.Remove(key);
             return new TxnResponse { Header = Header(), Succeeded = true };
+        }
+    }
+
+    /// <summary>A write by another server. Null deletes the key.</summary>
+    public void Set(string key, string? value)
+    {
+        lock (_gate)
+        {
+            _revision++;
+            if (value is null) _keys.Remove(key);
+            else _keys[key] = new() { Key = ByteString.CopyFromUtf8(key), Value = ByteString.CopyFromUtf8(value), ModRevision = _revision };
         }
     }
 

@@ -1,12 +1,17 @@
+using System.Globalization;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Core;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 public sealed partial class ObjectRegistry
 {
+    private const int NamespaceAttempts = 8;
+
     /// <param name="obj">Decoded against the schema. It becomes the object as stored, and is returned.</param>
     /// <param name="managesFields">The object already has its managedFields (apply).</param>
     /// <exception cref="StatusException">409 AlreadyExists, 422 Invalid, 503 and what admission says.</exception>
@@ -85,7 +90,7 @@ public sealed partial class ObjectRegistry
                 if (await GetAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is null)
                     return;
             }
-            else if (await PutAsync(c.Resource, obj, 0, cancellationToken))
+            else if (await PutAsync(c, obj, 0, cancellationToken))
             {
                 return;
             }
@@ -97,5 +102,25 @@ public sealed partial class ObjectRegistry
             c.Name = metadata.Name;
             DocumentRules.Default(c.Resource, obj); // a namespace has its name in a label
         }
+    }
+
+    /// <summary>Creates a key in a transaction that also compares the revision of the namespace. Otherwise a slow request could store its
+    /// object after the namespace has been emptied, and the next namespace of that name would contain it.</summary>
+    private async Task<WriteResult> PutInNamespaceAsync(RequestContext c, string key, byte[] value, long lease)
+    {
+        ResourceDescriptor namespaces = NamespaceResource.Descriptor;
+        string parent = keys.Key(namespaces, "", c.Namespace);
+        long revision = long.Parse(c.AdmittedNamespace!.Metadata!.ResourceVersion!, CultureInfo.InvariantCulture);
+        for (int attempt = 0; attempt < NamespaceAttempts; attempt++)
+        {
+            WriteResult result = await client.PutAsync(key, 0, value, lease, CancellationToken.None, (parent, revision));
+            if (result.Written || result.Current is not null)
+                return result;
+            revision = result.Parent?.ModRevision ?? 0;
+            NamespaceLifecycle.Confirm(c, result.Parent is { } stored
+                ? ObjectCodec.Read(namespaces, (await DecryptAsync(namespaces, stored)).Value.Span, revision).As<Namespace>()
+                : null);
+        }
+        throw ApiErrors.TooManyRequests($"namespace {c.Namespace} keeps changing, please try again later", 1);
     }
 }

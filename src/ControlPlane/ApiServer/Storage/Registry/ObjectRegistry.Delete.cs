@@ -63,7 +63,7 @@ public sealed partial class ObjectRegistry
             return Attempt<DeleteResult>.Unwritten(result);
         bool written = step == DeleteStep.Remove
             ? await RemoveAsync(c, obj, expected, cancellationToken)
-            : await PutAsync(c.Resource, obj, expected, cancellationToken);
+            : await PutAsync(c, obj, expected, cancellationToken);
         return written ? Attempt<DeleteResult>.Written(result) : Attempt<DeleteResult>.Overtaken;
     }
 

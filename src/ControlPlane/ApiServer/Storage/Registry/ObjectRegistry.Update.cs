@@ -147,7 +147,7 @@ public sealed partial class ObjectRegistry
         old.Compact();
         bool written = finished
             ? await RemoveAsync(c, obj, expected, cancellationToken)
-            : await PutAsync(c.Resource, obj, expected, cancellationToken);
+            : await PutAsync(c, obj, expected, cancellationToken);
         return written ? Attempt<UpdateResult>.Written(result) : Attempt<UpdateResult>.Overtaken;
     }
 

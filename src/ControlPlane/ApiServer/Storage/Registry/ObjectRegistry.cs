@@ -35,22 +35,27 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     private async ValueTask<(Plaintext Plain, long Revision)?> ReadAsync(ResourceDescriptor resource, string ns, string name,
         CancellationToken cancellationToken)
     {
-        KeyValue? value = null;
         try
         {
-            (value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
-            if (value is null)
-                return null;
-            await caches.Encryption.FetchKeysAsync(resource, [value]);
-            return (caches.Encryption.Decrypt(resource, value), value.ModRevision);
+            (KeyValue? value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
+            return value is null ? null : (await DecryptAsync(resource, value), value.ModRevision);
         }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: false);
         }
+    }
+
+    private async ValueTask<Plaintext> DecryptAsync(ResourceDescriptor resource, KeyValue value)
+    {
+        try
+        {
+            await caches.Encryption.FetchKeysAsync(resource, [value]);
+            return caches.Encryption.Decrypt(resource, value);
+        }
         catch (CryptographicException)
         {
-            throw UnreadableObjects.Error(value!);
+            throw UnreadableObjects.Error(value);
         }
     }
 
@@ -58,9 +63,10 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
     /// Writes the object if the store has it at the expected revision (0: not at all). A written object has its new resourceVersion. Once
     /// the write has been sent, it is completed even if the request is cancelled: what is released depends on its result.
     /// </summary>
-    private async Task<bool> PutAsync(ResourceDescriptor resource, ApiObject obj, long expected, CancellationToken cancellationToken)
+    private async Task<bool> PutAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
         if (resource.StoredAs is null)
@@ -69,7 +75,9 @@ public sealed partial class ObjectRegistry(StoreClient client, CacheSet caches, 
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, cancellationToken) : 0;
-            WriteResult result = await client.PutAsync(key, expected, value, lease, CancellationToken.None);
+            WriteResult result = expected == 0 && c.AdmittedNamespace is not null
+                ? await PutInNamespaceAsync(c, key, value, lease)
+                : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.Read(resource, bytes, result.Revision).Json);
             else if (result.Written)

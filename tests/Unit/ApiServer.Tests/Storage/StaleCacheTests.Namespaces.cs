@@ -1,0 +1,54 @@
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+public sealed partial class StaleCacheTests
+{
+    private const string ActiveNamespace = """{"metadata":{"uid":"a"}}""";
+
+    [Theory]
+    [InlineData(ActiveNamespace, 3, null)]
+    [InlineData(ActiveNamespace, 1, null, true)]
+    [InlineData(ActiveNamespace, 100, 429)]
+    [InlineData("""{"metadata":{"uid":"a","deletionTimestamp":"2020-01-01T00:00:00Z"}}""", 1, 403)]
+    [InlineData("""{"metadata":{"uid":"b"}}""", 1, 409)]
+    [InlineData(null, 1, 404)]
+    public async Task An_object_is_created_only_in_the_namespace_that_admitted_it(string? changed, int times, int? code, bool fails = false)
+    {
+        const string Key = "/registry/namespaces/default";
+        var store = _app.Services.GetRequiredService<SilentStore>();
+        store.Set(Key, ActiveNamespace);
+        store.OnWrite = () =>
+        {
+            if (times-- <= 0) return;
+            store.Set(Key, changed);
+            if (fails) throw new RpcException(new(StatusCode.Unavailable, "etcdserver: leader changed"));
+        };
+        var context = new RequestContext
+        {
+            User = Context("create", "new", false).User,
+            Verb = "create",
+            Resource = StoredObjects.ConfigMaps,
+            Namespace = "default",
+            Time = TimeProvider.System,
+            Objects = new CacheReader(_storage.Caches, _storage.Registry),
+            Writer = new InMemoryObjects(),
+            Services = _app.Services,
+        };
+        var obj = new ApiObject(Requests.Json("""{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"new"}}"""));
+
+        var refusal = (StatusException?)await Record.ExceptionAsync(
+            () => _storage.Registry.CreateAsync(context, obj, new AdmissionGate([new NamespaceLifecycle()], []), default));
+
+        Assert.Equal(code, refusal?.Code);
+        Assert.Equal(code is null, await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "new", default) is not null);
+    }
+}
