@@ -59,6 +59,17 @@ public sealed class ProtobufBodyTests
         Assert.Throws<DecodeException>(() => ProtobufReader.Read(message, SchemaRegistry.For<ConfigMap>()));
     }
 
+    [Theory]
+    [InlineData(28)] // "not", whose field 2 is a string
+    [InlineData(29)] // an entry of "properties"
+    [InlineData(30)] // "additionalProperties"
+    public void RepeatedEmptyFieldsCountAsValues(int parent)
+    {
+        byte[] fields = [.. Enumerable.Repeat(Message(o => Bytes(o, 2, [])), 200_002).SelectMany(field => field)];
+        byte[] message = Message(o => Bytes(o, parent, fields));
+        Assert.Throws<DecodeException>(() => ProtobufReader.Read(message, SchemaRegistry.For<JSONSchemaProps>()));
+    }
+
     [Fact]
     public void NanosecondsHaveARange()
     {

@@ -37,12 +37,17 @@ public sealed class ProtobufReader
     private void ReadInto(JsonObject obj, byte[] message, SchemaNode schema, int inside)
     {
         var input = new CodedInputStream(message);
+        int highest = 0;
         for (uint tag = input.ReadTag(); tag != 0; tag = input.ReadTag())
         {
             int number = WireFormat.GetTagFieldNumber(tag);
             if (ByNumber(schema, number, inside) is { } field)
             {
+                int before = _values;
                 ReadField(input, tag, field, obj);
+                if (_values == before && number <= highest)
+                    CountValue(); // zero values are not counted if they come as Go writes them: once, and in order
+                highest = Math.Max(highest, number);
                 continue;
             }
             CountValue(); // as in JSON, unknown fields count: each takes a search of the whole schema
@@ -98,9 +103,9 @@ public sealed class ProtobufReader
             if (WireFormat.GetTagFieldNumber(tag) == 1)
                 key = input.ReadString();
             else
-                value = element.Type == SchemaType.List ? ReadStrings(input.ReadBytes().ToByteArray()) : ReadValue(input, element);
+                value = Counted(element.Type == SchemaType.List ? ReadStrings(input.ReadBytes().ToByteArray()) : ReadValue(input, element));
         }
-        map[key] = Counted(value ?? (element.IsContainer ? new JsonObject() : ""));
+        map[key] = value ?? Counted(element.IsContainer ? new JsonObject() : "");
     }
 
     /// <summary>The value of a map to lists (<c>extra</c> of an identity): a message with one repeated string.</summary>
@@ -187,7 +192,7 @@ public sealed class ProtobufReader
             else if (!isFirst && value is JsonArray list)
                 list.Add(Counted(ReadObject(input.ReadBytes().ToByteArray(), node)));
             else
-                value = ReadObject(input.ReadBytes().ToByteArray(), node);
+                value = Counted(ReadObject(input.ReadBytes().ToByteArray(), node))!;
         }
         return value;
     }
