@@ -9,6 +9,9 @@ namespace MiniKube.ControlPlane.ApiServer.Discovery;
 /// (apidiscovery.k8s.io/v2). Pure: rows of the catalogue in, JSON out.</summary>
 public sealed class DiscoveryDocuments
 {
+    /// <summary>All groups are published in one document, and controllers read at most 16 MiB.</summary>
+    private const int MaxAggregatedBytes = 12 * 1024 * 1024;
+
     private readonly IReadOnlyList<PublishedVersion> _versions;
     private readonly IReadOnlyList<IGrouping<string, PublishedVersion>> _groups;
 
@@ -61,8 +64,24 @@ public sealed class DiscoveryDocuments
         ["kind"] = "APIGroupDiscoveryList",
         ["apiVersion"] = "apidiscovery.k8s.io/v2",
         ["metadata"] = new JsonObject(),
-        ["items"] = new JsonArray([.. _groups.Where(g => g.Key.Length == 0 == core).Select(AggregatedGroup)]),
+        ["items"] = new JsonArray([.. WithinLimit([.. _versions.Where(v => v.Group.Length == 0 == core)])
+            .GroupBy(v => v.Group).Select(AggregatedGroup)]),
     };
+
+    /// <summary>If the versions are too large together, the largest that are not built in become stale, and lose their resources.</summary>
+    private static PublishedVersion[] WithinLimit(PublishedVersion[] versions)
+    {
+        long[] sizes = [.. versions.Select(v => v.Resources.Sum(r => (long)Aggregated(r).ToJsonString().Length))];
+        long excess = sizes.Sum() - MaxAggregatedBytes;
+        foreach (var (i, version) in versions.Index().OrderByDescending(v => sizes[v.Index]))
+        {
+            if (excess <= 0 || BuiltInResources.All.Any(r => r.Group == version.Group && r.Version == version.Version)) continue;
+            versions[i] = version with { Resources = [], Problem = "too large" };
+            excess -= sizes[i];
+        }
+
+        return versions;
+    }
 
     private static JsonObject Group(IGrouping<string, PublishedVersion> group, bool withKind)
     {

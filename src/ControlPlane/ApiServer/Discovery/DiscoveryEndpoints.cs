@@ -33,9 +33,15 @@ public sealed class DiscoveryEndpoints(DiscoveryDocuments documents, string serv
         request.Headers.Accept.ToString().Replace(" ", "", StringComparison.Ordinal).Split(',').Any(a =>
             a.Contains("as=APIGroupDiscoveryList", StringComparison.Ordinal) && a.Split(';').Contains("v=v2"));
 
-    private StaticDocument Aggregated(bool core) =>
-        _encoded.GetOrAdd(core ? "aggregated:core" : "aggregated:groups",
-            _ => new StaticDocument(documents.Aggregated(core), AggregatedType))!;
+    /// <summary>Concurrent requests build it once, because it can be large.</summary>
+    private StaticDocument Aggregated(bool core)
+    {
+        lock (_encoded)
+        {
+            return _encoded.GetOrAdd(core ? "aggregated:core" : "aggregated:groups",
+                _ => new StaticDocument(documents.Aggregated(core), AggregatedType))!;
+        }
+    }
 
     private StaticDocument? Legacy(string path)
     {

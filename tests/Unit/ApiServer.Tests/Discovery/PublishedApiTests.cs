@@ -27,6 +27,16 @@ public sealed class PublishedApiTests
             s => (string?)s!["subresource"] == "scale" && (string?)s["responseKind"]!["group"] == "autoscaling");
     }
 
+    [Fact]
+    public void The_largest_versions_are_left_out_if_controllers_could_not_read_the_document()
+    {
+        var added = Enumerable.Range(1, 3).Select(i => Served[0] with { Group = $"g{i}.io", Categories = [new('a', (4 - i) * 3_000_000)] });
+        var groups = new DiscoveryDocuments([.. Served, .. added]).Aggregated(core: false)["items"]!.AsArray();
+        var stale = Assert.Single(groups, g => (string?)g!["versions"]![0]!["freshness"] == "Stale")!;
+        Assert.Equal("g1.io", (string?)stale["metadata"]!["name"]);
+        Assert.Empty(stale["versions"]![0]!["resources"]!.AsArray());
+    }
+
     [Theory]
     [InlineData("/api", "APIVersions")]
     [InlineData("/api/v1", "APIResourceList")]
