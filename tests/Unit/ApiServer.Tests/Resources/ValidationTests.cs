@@ -136,6 +136,26 @@ public sealed class ValidationTests
         DocumentRules.Default(StoredObjects.Pods, pod.Copy(), old: pod);
     }
 
+    [Theory]
+    [InlineData("0]}", 0)]
+    [InlineData("0]", 1)]
+    [InlineData("0]}}", 1)]
+    public void A_docker_configuration_is_checked_without_buffers(string end, int errors)
+    {
+        ResourceDescriptor secrets = ControlPlane.ApiServer.Resources.Core.SecretResource.Descriptor;
+        RequestContext context = Strategies.Context(secrets);
+        byte[] json = System.Text.Encoding.UTF8.GetBytes("{\"a\":[" + string.Concat(Enumerable.Repeat("0,", 500_000)) + end);
+        var secret = new ApiObject(new JsonObject
+        {
+            ["type"] = "kubernetes.io/dockercfg",
+            ["data"] = new JsonObject { [".dockercfg"] = Convert.ToBase64String(json) },
+        });
+        secrets.Strategy.Default(secret);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(errors, secrets.Strategy.Validate(context, secret).Count());
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, json.Length);
+    }
+
     [Fact]
     public void A_long_name_is_refused_before_anything_is_allocated_for_it()
     {

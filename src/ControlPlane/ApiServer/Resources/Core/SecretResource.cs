@@ -97,7 +97,9 @@ public sealed class SecretStrategy : DefaultingStrategy<Secret>
         }
         try
         {
-            using var document = JsonDocument.Parse(bytes);
+            var reader = new Utf8JsonReader(bytes); // a document would leave large buffers in the array pool
+            while (reader.Read())
+                reader.Skip();
         }
         catch (JsonException)
         {
