@@ -127,7 +127,7 @@ internal ref struct DecodePass
             if (key.Length > ApiLimits.KeyLength) throw new JsonException($"a key is longer than {ApiLimits.KeyLength} characters");
             if (result.ContainsKey(key)) Report("duplicate field", key);
             _reader.Read();
-            if (_reader.TokenType == JsonTokenType.Null && element is { IsStructural: true, IsNullable: false }) continue;
+            if (_reader.TokenType == JsonTokenType.Null && element is { IsStructural: true, IsNullable: false, Default: null }) continue;
             _path.Enter(key, isField: false);
             result[key] = ReadElement(element, owner);
             _path.Leave();

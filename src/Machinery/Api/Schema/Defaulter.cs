@@ -33,10 +33,12 @@ public sealed class Defaulter
                 FillObject(obj, schema);
                 break;
             case JsonObject map when schema.Type == SchemaType.Map:
-                foreach (var (_, value) in map) Fill(value, schema.Element!);
+                for (var i = 0; i < map.Count; i++)
+                    if (FillElement(map.GetAt(i).Value, schema.Element!) is { } value) map.SetAt(i, value);
                 break;
             case JsonArray list when schema.Type == SchemaType.List:
-                foreach (var element in list) Fill(element, schema.Element!);
+                for (var i = 0; i < list.Count; i++)
+                    if (FillElement(list[i], schema.Element!) is { } value) list[i] = value;
                 break;
         }
     }
@@ -46,16 +48,27 @@ public sealed class Defaulter
         foreach (var field in schema.DefaultedFields)
         {
             if (_bytes < 0 || !_budget.Spend(1)) return;
-            if (field.Default is { } value && IsAbsent(obj, field))
-            {
-                obj[field.Name] = value.DeepClone();
-                _bytes -= field.DefaultBytes;
-                _budget.Spend(field.DefaultBytes);
-                _filled = true;
-            }
-
+            if (field.Default is { } value && IsAbsent(obj, field)) obj[field.Name] = Copy(value, field.DefaultBytes);
             if (field.Node is { IsContainer: true, HasDefaults: true } && obj[field.Name] is { } child) Fill(child, field.Node);
         }
+    }
+
+    /// <returns>What replaces the element, if it is a null that is not allowed.</returns>
+    private JsonNode? FillElement(JsonNode? element, SchemaNode schema)
+    {
+        var added = element is null && schema is { IsNullable: false, Default: { } value } && _bytes >= 0 && _budget.Spend(1)
+            ? Copy(value, JsonExtent.Of(value).Bytes)
+            : null;
+        Fill(element ?? added, schema);
+        return added;
+    }
+
+    private JsonNode Copy(JsonNode value, long bytes)
+    {
+        _bytes -= bytes;
+        _budget.Spend(bytes);
+        _filled = true;
+        return value.DeepClone();
     }
 
     private static bool IsAbsent(JsonObject obj, SchemaField field) => field.Node.IsStructural

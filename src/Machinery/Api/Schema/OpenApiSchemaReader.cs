@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Patterns;
 
@@ -84,6 +85,7 @@ public sealed class OpenApiSchemaReader
         {
             Document = schema,
             Doc = Text(schema, "description"),
+            Default = DefaultOf(schema),
             Format = Text(schema, "format"),
             IsStructural = true,
             IsEmbeddedResource = isEmbedded,
@@ -106,6 +108,9 @@ public sealed class OpenApiSchemaReader
             ListKeys = Strings(schema, "x-kubernetes-list-map-keys"),
         };
     }
+
+    private static JsonNode? DefaultOf(JsonElement schema) =>
+        Member(schema, "default") is { } value ? JsonTree.Parse(JsonSerializer.SerializeToUtf8Bytes(value)) : null;
 
     private Func<SchemaNode>? ElementsOf(JsonElement schema, SchemaType type, bool preserves)
     {
@@ -151,14 +156,13 @@ public sealed class OpenApiSchemaReader
             foreach (var property in properties.EnumerateObject())
             {
                 if (!includes(property.Name) || !names.Add(property.Name)) continue;
+                var node = Read(property.Value);
                 fields.Add(new SchemaField
                 {
                     Name = property.Name,
-                    Node = Read(property.Value),
+                    Node = node,
                     Required = required.Remove(property.Name),
-                    Default = Member(property.Value, "default") is { ValueKind: not JsonValueKind.Null } value
-                        ? JsonTree.Parse(JsonSerializer.SerializeToUtf8Bytes(value))
-                        : null,
+                    Default = node.Default,
                     Doc = Text(property.Value, "description"),
                 });
             }

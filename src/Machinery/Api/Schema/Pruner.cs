@@ -16,7 +16,7 @@ public static class Pruner
 
     private static int PruneMap(JsonObject map, SchemaNode element)
     {
-        if (RefusesNull(element)) map.RemoveAll(static (_, value) => value is null);
+        if (RefusesNull(element) && element.Default is null) map.RemoveAll(static (_, value) => value is null);
         return element.IsContainer ? map.Sum(p => Prune(p.Value, element)) : 0;
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace MiniKube.Machinery.Api.Schema;
 
@@ -92,6 +93,9 @@ public sealed class SchemaNode
     /// <summary>Null is a value.</summary>
     public bool IsNullable { get; internal init; }
 
+    /// <summary>The default in a structural schema. In a list or a map, it replaces a null that is not allowed.</summary>
+    internal JsonNode? Default { get; init; }
+
     /// <summary>Members that the schema does not know are kept.</summary>
     public bool PreservesUnknown { get; internal init; }
 
@@ -159,7 +163,9 @@ public sealed class SchemaNode
             get
             {
                 if (_defaults == DefaultsBelow.Unknown)
-                    _defaults = Reaches(c => c.Fields.Any(f => f.Default is not null)) ? DefaultsBelow.Some : DefaultsBelow.None;
+                    _defaults = Reaches(c => c.Element?.Default is not null || c.Fields.Any(f => f.Default is not null))
+                        ? DefaultsBelow.Some
+                        : DefaultsBelow.None;
                 return _defaults == DefaultsBelow.Some;
             }
         }

@@ -66,6 +66,19 @@ public sealed class StructuralValueTests
         Assert.Equal("""[{"a":1,"o":{}}]""", Decode(Schema, "[{'a':1,'o':{'a':1}}]")["f"]!.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("{'type':'object','additionalProperties':{'default':1}}", "{'a':null,'b':2}", "{'a':1,'b':2}")]
+    [InlineData("{'type':'object','additionalProperties':{}}", "{'a':null}", "{}")]
+    [InlineData("{'type':'array','items':{'type':'object','default':{},'properties':{'a':{'default':1}}}}", "[null]", "[{'a':1}]")]
+    [InlineData("{'type':'array','items':{'default':1,'nullable':true}}", "[null]", "[null]")]
+    public void A_null_element_gets_its_default(string schema, string value, string expected)
+    {
+        var obj = Decode(schema, value);
+        Pruner.Prune(obj, Kind(schema));
+        Defaulter.Apply(obj, Kind(schema));
+        Assert.Equal(expected.Replace('\'', '"'), obj["f"]!.ToJsonString());
+    }
+
     private static SchemaNode Kind(string schema) => OpenApiSchemaReader.ReadKind(
         JsonElement.Parse($"{{'properties':{{'f':{schema}}}}}".Replace('\'', '"')), new ApiKindAttribute("example.com", "v1", "A"), "");
 
