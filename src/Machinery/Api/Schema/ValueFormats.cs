@@ -1,7 +1,9 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Net;
+using System.Text;
 using System.Text.RegularExpressions;
+using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.Machinery.Api.Schema;
@@ -15,12 +17,10 @@ internal static partial class ValueFormats
 
     private static readonly Regex Duration = new(@"^([+-]?([0-9]+(\.[0-9]*)?|\.[0-9]+)(ns|us|µs|ms|s|m|h))+\z|^0\z",
         RegexOptions.NonBacktracking);
-    private static readonly Regex Mac = new(@"^([0-9A-Fa-f]{2}[:-]){5}[0-9A-Fa-f]{2}\z", RegexOptions.NonBacktracking);
+    private static readonly Regex Mac = new(@"^(X((:X){5}|(:X){7}|(:X){19}|(-X){5}|(-X){7}|(-X){19})|XX((\.XX){2,3}|(\.XX){9}))\z"
+        .Replace("X", "[0-9A-Fa-f]{2}", StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex Email =
         new(@"^A(\.A)*@A(\.A)*\z".Replace("A", Atom, StringComparison.Ordinal), RegexOptions.NonBacktracking);
-    private static readonly Regex HostName =
-        new(@"^([A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.)*[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?\.?\z",
-            RegexOptions.NonBacktracking);
     private static readonly Regex Color = new(@"^#?([0-9A-Fa-f]{3}|[0-9A-Fa-f]{6})\z", RegexOptions.NonBacktracking);
 
     /// <summary>The parsers of .NET accept more than those of clients do, so the form of the text is checked as well.</summary>
@@ -37,8 +37,8 @@ internal static partial class ValueFormats
             && (format is "uuid" or "uuid3" || "89abAB".Contains(text[19], StringComparison.Ordinal)),
         "mac" => Mac.IsMatch(text),
         "email" => Email.IsMatch(text),
-        "hostname" => text.Length <= 255 && HostName.IsMatch(text) && !EndsWithNumber(text),
-        "uri" => UriStart().IsMatch(text) && !text.Any(char.IsControl) && (text[0] == '/' || Uri.TryCreate(text, UriKind.Absolute, out _)),
+        "hostname" => Encoding.UTF8.GetByteCount(text) <= 255 && IsHostName(text.Split('.')),
+        "uri" => UrlParts.TryParse(text, out _) is null,
         "hexcolor" => Color.IsMatch(text),
         "rgbcolor" => Rgb().IsMatch(text),
         "bsonobjectid" => text.Length == 24 && text.All(char.IsAsciiHexDigit),
@@ -56,18 +56,19 @@ internal static partial class ValueFormats
     [GeneratedRegex(@"^[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}\z")]
     private static partial Regex Uuid();
 
-    [GeneratedRegex("^(/|[A-Za-z][A-Za-z0-9+.-]*:)")]
-    private static partial Regex UriStart();
-
     [GeneratedRegex(@"^rgb\(( *(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9]) *(,|\)\z)){3}(?<=\))")]
     private static partial Regex Rgb();
 
     [GeneratedRegex(@"^[0-9]{3}[- ]?[0-9]{2}[- ]?[0-9]{4}\z")]
     private static partial Regex Ssn();
 
-    /// <summary>Whether the last label is numeric, as in an IP address. No top-level domain is.</summary>
-    private static bool EndsWithNumber(string host) => host.TrimEnd('.') is var name
-        && name.LastIndexOf('.') is > 0 and var dot && !name.AsSpan(dot + 1).ContainsAnyExceptInRange('0', '9');
+    /// <summary>As in Kubernetes, a top-level domain has only letters, and a single label can have a hyphen only in second place.</summary>
+    private static bool IsHostName(string[] labels) => labels.All(IsHostLabel) && (labels is [var single]
+        ? single.EnumerateRunes().Skip(2).All(c => c.Value != '-')
+        : !labels.Any(l => l.EndsWith('-')) && labels[^1].EnumerateRunes().ToArray() is { Length: > 1 } top && top.All(Rune.IsLetter));
+
+    private static bool IsHostLabel(string label) => label is [not '-', ..] && Encoding.UTF8.GetByteCount(label) <= 63
+        && label.EnumerateRunes().All(c => c.Value is '-' or (>= '0' and <= '9') || Rune.IsLetter(c) || Rune.IsSymbol(c));
 
     private static bool IsIsbn(char[] digits, string format) => digits.Length switch
     {
@@ -84,7 +85,7 @@ internal static partial class ValueFormats
     private static bool IsNetwork(string text)
     {
         var slash = text.IndexOf('/', StringComparison.Ordinal);
-        return slash > 0 && (Fits(text[..slash], "ipv4") || Fits(text[..slash], "ipv6"))
+        return slash > 0 && char.IsAsciiDigit(text[^1]) && (Fits(text[..slash], "ipv4") || Fits(text[..slash], "ipv6"))
             && int.TryParse(text.AsSpan(slash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var length)
             && length <= (text.Contains(':', StringComparison.Ordinal) ? 128 : 32);
     }

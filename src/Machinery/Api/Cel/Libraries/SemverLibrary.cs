@@ -91,10 +91,8 @@ internal sealed record Semver(ulong Major, ulong Minor, ulong Patch, string Labe
         _ => Math.Sign(string.CompareOrdinal(a, b)),
     };
 
-    private static ulong? Number(string text) =>
-        (text.Length == 1 || !text.StartsWith('0')) && ulong.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            ? number
-            : null;
+    private static ulong? Number(string text) => (text.Length == 1 || !text.StartsWith('0')) && text.All(char.IsAsciiDigit)
+        && ulong.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     private static bool AreLabels(string text, bool canHaveZeros) => text.Split('.').All(label => label.Length > 0
         && label.All(c => char.IsAsciiLetterOrDigit(c) || c == '-')
