@@ -36,7 +36,7 @@ public sealed class CustomResourceStrategy(
     public override async ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken)
     {
         StoredObject? found = await c.Objects.FindAsync(CustomResourceDefinitionResource.Descriptor, "", definition, cancellationToken);
-        return found?.ToObject().Metadata.IsBeingDeleted == true
+        return found is null || KnownDefinition.Of(found) is { Object.Metadata.DeletionTimestamp: not null }
             ? throw ApiErrors.MethodNotAllowed("create not allowed while custom resource definition is terminating")
             : null;
     }

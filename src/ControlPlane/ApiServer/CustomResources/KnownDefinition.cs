@@ -20,8 +20,9 @@ internal sealed record KnownDefinition(StoredObject Stored, CustomResourceDefini
 
     /// <summary>The definitions of a snapshot, in the order of their names. Those that cannot be served whatever happens (no names, no
     /// storage version) are left out: only another program can have written them.</summary>
-    public static IReadOnlyList<KnownDefinition> All(ObjectSnapshot snapshot) =>
-        [.. snapshot.Items.Range().Select(stored => Parsed.GetValue(stored, s => new(() => Parse(s))).Value).OfType<KnownDefinition>()];
+    public static IReadOnlyList<KnownDefinition> All(ObjectSnapshot snapshot) => [.. snapshot.Items.Range().Select(Of).OfType<KnownDefinition>()];
+
+    public static KnownDefinition? Of(StoredObject stored) => Parsed.GetValue(stored, s => new(() => Parse(s))).Value;
 
     /// <summary>Parses the stored object again. Empty if the version has no schema.</summary>
     /// <exception cref="StatusException">500: another program has stored a schema that cannot be decoded.</exception>

@@ -37,6 +37,19 @@ public sealed class DefinitionDeletionTests : IDisposable
     }
 
     [Fact]
+    public async Task No_object_is_created_during_or_after_the_deletion()
+    {
+        ResourceStrategy strategy = (await ServeAsync("peers", 1, "alive", isDeleted: false)).Strategy;
+        await CreateAsync(_objects);
+        await ServeAsync("peers", 2, "alive");
+        await Assert.ThrowsAsync<StatusException>(() => CreateAsync(_objects));
+        await Assert.ThrowsAsync<StatusException>(() => CreateAsync(new InMemoryObjects()));
+
+        Task CreateAsync(InMemoryObjects objects) =>
+            strategy.BeginCreateAsync(Requests.Context(objects, Group, Definitions, "create"), new(Requests.Json("{}")), default).AsTask();
+    }
+
+    [Fact]
     public async Task The_schema_can_be_changed_during_the_deletion() =>
         Assert.NotSame(await ServeAsync("peers", 2, "alive"), await ServeAsync("peers", 3, "alive"));
 
