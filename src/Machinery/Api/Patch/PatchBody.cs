@@ -80,6 +80,12 @@ public sealed class PatchBody
 
     private static JsonObject RequireKind(JsonObject patched, SchemaNode schema)
     {
+        foreach (var member in (ReadOnlySpan<string>)["apiVersion", "kind"])
+        {
+            if (schema is { IsStructural: true, Kind: { } custom } && $"{patched[member] as JsonValue}".Length == 0)
+                throw ApiErrors.Invalid(new GroupKind(custom.Group, custom.Kind), "", [FieldError.Required(FieldPath.Of(member))]);
+        }
+
         if (schema.Kind is { } kind)
             BodyDecoder.CheckKind($"{patched["apiVersion"] as JsonValue}", $"{patched["kind"] as JsonValue}", kind, schema);
         return patched;

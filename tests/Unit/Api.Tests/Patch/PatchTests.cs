@@ -116,6 +116,14 @@ public class PatchTests
         Assert.Equal(before, document.ToJsonString());
     }
 
+    [Fact]
+    public void A_custom_object_cannot_lose_its_kind()
+    {
+        var schema = OpenApiSchemaReader.ReadKind(default, new ApiKindAttribute("a.io", "v1", "A"), "");
+        var patch = PatchBody.Parse(PatchMediaTypes.Merge, """{"kind":null}"""u8);
+        Assert.Equal(422, Assert.Throws<StatusException>(() => patch.Apply(Json("""{"apiVersion":"a.io/v1","kind":"A"}"""), schema)).Code);
+    }
+
     private static string Patched(string kind, string document, string patch) =>
         PatchBody.Parse(kind, Encoding.UTF8.GetBytes(patch)).Apply(Json(document), Pods).ToJsonString();
 
