@@ -8,7 +8,7 @@ internal static class ExpensiveExpressions
     /// <summary>Several milliseconds.</summary>
     private const long HighCost = 200_000;
 
-    /// <param name="spent">What the earlier expressions of the object or the policy have cost.</param>
+    /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
     public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent)
     {
         CelOutcome outcome = spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
@@ -16,6 +16,9 @@ internal static class ExpensiveExpressions
             LongWork.AddThreads();
         return outcome;
     }
+
+    /// <summary>Other work for a policy.</summary>
+    public static T Run<T>(long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(work);
 
     private static CelOutcome InTurn(CelProgram program, CelValue[] inputs, long costLimit) =>
         LongWork.Expressions.InTurn(() => program.Evaluate(inputs, costLimit));

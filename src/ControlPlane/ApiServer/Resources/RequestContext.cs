@@ -76,6 +76,10 @@ public sealed class RequestContext
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }
 
+    /// <summary>The cost of all policies and match conditions so far, plus the bytes of their parameters and of the objects that they have
+    /// changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
+    public long PolicyCost { get; set; }
+
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }
 

@@ -98,7 +98,7 @@ public sealed class ValidatingPolicyTests
     public async Task Selected_parameters_are_not_kept_parsed()
     {
         var found = await new PolicyParams(_objects, () => Served).FindAsync(
-            new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, "default", default);
+            new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, Write(1), default);
         Assert.NotSame(Assert.Single(found), Assert.Single(found));
     }
 
@@ -223,6 +223,19 @@ public sealed class ValidatingPolicyTests
         Policy(""" "paramKind":{"apiVersion":"v1","kind":"Nothing"},"validations":[{"expression":"true"}] """);
         Bind("""{"policyName":"p","validationActions":["Deny"]}""");
         Assert.Equal(422, await RefusalAsync(Write(1)));
+    }
+
+    [Fact]
+    public async Task The_cost_of_a_request_includes_all_bindings_and_their_parameters()
+    {
+        _objects.With("", "configmaps", $$"""{"metadata":{"name":"a","namespace":"default"},"data":{"a":"{{new string('a', 9000)}}"} }""");
+        Policy(""" "paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{"expression":"!params.data.a.contains('b')"}] """);
+        const string Binding = """{"policyName":"p","paramRef":{"name":"a"},"validationActions":["Deny"]}""";
+        Bind(Binding);
+        _objects.With(Group, "validatingadmissionpolicybindings", $$"""{"metadata":{"name":"c"},"spec":{{Binding}}}""");
+        var write = Write(1);
+        Assert.Null(await RefusalAsync(write));
+        Assert.InRange(write.Context.PolicyCost, 2 * (9000 + 900), 40_000);
     }
 
     private async Task<int?> RefusalAsync(AdmissionAttributes write) =>

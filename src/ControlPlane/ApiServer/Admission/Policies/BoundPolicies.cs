@@ -77,7 +77,7 @@ internal sealed class BoundPolicies(
     {
         try
         {
-            return (await _params.FindAsync(policy.ParamKind, binding.ParamRef, a.ObjectNamespace, cancellationToken), null);
+            return (await _params.FindAsync(policy.ParamKind, binding.ParamRef, a, cancellationToken), null);
         }
         catch (PolicyConfigurationException e)
         {

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
@@ -42,7 +43,8 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
         {
             try
             {
-                hasChanged |= Apply(seen, await Scope().EvaluateAsync(mutation));
+                var value = await Scope().EvaluateAsync(mutation);
+                hasChanged |= ExpensiveExpressions.Run(a.Context.PolicyCost += seen.Object!.Json.Length, () => Apply(seen, value));
             }
             catch (Exception e) when (e is FormatException or PatchException || (e is StatusException status && status.Code < 500))
             {

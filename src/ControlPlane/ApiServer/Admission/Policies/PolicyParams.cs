@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Selectors;
@@ -13,17 +14,17 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
     /// <exception cref="PolicyConfigurationException">The binding does not fit the kind, or demands parameters that do not
     /// exist.</exception>
     public async ValueTask<IEnumerable<JsonObject?>> FindAsync(
-        ParamKind? kind, ParamRef? reference, string requestNamespace, CancellationToken cancellationToken)
+        ParamKind? kind, ParamRef? reference, AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (kind is null) return [null];
         var resource = ResourceOf(kind, served())
             ?? throw new PolicyConfigurationException($"paramKind kind `{kind.ApiVersion}, Kind={kind.Kind}` not known");
         if (reference is null) return [null];
-        var space = NamespaceOf(resource, reference, requestNamespace);
+        var space = NamespaceOf(resource, reference, a.ObjectNamespace);
         var found = new List<JsonObject?>();
         if (!string.IsNullOrEmpty(reference.Name))
         {
-            if (await objects.FindAsync(resource, space, reference.Name, cancellationToken) is { } cached) found.Add(cached.Parse());
+            if (await objects.FindAsync(resource, space, reference.Name, cancellationToken) is { } cached) found.Add(Parse(cached));
             else if (await objects.GetFreshAsync(resource, space, reference.Name, cancellationToken) is { } fresh)
                 found.Add(fresh.Document);
         }
@@ -33,12 +34,14 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             var all = await objects.SnapshotAsync(resource, cancellationToken);
             StoredObject[] selected = [.. all.InNamespace(space).Where(o => selector.Matches(o.Labels))];
             // Parsed one at a time: users may be able to create any number of them.
-            if (selected.Length > 0) return (await resource.ToServedAsync(selected, cancellationToken)).Select(o => o.Parse());
+            if (selected.Length > 0) return (await resource.ToServedAsync(selected, cancellationToken)).Select(Parse);
         }
 
         return found.Count > 0 || reference.ParameterNotFoundAction != "Deny"
             ? found
             : throw new PolicyConfigurationException("no params found for policy binding with `Deny` parameterNotFoundAction");
+
+        JsonObject Parse(StoredObject stored) => ExpensiveExpressions.Run(a.Context.PolicyCost += stored.Json.Length, stored.Parse);
     }
 
     public static ResourceDescriptor? ResourceOf(ParamKind kind, ResourceMap resources) =>

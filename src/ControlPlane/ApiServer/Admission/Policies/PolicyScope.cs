@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Cel.Libraries;
@@ -14,8 +15,6 @@ internal sealed class PolicyBudget
 {
     private bool _exceededLimitOfCall;
 
-    public long Spent { get; private set; }
-
     public long Left { get; set; } = CelLimits.CostOfObject;
 
     /// <summary>A limit was reached that Kubernetes might not have reached: it counts less work, and has a budget for each parameter and
@@ -25,7 +24,6 @@ internal sealed class PolicyBudget
     public void Charge(in CelOutcome outcome)
     {
         Left -= Math.Min(outcome.Spent, CelLimits.CostOfCall); // a call that costs more was not made
-        Spent += outcome.Spent;
         _exceededLimitOfCall |= outcome.ExceededOwnLimit;
     }
 }
@@ -47,12 +45,13 @@ internal sealed class PolicyScope
     private readonly Dictionary<string, CelValue> _values;
     private readonly Dictionary<CelEnvironment, CelValue[]> _inputs = [];
     private readonly PolicyBudget _budget;
+    private readonly RequestContext _context;
 
     public PolicyScope(
         CompiledPolicy policy, AdmissionAttributes a, PolicyAuthorizer authorizer, JsonObject request, JsonObject? space,
         JsonObject? parameters, PolicyBudget budget)
     {
-        (_policy, _authorizer, _budget) = (policy, authorizer, budget);
+        (_policy, _authorizer, _budget, _context) = (policy, authorizer, budget, a.Context);
         _values = new(StringComparer.Ordinal)
         {
             [PolicyEnvironment.Object] = CelDocument.Of(a.Object?.Document),
@@ -98,7 +97,8 @@ internal sealed class PolicyScope
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
-        var outcome = ExpensiveExpressions.Evaluate(expression.Program, inputs, CelLimits.CostOfCall, _budget.Spent);
+        var outcome = ExpensiveExpressions.Evaluate(expression.Program, inputs, CelLimits.CostOfCall, _context.PolicyCost);
+        _context.PolicyCost += outcome.Spent;
         _budget.Charge(outcome);
         return outcome.Value.IsError
             ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {outcome.Value.Error}")
