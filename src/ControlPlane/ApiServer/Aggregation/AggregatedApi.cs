@@ -16,8 +16,8 @@ public sealed record AggregatedApi(string Uid, string Name, APIServiceSpec Spec,
     /// <summary>What the server offers, as it said when it last answered.</summary>
     public IReadOnlyList<ResourceType> Resources { get; init; } = [];
 
-    /// <summary>The response that <see cref="Resources"/> was read from.</summary>
-    internal byte[] ResourceList { get; init; } = [];
+    /// <summary>The hash of the response that <see cref="Resources"/> was read from.</summary>
+    internal byte[] ResourceListHash { get; init; } = [];
 
     public AggregatedOpenApi OpenApi { get; init; } = AggregatedOpenApi.None;
 

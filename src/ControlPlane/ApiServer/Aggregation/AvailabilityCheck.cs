@@ -1,4 +1,5 @@
 using System.Net;
+using System.Security.Cryptography;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -21,7 +22,8 @@ internal sealed class AvailabilityCheck(TimeProvider time)
         try
         {
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
-            bool isSame = answer.AsSpan().SequenceEqual(api.ResourceList);
+            byte[] hash = SHA256.HashData(answer);
+            bool isSame = hash.AsSpan().SequenceEqual(api.ResourceListHash);
             if (readsOpenApi || !isSame || api.OpenApi == AggregatedOpenApi.None)
                 api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, either.Token) };
             return isSame
@@ -30,7 +32,7 @@ internal sealed class AvailabilityCheck(TimeProvider time)
                 {
                     Availability = Availability.Passed,
                     Resources = ResourceListReader.Read(answer, api.Group, api.Version),
-                    ResourceList = answer,
+                    ResourceListHash = hash,
                 };
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)

@@ -49,6 +49,16 @@ public sealed class AvailabilityCheckTests : IDisposable
     }
 
     [Fact]
+    public async Task An_unchanged_response_is_recognized_without_keeping_it()
+    {
+        await using LoopbackServer backend =
+            await LoopbackServer.StartAsync(http => http.Response.WriteAsync(Resources.PadRight(1000)), _certificate);
+        AggregatedApi api = await CheckAsync(Api(backend));
+        Assert.Same(api.Resources, (await CheckAsync(api)).Resources);
+        Assert.Equal(32, api.ResourceListHash.Length);
+    }
+
+    [Fact]
     public async Task The_message_does_not_quote_a_whole_response()
     {
         await using LoopbackServer backend =
