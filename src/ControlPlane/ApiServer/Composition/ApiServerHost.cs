@@ -52,6 +52,7 @@ public static class ApiServerHost
             {
                 await hooks.RunAsync(ct);
                 storage.Caches.FillCustomResources();
+                await new FlowControl.StarvationMonitor().RunAsync(ct);
             });
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));

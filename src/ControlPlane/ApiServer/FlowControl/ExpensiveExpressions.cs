@@ -9,13 +9,8 @@ internal static class ExpensiveExpressions
     private const long HighCost = 200_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
-    public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent)
-    {
-        CelOutcome outcome = spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
-        if (spent + outcome.Spent >= HighCost)
-            LongWork.AddThreads();
-        return outcome;
-    }
+    public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
+        spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
 
     /// <summary>Other work for a policy.</summary>
     public static T Run<T>(long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(work);

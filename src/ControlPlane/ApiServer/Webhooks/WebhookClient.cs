@@ -74,7 +74,6 @@ public sealed class WebhookClient
         if (response.Length <= LongWork.LargeTextBytes)
             return parse();
         using IDisposable turn = await _parsing.EnterAsync("", CancellationToken.None);
-        LongWork.AddThreads();
         return LongWork.Parse(parse);
     }
 

@@ -90,12 +90,8 @@ public static class DocumentRules
     /// <exception cref="StatusException">429.</exception>
     public static void Hold(RequestContext c, long bytes)
     {
-        const int LargeBytes = 32 * 1024;
-        if (!c.Resource.IsCustom)
-            return;
-        c.Hold?.Invoke(bytes);
-        if (bytes > LargeBytes)
-            LongWork.AddThreads();
+        if (c.Resource.IsCustom)
+            c.Hold?.Invoke(bytes);
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,

@@ -1,0 +1,30 @@
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Adds threads to the pool while long work items hold up its queue, whatever they compute. The pool itself does not grow while
+/// the processors are busy, so the responses of the store would time out behind the small but expensive requests of one user.</summary>
+internal sealed class StarvationMonitor
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>With more items in an interval, each takes less than a millisecond, and more threads would not help.</summary>
+    private static readonly int ManyItems = 100 * Environment.ProcessorCount;
+
+    private long _pending;
+    private long _completed;
+
+    /// <summary>Runs on its own thread until cancelled.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(() =>
+    {
+        while (!cancellationToken.WaitHandle.WaitOne(Interval))
+            if (IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount))
+                LongWork.AddThreads();
+    }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    /// <summary>Whether few items were completed since the last call, and not even those that were waiting then.</summary>
+    internal bool IsStarved(long pending, long completed)
+    {
+        bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems);
+        (_pending, _completed) = (pending, completed);
+        return isStarved;
+    }
+}
