@@ -77,7 +77,7 @@ internal static class CustomResourceDescriptors
         JsonObject ReadWithoutWebhook(JsonObject obj)
         {
             if (VersionOf(obj) is { } own && !ReferenceEquals(own, type))
-                ExpensiveDefaults.Apply(obj, own.Schema!);
+                ExpensiveSchemas.Default(obj, own.Schema!);
             return Read(obj, type);
         }
     }
@@ -128,7 +128,7 @@ internal static class CustomResourceDescriptors
     private static JsonObject Read(JsonObject obj, ResourceType type)
     {
         Pruner.Prune(obj, type.Schema!);
-        ExpensiveDefaults.Apply(obj, type.Schema!);
+        ExpensiveSchemas.Default(obj, type.Schema!);
         return With(obj, type.ApiVersion);
     }
 

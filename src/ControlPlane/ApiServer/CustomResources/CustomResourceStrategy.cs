@@ -1,12 +1,12 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
@@ -62,7 +62,7 @@ public sealed class CustomResourceStrategy(
         [.. CheckScale(c, obj), .. CheckRules(obj, old)];
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        [.. SchemaValidator.ValidateUpdate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(obj, old)];
+        [.. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(obj, old)];
 
     /// <summary>The members that the scale shows must fit into it.</summary>
     private static IEnumerable<FieldError> CheckScale(RequestContext c, ApiObject obj)
@@ -83,9 +83,7 @@ public sealed class CustomResourceStrategy(
     {
         if (_rules.Value is not { } rules)
             return [];
-        IReadOnlyList<FieldError> errors = old is null
-            ? SchemaValidator.Validate(obj.Document, type.Schema!)
-            : SchemaValidator.ValidateUpdate(obj.Document, old.Document, type.Schema!);
+        IReadOnlyList<FieldError> errors = ExpensiveSchemas.Validate(obj.Document, old?.Document, type.Schema!);
         // Rules rely on the types, sizes and required members of the schema, but not on its other checks.
         return obj.Metadata.Name.Length == 0 || errors.Any(e => e.Type is not (FieldErrorType.Invalid or FieldErrorType.Duplicate))
             ? [Unchecked]

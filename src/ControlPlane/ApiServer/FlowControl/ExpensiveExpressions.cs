@@ -8,9 +8,14 @@ internal static class ExpensiveExpressions
     /// <summary>Several milliseconds.</summary>
     private const long HighCost = 200_000;
 
+    /// <summary>A single evaluation is stopped at this cost, and repeated in turn.</summary>
+    private const long TrialCost = 50_000;
+
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
     public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
-        spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
+        spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost) is { Spent: < TrialCost } cheap
+            ? cheap
+            : InTurn(program, inputs, costLimit);
 
     /// <summary>Other work for a policy.</summary>
     public static T Run<T>(long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(work);

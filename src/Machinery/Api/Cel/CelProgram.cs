@@ -40,10 +40,11 @@ public sealed class CelProgram
 
     /// <param name="inputs">The values of the environment's variables, in its order.</param>
     /// <param name="costLimit">An evaluation that costs more fails.</param>
-    public CelOutcome Evaluate(CelValue[] inputs, long costLimit = CelLimits.CostOfCall)
+    /// <param name="spendLimit">The same for <see cref="CelOutcome.Spent"/>, which is then at least this limit.</param>
+    public CelOutcome Evaluate(CelValue[] inputs, long costLimit = CelLimits.CostOfCall, long spendLimit = long.MaxValue)
     {
         var frame = Interlocked.Exchange(ref _idle, null) ?? new Frame(_slots, _patterns, IsKubernetes);
-        frame.Begin(inputs, costLimit);
+        frame.Begin(inputs, costLimit, spendLimit);
         try
         {
             var value = _root.Evaluate(frame);

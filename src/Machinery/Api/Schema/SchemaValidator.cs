@@ -9,9 +9,9 @@ namespace MiniKube.Machinery.Api.Schema;
 /// built-in kinds: components write it that may not know every member yet.</summary>
 public static class SchemaValidator
 {
-    public static IReadOnlyList<FieldError> Validate(JsonObject document, SchemaNode schema)
+    public static IReadOnlyList<FieldError> Validate(JsonObject document, SchemaNode schema, SchemaBudget? budget = null)
     {
-        var errors = new SchemaErrors();
+        var errors = new SchemaErrors(budget);
         foreach (var field in schema.Fields)
         {
             if (field.Name is "metadata" or "apiVersion" or "kind" || (field.Name == "status" && !schema.IsStructural)) continue;
@@ -25,9 +25,10 @@ public static class SchemaValidator
 
     /// <summary>The same for a changed object. In custom resources, values that were there before are accepted as they are, so that objects
     /// remain changeable when their schema becomes stricter.</summary>
-    public static IReadOnlyList<FieldError> ValidateUpdate(JsonObject document, JsonObject old, SchemaNode schema)
+    public static IReadOnlyList<FieldError> ValidateUpdate(JsonObject document, JsonObject old, SchemaNode schema,
+        SchemaBudget? budget = null)
     {
-        var errors = Validate(document, schema);
+        var errors = Validate(document, schema, budget);
         if (!schema.IsStructural || errors.Count == 0) return errors;
         var unchanged = new UnchangedValues(document, old, schema);
 

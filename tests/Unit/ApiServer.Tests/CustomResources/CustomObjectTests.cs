@@ -26,7 +26,7 @@ using MiniKube.Machinery.Api.Types.Autoscaling;
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
 /// <summary>What users cannot do with the objects of an ordinary definition.</summary>
-public sealed class CustomObjectTests
+public sealed partial class CustomObjectTests
 {
     private readonly InMemoryObjects _objects = new();
 

@@ -60,7 +60,7 @@ public static class DocumentRules
     public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
-        if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
+        if (ExpensiveSchemas.Default(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         var extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
@@ -122,7 +122,7 @@ public static class DocumentRules
     public static void ValidateCreate(RequestContext c, ApiObject obj)
     {
         List<FieldError> errors = Common(c, obj, name => c.Resource.Strategy.CheckName(name, prefix: false));
-        errors.AddRange(Join(c, SchemaValidator.Validate(obj.Document, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
+        errors.AddRange(Join(c, ExpensiveSchemas.Validate(obj.Document, null, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
         Warn(c, obj);
     }
@@ -154,7 +154,7 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
-            IReadOnlyList<FieldError> ofSchema = SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema);
+            IReadOnlyList<FieldError> ofSchema = ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);
             FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
             if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
                 errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));

@@ -12,6 +12,8 @@ public sealed class CelBudget
     private const int ShortestCounted = 32;
 
     private long _limit;
+    private long _spendLimit;
+    private long _workLimit;
     private long _work;
     private long _nominalCost;
 
@@ -31,13 +33,13 @@ public sealed class CelBudget
     internal long WorkLeft => _work;
 
     /// <summary>The budget used so far: the cost of the expression or of the text it has created, whichever is higher.</summary>
-    public long Spent => Math.Max(Cost - _nominalCost, (CelLimits.CreatedCharacters - _work) / CelLimits.WorkPerCost);
+    public long Spent => Math.Max(Cost - _nominalCost, (_workLimit - _work) / CelLimits.WorkPerCost);
 
     /// <exception cref="CelLimitException">The cost exceeds the limit.</exception>
     public void Charge(long cost)
     {
         Cost += cost;
-        if (Cost > _limit) throw new CelLimitException();
+        if (Cost > _limit || Cost - _nominalCost > _spendLimit) throw new CelLimitException();
     }
 
     internal void Charge(long cost, ChargeKind kind)
@@ -73,7 +75,11 @@ public sealed class CelBudget
         _ => 0,
     };
 
-    internal void Reset(long limit) => (Cost, ExactCost, _nominalCost, _limit, _work) = (0, 0, 0, limit, CelLimits.CreatedCharacters);
+    internal void Reset(long limit, long spendLimit = long.MaxValue)
+    {
+        (Cost, ExactCost, _nominalCost, _limit, _spendLimit) = (0, 0, 0, limit, spendLimit);
+        _work = _workLimit = Math.Min(CelLimits.CreatedCharacters / CelLimits.WorkPerCost, spendLimit) * CelLimits.WorkPerCost;
+    }
 }
 
 /// <summary>What the cost of a call stands for.</summary>

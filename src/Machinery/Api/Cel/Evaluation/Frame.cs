@@ -14,10 +14,10 @@ internal sealed class Frame(int slots, PatternSet patterns, bool isKubernetes)
 
     public ref readonly CelValue Input(int index) => ref _inputs[index];
 
-    public void Begin(CelValue[] inputs, long limit)
+    public void Begin(CelValue[] inputs, long limit, long spendLimit = long.MaxValue)
     {
         _inputs = inputs;
-        Budget.Reset(limit);
+        Budget.Reset(limit, spendLimit);
     }
 
     /// <summary>Lets go of all values.</summary>

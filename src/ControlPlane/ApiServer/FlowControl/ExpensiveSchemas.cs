@@ -1,0 +1,32 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Defaults can make an object a hundred times as large, and a schema can have thousands of checks for each value. Both count
+/// as <see cref="LongWork"/> after <see cref="ManySteps"/>.</summary>
+internal static class ExpensiveSchemas
+{
+    private const int ManySteps = 32 * 1024;
+
+    /// <returns>Whether anything was written.</returns>
+    public static bool Default(JsonObject document, SchemaNode schema)
+    {
+        var budget = new SchemaBudget(ManySteps);
+        bool filled = Defaulter.Apply(document, schema, budget);
+        return (budget.IsExceeded && LongWork.Decoding.InTurn(() => Defaulter.Apply(document, schema))) || filled;
+    }
+
+    /// <param name="old">Null for a new object.</param>
+    public static IReadOnlyList<FieldError> Validate(JsonObject document, JsonObject? old, SchemaNode schema)
+    {
+        SchemaBudget? trial = schema.IsStructural ? new(ManySteps) : null;
+        IReadOnlyList<FieldError> errors = Run(trial);
+        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(() => Run(null)) : errors;
+
+        IReadOnlyList<FieldError> Run(SchemaBudget? budget) => old is null
+            ? SchemaValidator.Validate(document, schema, budget)
+            : SchemaValidator.ValidateUpdate(document, old, schema, budget);
+    }
+}
