@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Cel;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -12,14 +13,15 @@ internal static class ExpensiveExpressions
     private const long TrialCost = 50_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
-    public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
+    public static CelOutcome Evaluate(string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
         spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost) is { Spent: < TrialCost } cheap
             ? cheap
-            : InTurn(program, inputs, costLimit);
+            : InTurn(ns, program, inputs, costLimit);
 
-    /// <summary>Other work for a policy.</summary>
-    public static T Run<T>(long spent, Func<T> work) => spent < HighCost ? work() : LongWork.Expressions.InTurn(work);
+    /// <summary>Parsing or changing an object for a policy.</summary>
+    public static T Run<T>(RequestContext c, int bytes, Func<T> work) =>
+        (c.PolicyCost += bytes) < HighCost ? work() : LongWork.Expressions.InTurn(c.Namespace, work);
 
-    private static CelOutcome InTurn(CelProgram program, CelValue[] inputs, long costLimit) =>
-        LongWork.Expressions.InTurn(() => program.Evaluate(inputs, costLimit));
+    private static CelOutcome InTurn(string ns, CelProgram program, CelValue[] inputs, long costLimit) =>
+        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit));
 }

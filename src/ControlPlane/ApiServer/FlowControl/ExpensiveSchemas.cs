@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -10,12 +11,14 @@ internal static class ExpensiveSchemas
 {
     private const int ManySteps = 32 * 1024;
 
+    public static string NamespaceOf(JsonObject document) => new ApiObject(document).Metadata.Namespace;
+
     /// <returns>Whether anything was written.</returns>
     public static bool Default(JsonObject document, SchemaNode schema)
     {
         var budget = new SchemaBudget(ManySteps);
         bool filled = Defaulter.Apply(document, schema, budget);
-        return (budget.IsExceeded && LongWork.Decoding.InTurn(() => Defaulter.Apply(document, schema))) || filled;
+        return (budget.IsExceeded && LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema))) || filled;
     }
 
     /// <param name="old">Null for a new object.</param>
@@ -23,7 +26,7 @@ internal static class ExpensiveSchemas
     {
         SchemaBudget? trial = schema.IsStructural ? new(ManySteps) : null;
         IReadOnlyList<FieldError> errors = Run(trial);
-        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(() => Run(null)) : errors;
+        return trial is { IsExceeded: true } ? LongWork.Expressions.InTurn(NamespaceOf(document), () => Run(null)) : errors;
 
         IReadOnlyList<FieldError> Run(SchemaBudget? budget) => old is null
             ? SchemaValidator.Validate(document, schema, budget)

@@ -20,6 +20,9 @@ internal sealed class LongWork(SemaphoreSlim turns)
     [ThreadStatic]
     private static bool _hasTurn;
 
+    /// <summary>Namespaces are spread over these by their hash. Each can use half of the turns.</summary>
+    private readonly SemaphoreSlim[] _shares = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim((turns.CurrentCount + 1) / 2))];
+
     public static LongWork Expressions { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
 
     public static LongWork Decoding { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
@@ -62,6 +65,25 @@ internal sealed class LongWork(SemaphoreSlim turns)
         work();
         return true;
     });
+
+    /// <summary>Work first waits for other work of its namespace, so that a namespace with many requests delays only itself.</summary>
+    public T InTurn<T>(string ns, Func<T> work)
+    {
+        if (_hasTurn)
+            return work();
+        SemaphoreSlim share = _shares[(uint)ns.GetHashCode(StringComparison.Ordinal) % _shares.Length];
+        if (share.CurrentCount == 0)
+            AddThreads();
+        share.Wait();
+        try
+        {
+            return InTurn(work);
+        }
+        finally
+        {
+            share.Release();
+        }
+    }
 
     public T InTurn<T>(Func<T> work)
     {

@@ -44,7 +44,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             try
             {
                 var value = await Scope().EvaluateAsync(mutation);
-                hasChanged |= ExpensiveExpressions.Run(a.Context.PolicyCost += seen.Object!.Json.Length, () => Apply(seen, value));
+                hasChanged |= ExpensiveExpressions.Run(a.Context, seen.Object!.Json.Length, () => Apply(seen, value));
             }
             catch (Exception e) when (e is FormatException or PatchException || (e is StatusException status && status.Code < 500))
             {

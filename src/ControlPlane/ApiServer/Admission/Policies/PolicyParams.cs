@@ -41,7 +41,7 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             ? found
             : throw new PolicyConfigurationException("no params found for policy binding with `Deny` parameterNotFoundAction");
 
-        JsonObject Parse(StoredObject stored) => ExpensiveExpressions.Run(a.Context.PolicyCost += stored.Json.Length, stored.Parse);
+        JsonObject Parse(StoredObject stored) => ExpensiveExpressions.Run(a.Context, stored.Json.Length, stored.Parse);
     }
 
     public static ResourceDescriptor? ResourceOf(ParamKind kind, ResourceMap resources) =>

@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 
 /// <summary>Evaluates the rules of a schema for one object, within one budget. A value that an update does not change is checked only by
 /// transition rules, so that objects remain changeable when their definition becomes stricter.</summary>
-internal sealed class RuleEvaluation
+internal sealed class RuleEvaluation(string ns = "")
 {
     /// <summary>A rule such as <c>true</c> has no cost, but takes time.</summary>
     private const long LeastCost = 3;
@@ -23,7 +23,7 @@ internal sealed class RuleEvaluation
     /// <param name="old">Null for a new object.</param>
     public static IReadOnlyList<FieldError> Check(RuleTree tree, JsonObject obj, JsonObject? old)
     {
-        var evaluation = new RuleEvaluation();
+        var evaluation = new RuleEvaluation(ExpensiveSchemas.NamespaceOf(obj));
         evaluation.Check(tree, obj, old, FieldPath.Root);
         return evaluation._errors;
     }
@@ -113,7 +113,7 @@ internal sealed class RuleEvaluation
     private CelValue Run(CelProgram program, CelValue[] inputs)
     {
         CelOutcome outcome =
-            ExpensiveExpressions.Evaluate(program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget);
+            ExpensiveExpressions.Evaluate(ns, program, inputs, Math.Min(_budget, CelLimits.CostOfCall), CelLimits.CostOfObject - _budget);
         _budget -= Math.Max(outcome.Spent, LeastCost);
         return outcome.Value;
     }
