@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using MiniKube.ControlPlane.ApiServer.Objects;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
@@ -20,7 +21,7 @@ internal sealed class LongWork(SemaphoreSlim turns)
     [ThreadStatic]
     private static bool _hasTurn;
 
-    /// <summary>Namespaces are spread over these by their hash. Each can use half of the turns.</summary>
+    /// <summary>Owners are spread over these by their hash. Each can use half of the turns.</summary>
     private readonly SemaphoreSlim[] _shares = [.. Enumerable.Range(0, 256).Select(_ => new SemaphoreSlim((turns.CurrentCount + 1) / 2))];
 
     public static LongWork Expressions { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
@@ -38,7 +39,7 @@ internal sealed class LongWork(SemaphoreSlim turns)
 
     /// <summary>Parses a large text in turn, on a thread that ends with it. The JSON parser leaves up to twenty times the size of a text in
     /// the array pool of its thread. Under load the thread pool has hundreds of threads, which would keep gigabytes.</summary>
-    public static T Parse<T>(Func<T> parse) => Parsing.InTurn(() =>
+    public static T Parse<T>(string? owner, Func<T> parse) => Parsing.InTurn(owner, () =>
     {
         T result = default!;
         ExceptionDispatchInfo? failure = null;
@@ -60,40 +61,25 @@ internal sealed class LongWork(SemaphoreSlim turns)
         return result;
     });
 
-    public void InTurn(Action work) => InTurn(() =>
+    public static string NamespaceOf(ReadOnlySpan<byte> json) => JsonMember.Text(JsonMember.Metadata(json), "namespace"u8);
+
+    public void InTurn(string? owner, Action work) => InTurn(owner, () =>
     {
         work();
         return true;
     });
 
-    /// <summary>Work first waits for other work of its namespace, so that a namespace with many requests delays only itself.</summary>
-    public T InTurn<T>(string ns, Func<T> work)
+    /// <summary>The pool has one more thread until the work is done.</summary>
+    /// <param name="owner">Usually a namespace. Work first waits for other work of its owner, so that one with many requests delays only
+    /// itself. Null can use all turns.</param>
+    public T InTurn<T>(string? owner, Func<T> work)
     {
         if (_hasTurn)
             return work();
-        SemaphoreSlim share = _shares[(uint)ns.GetHashCode(StringComparison.Ordinal) % _shares.Length];
-        if (share.CurrentCount == 0)
-            AddThreads();
-        share.Wait();
-        try
-        {
-            return InTurn(work);
-        }
-        finally
-        {
-            share.Release();
-        }
-    }
-
-    public T InTurn<T>(Func<T> work)
-    {
-        if (_hasTurn)
-            return work();
-        if (turns.CurrentCount <= 1)
-            AddThreads();
+        SemaphoreSlim? share = owner is null ? null : _shares[(uint)owner.GetHashCode(StringComparison.Ordinal) % _shares.Length];
+        SpareThreads.Change(1);
+        share?.Wait();
         turns.Wait();
-        if (turns.CurrentCount == 0)
-            AddThreads(); // their period may have ended while others are still waiting
         _hasTurn = true;
         try
         {
@@ -103,6 +89,8 @@ internal sealed class LongWork(SemaphoreSlim turns)
         {
             _hasTurn = false;
             turns.Release();
+            share?.Release();
+            SpareThreads.Change(-1);
         }
     }
 

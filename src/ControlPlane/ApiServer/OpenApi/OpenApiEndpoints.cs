@@ -72,7 +72,7 @@ public sealed class OpenApiEndpoints
 
     /// <summary>Returns the cached document, or builds it. The number of concurrent builds is limited.</summary>
     private StaticDocument Encoded(string key, Func<string, StaticDocument> build) =>
-        _encoded.GetValueOrDefault(key) ?? LongWork.Printing.InTurn(() => _encoded.GetOrAdd(key, build));
+        _encoded.GetValueOrDefault(key) ?? LongWork.Printing.InTurn("/openapi", () => _encoded.GetOrAdd(key, build));
 
     private StaticDocument BuildProtobuf(string _) => new(OpenApiProtobuf.Encode(V2()), OpenApiProtobuf.MediaType);
 

@@ -31,7 +31,7 @@ internal static class DeferredObjects
         return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, ReadInTurn) { EncryptionKey = scanned.Plain.Key };
 
         (byte[] Json, string[] Fields) ReadInTurn() => value.Length > LargeBytes || Interlocked.Exchange(ref wasRead, true)
-            ? LongWork.Decoding.InTurn(() => Read(resource, tail, value.Span, revision, log))
+            ? LongWork.Decoding.InTurn(tail[..Math.Max(0, tail.IndexOf('/'))], () => Read(resource, tail, value.Span, revision, log))
             : Read(resource, tail, value.Span, revision, log);
     }
 

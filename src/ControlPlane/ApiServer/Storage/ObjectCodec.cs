@@ -13,6 +13,9 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// inserted into the text of <c>metadata</c> when an object is read.</summary>
 public static class ObjectCodec
 {
+    /// <summary>The caches follow the store in order, so they must not wait behind the requests of a namespace.</summary>
+    private const string Caches = "/caches";
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>(StringComparer.Ordinal);
 
     /// <param name="tail">The key after the resource's folder: <c>namespace/name</c> or <c>name</c>.</param>
@@ -21,7 +24,7 @@ public static class ObjectCodec
         string encryptionKey = "")
     {
         if (resource.StoredAs is { } form)
-            value = ToBytes(form.FromStored(Parse(value)));
+            value = ToBytes(form.FromStored(Parse(value, Caches)));
         Metadata found = Scan(value);
         byte[] json = WithResourceVersion(value, found, revision);
         int slash = resource.Namespaced ? tail.IndexOf('/') : -1;
@@ -75,10 +78,11 @@ public static class ObjectCodec
         metadata["resourceVersion"] = revision.ToString(CultureInfo.InvariantCulture);
     }
 
-    public static JsonObject Parse(ReadOnlySpan<byte> json) =>
-        json.Length > LongWork.LargeTextBytes ? ParseLarge(json.ToArray()) : ParseOnThisThread(json);
+    /// <param name="owner">Whose turn a large object waits for, if not that of its namespace.</param>
+    public static JsonObject Parse(ReadOnlySpan<byte> json, string? owner = null) =>
+        json.Length > LongWork.LargeTextBytes ? ParseLarge(json.ToArray(), owner ?? LongWork.NamespaceOf(json)) : ParseOnThisThread(json);
 
-    private static JsonObject ParseLarge(byte[] json) => LongWork.Parse(() => ParseOnThisThread(json));
+    private static JsonObject ParseLarge(byte[] json, string owner) => LongWork.Parse(owner, () => ParseOnThisThread(json));
 
     private static JsonObject ParseOnThisThread(ReadOnlySpan<byte> json) =>
         JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
@@ -145,7 +149,7 @@ public static class ObjectCodec
         IReadOnlyDictionary<string, Func<JsonObject, string>> fields = resource.Strategy.SelectableFields;
         if (fields.Count == 0)
             return [];
-        JsonObject obj = Parse(json);
+        JsonObject obj = Parse(json, Caches);
         var values = new string[fields.Count];
         int i = 0;
         foreach (Func<JsonObject, string> read in fields.Values)

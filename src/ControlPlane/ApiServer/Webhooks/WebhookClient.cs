@@ -67,14 +67,14 @@ public sealed class WebhookClient
         }
     }
 
-    /// <summary>The large responses of a webhook are parsed one at a time, outside the thread pool. No timeout ends the wait, because a
+    /// <summary>The large responses for a namespace are parsed one at a time, outside the thread pool. No timeout ends the wait, because a
     /// user who causes many such responses could then have a refusal ignored.</summary>
-    public async ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse)
+    public async ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse, string ns = "")
     {
         if (response.Length <= LongWork.LargeTextBytes)
             return parse();
-        using IDisposable turn = await _parsing.EnterAsync("", CancellationToken.None);
-        return LongWork.Parse(parse);
+        using IDisposable turn = await _parsing.EnterAsync(ns, CancellationToken.None);
+        return LongWork.Parse(_address.Url.ToString(), parse);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)

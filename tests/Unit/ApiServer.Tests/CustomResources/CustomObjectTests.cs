@@ -243,7 +243,7 @@ public sealed partial class CustomObjectTests
     {
         using var turns = new Barrier(Environment.ProcessorCount + 1);
         Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
-            Task.Run(() => work.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
+            Task.Run(() => work.InTurn(null, () => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
         turns.SignalAndWait();
         small();
         var result = Task.Run(large);

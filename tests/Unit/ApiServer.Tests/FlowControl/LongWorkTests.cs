@@ -5,6 +5,29 @@ namespace MiniKube.ApiServer.Tests.FlowControl;
 public sealed class LongWorkTests
 {
     [Fact]
+    public void The_pool_has_a_thread_for_each_that_waits()
+    {
+        using var turns = new SemaphoreSlim(1);
+        var work = new LongWork(turns);
+        List<Thread> waiting = [.. Enumerable.Range(0, 300).Select(_ => new Thread(() => work.InTurn("a", () => true)))];
+
+        bool hasGrown = work.InTurn("a", () =>
+        {
+            waiting.ForEach(thread => thread.Start());
+            return SpinWait.SpinUntil(() => MinThreads() > waiting.Count, TimeSpan.FromMinutes(1));
+        });
+
+        waiting.ForEach(thread => thread.Join());
+        Assert.True(hasGrown);
+
+        static int MinThreads()
+        {
+            ThreadPool.GetMinThreads(out int workers, out _);
+            return workers;
+        }
+    }
+
+    [Fact]
     public void A_namespace_cannot_take_all_turns()
     {
         using var turns = new SemaphoreSlim(2);

@@ -34,12 +34,13 @@ internal sealed class WebhookConverter(string kind, string storedVersion, IReadO
     private async Task ConvertAsync(JsonObject[] objects, List<int> batch, string apiVersion, CancellationToken cancellationToken)
     {
         var from = (string?)objects[batch[0]]["apiVersion"];
+        string ns = new Objects.ApiObject(objects[batch[0]]).Metadata.Namespace;
         string uid = Guid.NewGuid().ToString("D");
         try
         {
             byte[] review = ConversionReviews.Write(batch.Select(i => objects[i]), apiVersion, _reviewVersion, uid);
             byte[] answer = await client.PostAsync(review, Timeout, cancellationToken);
-            foreach (var (i, converted) in batch.Zip(await client.ParseAsync(answer, () => Read(answer))))
+            foreach (var (i, converted) in batch.Zip(await client.ParseAsync(answer, () => Read(answer), ns)))
                 objects[i] = converted;
         }
         catch (WebhookException e)

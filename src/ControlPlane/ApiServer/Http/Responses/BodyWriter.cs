@@ -76,7 +76,9 @@ public static class BodyWriter
     internal static byte[] Reformat(ReadOnlyMemory<byte> json, bool asYaml)
     {
         // This takes much longer than parsing alone, so it does not use the turns that writes need.
-        return json.Length > LongWork.LargeTextBytes ? LongWork.Printing.InTurn(() => LongWork.Parse(Print)) : Print();
+        return json.Length > LongWork.LargeTextBytes
+            ? LongWork.Printing.InTurn(LongWork.NamespaceOf(json.Span), () => LongWork.Parse(null, Print))
+            : Print();
 
         byte[] Print() => asYaml ? System.Text.Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
     }

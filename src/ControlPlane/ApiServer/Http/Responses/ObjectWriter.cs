@@ -133,7 +133,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
         writer.WriteStartObject();
         writer.WriteStartArray("cells"u8);
         if (json.Length > LargeBytes)
-            LongWork.Printing.InTurn(() => Print(writer, json));
+            LongWork.Printing.InTurn(LongWork.NamespaceOf(json), () => Print(writer, json));
         else
             Print(writer, json);
         writer.WriteEndArray();
