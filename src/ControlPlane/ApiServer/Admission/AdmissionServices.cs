@@ -67,7 +67,8 @@ public static class AdmissionServices
         services.AddSingleton(AdmissionConfiguration.Load(options.ConfigFile));
         foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name))) services.AddSingleton(make);
         services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
-        services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
+        services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
+            s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;
     }
 }

@@ -20,7 +20,8 @@ internal sealed record KnownDefinition(StoredObject Stored, CustomResourceDefini
 
     /// <summary>The definitions of a snapshot, in the order of their names. Those that cannot be served whatever happens (no names, no
     /// storage version) are left out: only another program can have written them.</summary>
-    public static IReadOnlyList<KnownDefinition> All(ObjectSnapshot snapshot) => [.. snapshot.Items.Range().Select(Of).OfType<KnownDefinition>()];
+    public static IReadOnlyList<KnownDefinition> All(ObjectSnapshot snapshot) =>
+        [.. snapshot.Items.Range().Select(Of).OfType<KnownDefinition>()];
 
     public static KnownDefinition? Of(StoredObject stored) => Parsed.GetValue(stored, s => new(() => Parse(s))).Value;
 

@@ -40,7 +40,8 @@ internal sealed class WebhookCaller(ILogger log)
                 throw new WebhookException($"failed to call webhook: {e.Message}", e) { MayBeRefusal = e.MayBeRefusal };
             }
 
-            return await webhook.Client.ParseAsync(answer, () => AdmissionReviews.Read(answer, version, uid, mutates), call.Request.Namespace);
+            return await webhook.Client.ParseAsync(answer, () => AdmissionReviews.Read(answer, version, uid, mutates),
+                call.Request.Namespace);
         };
     }
 
