@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Cel;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -8,15 +9,19 @@ internal static class ExpensiveExpressions
     /// <summary>Several milliseconds.</summary>
     private const long HighCost = 200_000;
 
-    /// <param name="spent">What the earlier expressions of the object or the policy have cost.</param>
-    public static CelOutcome Evaluate(CelProgram program, CelValue[] inputs, long costLimit, long spent)
-    {
-        CelOutcome outcome = spent < HighCost ? program.Evaluate(inputs, costLimit) : InTurn(program, inputs, costLimit);
-        if (spent + outcome.Spent >= HighCost)
-            LongWork.AddThreads();
-        return outcome;
-    }
+    /// <summary>A single evaluation is stopped at this cost, and repeated in turn.</summary>
+    private const long TrialCost = 50_000;
 
-    private static CelOutcome InTurn(CelProgram program, CelValue[] inputs, long costLimit) =>
-        LongWork.Expressions.InTurn(() => program.Evaluate(inputs, costLimit));
+    /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>
+    public static CelOutcome Evaluate(string ns, CelProgram program, CelValue[] inputs, long costLimit, long spent) =>
+        spent < HighCost && program.Evaluate(inputs, costLimit, TrialCost) is { Spent: < TrialCost } cheap
+            ? cheap
+            : InTurn(ns, program, inputs, costLimit);
+
+    /// <summary>Parsing or changing an object for a policy.</summary>
+    public static T Run<T>(RequestContext c, int bytes, Func<T> work) =>
+        (c.PolicyCost += bytes) < HighCost ? work() : LongWork.Expressions.InTurn(c.Namespace, work);
+
+    private static CelOutcome InTurn(string ns, CelProgram program, CelValue[] inputs, long costLimit) =>
+        LongWork.Expressions.InTurn(ns, () => program.Evaluate(inputs, costLimit));
 }

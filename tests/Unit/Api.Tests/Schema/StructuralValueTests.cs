@@ -36,6 +36,10 @@ public sealed class StructuralValueTests
     [InlineData("uri", "oci://a.b/c:1", " http://a")]
     [InlineData("email", "a.b+c@d.e", "a,b@c")]
     [InlineData("hostname", "1.example", "1.2.3.4")]
+    [InlineData("hostname", "bücher.example", "a.example.")]
+    [InlineData("mac", "0011.2233.4455", "00:11:22-33:44:55")]
+    [InlineData("uri", "http://a:99999/b", "http://a/%")]
+    [InlineData("cidr", "1.2.3.0/24", @"1.2.3.0/24\u0000")]
     [InlineData("uuid4", "00000000-0000-4000-8000-000000000000", "00000000-0000-4000-0000-000000000000")]
     [InlineData("rgbcolor", "rgb(255, 0,9)", "rgb(256,0,9)")]
     [InlineData("bsonobjectid", "507f1f77bcf86cd799439011", "507f")]
@@ -64,6 +68,19 @@ public sealed class StructuralValueTests
         const string Schema = "{'type':'array','x-kubernetes-preserve-unknown-fields':true,"
             + "'items':{'type':'object','properties':{'o':{'type':'object'}}}}";
         Assert.Equal("""[{"a":1,"o":{}}]""", Decode(Schema, "[{'a':1,'o':{'a':1}}]")["f"]!.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("{'type':'object','additionalProperties':{'default':1}}", "{'a':null,'b':2}", "{'a':1,'b':2}")]
+    [InlineData("{'type':'object','additionalProperties':{}}", "{'a':null}", "{}")]
+    [InlineData("{'type':'array','items':{'type':'object','default':{},'properties':{'a':{'default':1}}}}", "[null]", "[{'a':1}]")]
+    [InlineData("{'type':'array','items':{'default':1,'nullable':true}}", "[null]", "[null]")]
+    public void A_null_element_gets_its_default(string schema, string value, string expected)
+    {
+        var obj = Decode(schema, value);
+        Pruner.Prune(obj, Kind(schema));
+        Defaulter.Apply(obj, Kind(schema));
+        Assert.Equal(expected.Replace('\'', '"'), obj["f"]!.ToJsonString());
     }
 
     private static SchemaNode Kind(string schema) => OpenApiSchemaReader.ReadKind(

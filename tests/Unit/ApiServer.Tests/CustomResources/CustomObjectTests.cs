@@ -26,7 +26,7 @@ using MiniKube.Machinery.Api.Types.Autoscaling;
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
 /// <summary>What users cannot do with the objects of an ordinary definition.</summary>
-public sealed class CustomObjectTests
+public sealed partial class CustomObjectTests
 {
     private readonly InMemoryObjects _objects = new();
 
@@ -243,7 +243,7 @@ public sealed class CustomObjectTests
     {
         using var turns = new Barrier(Environment.ProcessorCount + 1);
         Task[] others = [.. Enumerable.Range(0, Environment.ProcessorCount).Select(_ =>
-            Task.Run(() => work.InTurn(() => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
+            Task.Run(() => work.InTurn(null, () => turns.SignalAndWait(-1) && turns.SignalAndWait(-1))))];
         turns.SignalAndWait();
         small();
         var result = Task.Run(large);

@@ -60,7 +60,7 @@ public static class DocumentRules
     public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null)
     {
         bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
-        if (ExpensiveDefaults.Apply(obj.Document, resource.Schema) || normalized)
+        if (ExpensiveSchemas.Default(obj.Document, resource.Schema) || normalized)
             obj.Edit();
         var extent = JsonExtent.Of(obj.Document);
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
@@ -90,12 +90,8 @@ public static class DocumentRules
     /// <exception cref="StatusException">429.</exception>
     public static void Hold(RequestContext c, long bytes)
     {
-        const int LargeBytes = 32 * 1024;
-        if (!c.Resource.IsCustom)
-            return;
-        c.Hold?.Invoke(bytes);
-        if (bytes > LargeBytes)
-            LongWork.AddThreads();
+        if (c.Resource.IsCustom)
+            c.Hold?.Invoke(bytes);
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,
@@ -126,7 +122,7 @@ public static class DocumentRules
     public static void ValidateCreate(RequestContext c, ApiObject obj)
     {
         List<FieldError> errors = Common(c, obj, name => c.Resource.Strategy.CheckName(name, prefix: false));
-        errors.AddRange(Join(c, SchemaValidator.Validate(obj.Document, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
+        errors.AddRange(Join(c, ExpensiveSchemas.Validate(obj.Document, null, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
         Warn(c, obj);
     }
@@ -158,7 +154,7 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
-            IReadOnlyList<FieldError> ofSchema = SchemaValidator.ValidateUpdate(obj.Document, old.Document, c.Resource.Schema);
+            IReadOnlyList<FieldError> ofSchema = ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);
             FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
             if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
                 errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));

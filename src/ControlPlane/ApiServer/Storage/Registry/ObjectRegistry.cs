@@ -36,22 +36,27 @@ public sealed partial class ObjectRegistry(
     private async ValueTask<(Plaintext Plain, long Revision)?> ReadAsync(ResourceDescriptor resource, string ns, string name,
         CancellationToken cancellationToken)
     {
-        KeyValue? value = null;
         try
         {
-            (value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
-            if (value is null)
-                return null;
-            await caches.Encryption.FetchKeysAsync(resource, [value]);
-            return (caches.Encryption.Decrypt(resource, value), value.ModRevision);
+            (KeyValue? value, _) = await client.GetAsync(keys.Key(resource, ns, name), 0, cancellationToken);
+            return value is null ? null : (await DecryptAsync(resource, value), value.ModRevision);
         }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: false);
         }
+    }
+
+    private async ValueTask<Plaintext> DecryptAsync(ResourceDescriptor resource, KeyValue value)
+    {
+        try
+        {
+            await caches.Encryption.FetchKeysAsync(resource, [value]);
+            return caches.Encryption.Decrypt(resource, value);
+        }
         catch (CryptographicException)
         {
-            throw UnreadableObjects.Error(value!);
+            throw UnreadableObjects.Error(value);
         }
     }
 
@@ -72,7 +77,9 @@ public sealed partial class ObjectRegistry(
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
-            WriteResult result = await client.PutAsync(key, expected, value, lease, CancellationToken.None);
+            WriteResult result = expected == 0 && c.AdmittedNamespace is not null
+                ? await PutInNamespaceAsync(c, key, value, lease)
+                : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.Read(resource, bytes, result.Revision).Json);
             else if (result.Written)
