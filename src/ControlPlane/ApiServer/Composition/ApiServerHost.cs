@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 using MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 using MiniKube.ControlPlane.ApiServer.CustomResources;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -52,7 +53,11 @@ public static class ApiServerHost
             {
                 await hooks.RunAsync(ct);
                 storage.Caches.FillCustomResources();
-                await new FlowControl.StarvationMonitor().RunAsync(ct);
+            });
+            presence.Add("thread pool monitor", async ct =>
+            {
+                await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
+                await new StarvationMonitor().RunAsync(ct);
             });
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));

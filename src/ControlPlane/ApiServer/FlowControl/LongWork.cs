@@ -10,12 +10,7 @@ internal sealed class LongWork(SemaphoreSlim turns)
     /// <summary>The size above which JSON must be parsed with <see cref="Parse"/>.</summary>
     public const int LargeTextBytes = 128 * 1024;
 
-    /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>
-    private const int Threads = 160;
-
-    private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
     private static readonly LongWork Parsing = new(new SemaphoreSlim(Environment.ProcessorCount));
-    private static bool _hasThreads;
 
     /// <summary>Work within other work, such as a variable of a policy, uses the same turn.</summary>
     [ThreadStatic]
@@ -29,13 +24,6 @@ internal sealed class LongWork(SemaphoreSlim turns)
     public static LongWork Decoding { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
 
     public static LongWork Printing { get; } = new(new SemaphoreSlim(Environment.ProcessorCount));
-
-    /// <summary>Adds the threads for a while, unless the pool has them.</summary>
-    public static void AddThreads()
-    {
-        if (!Interlocked.Exchange(ref _hasThreads, true))
-            _ = KeepThreadsAsync();
-    }
 
     /// <summary>Parses a large text in turn, on a thread that ends with it. The JSON parser leaves up to twenty times the size of a text in
     /// the array pool of its thread. Under load the thread pool has hundreds of threads, which would keep gigabytes.</summary>
@@ -92,13 +80,5 @@ internal sealed class LongWork(SemaphoreSlim turns)
             share?.Release();
             SpareThreads.Change(-1);
         }
-    }
-
-    private static async Task KeepThreadsAsync()
-    {
-        SpareThreads.Change(Threads);
-        await Task.Delay(Period, TimeProvider.System);
-        SpareThreads.Change(-Threads);
-        Volatile.Write(ref _hasThreads, false);
     }
 }

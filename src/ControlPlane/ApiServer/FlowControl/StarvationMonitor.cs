@@ -4,6 +4,10 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// the processors are busy, so the responses of the store would time out behind the small but expensive requests of one user.</summary>
 internal sealed class StarvationMonitor
 {
+    /// <summary>More than the seats of one user. The pool starts a thread only if there is work for it.</summary>
+    private const int Threads = 160;
+
+    private static readonly TimeSpan KeepThreads = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>With more items in an interval, each takes less than a millisecond, and more threads would not help.</summary>
@@ -16,8 +20,13 @@ internal sealed class StarvationMonitor
     public Task RunAsync(CancellationToken cancellationToken) => Task.Factory.StartNew(() =>
     {
         while (!cancellationToken.WaitHandle.WaitOne(Interval))
-            if (IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount))
-                LongWork.AddThreads();
+        {
+            if (!IsStarved(ThreadPool.PendingWorkItemCount, ThreadPool.CompletedWorkItemCount))
+                continue;
+            SpareThreads.Change(Threads);
+            cancellationToken.WaitHandle.WaitOne(KeepThreads);
+            SpareThreads.Change(-Threads);
+        }
     }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     /// <summary>Whether few items were completed since the last call, and not even those that were waiting then.</summary>

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Globalization;
 using System.IO.Compression;
 using Microsoft.AspNetCore.Http;
-using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.Machinery.Api.Meta;
@@ -25,8 +24,6 @@ public static class ListResponse
         ObjectResponse.AddWarnings(request.Http, request.Context);
         var writer = new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
         long size = page.Items.Sum(i => (long)i.Json.Length + 1);
-        if (format.Form == ObjectForm.Table && size > WholeBytes)
-            LongWork.AddThreads(); // its rows are short, so it never waits for the client
         if (request.Context.Audit is { } audit && audit.TakesResponse(size))
             audit.SetResponse(Whole(writer, page, size));
         if (format.Protobuf)
