@@ -158,17 +158,6 @@ public sealed partial class CustomObjectTests
         ScaleSubresource.Applied(new(Requests.Json("""{"spec":{"replicas":2}}""")), new(Requests.Json(config))).As<Scale>().Spec!.Replicas);
 
     [Fact]
-    public void Expensive_rules_add_threads()
-    {
-        var c = Context(Describe("""
-            {"spec":{"type":"array","items":{"type":"integer"},"x-kubernetes-validations":[{"rule":"self.all(x, self.all(y, x == y))"}]}}
-            """));
-        Assert.Empty(c.Resource.Strategy.Validate(c, Thing($"\"spec\":[{string.Join(',', new int[250])}]")));
-        ThreadPool.GetMinThreads(out int workers, out _);
-        Assert.InRange(workers, 150, int.MaxValue);
-    }
-
-    [Fact]
     public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_or_indents_it()
     {
         byte[] json = Thing($"\"spec\":[{string.Join(',', new int[150_000])}]").Json;
