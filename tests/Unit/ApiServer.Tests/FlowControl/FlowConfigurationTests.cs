@@ -9,6 +9,8 @@ using MiniKube.Machinery.Hosting.Metrics;
 namespace MiniKube.ApiServer.Tests.FlowControl;
 
 /// <summary>Which level the defaults assign requests to, and how many seats the levels have.</summary>
+// Other tests change the size of the thread pool.
+[CollectionDefinition(nameof(FlowConfigurationTests), DisableParallelization = true), Collection(nameof(FlowConfigurationTests))]
 public sealed class FlowConfigurationTests
 {
     [Theory]
