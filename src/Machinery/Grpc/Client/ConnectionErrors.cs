@@ -16,7 +16,9 @@ internal sealed class ConnectionErrors(HttpMessageHandler inner) : DelegatingHan
         try
         {
             var response = await base.SendAsync(request, cancellationToken).ConfigureAwait(false);
-            response.Content = new ResponseContent(response.Content);
+            var sent = response.Content;
+            response.Content = new StreamContent(new ResponseStream(await sent.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false)));
+            foreach (var (name, values) in sent.Headers.NonValidated) response.Content.Headers.TryAddWithoutValidation(name, values);
             return response;
         }
         catch (Exception e) when (e.InnerException is TimeoutException or AuthenticationException || IsShutdown(e) || HasNoConnection(e))
@@ -32,35 +34,6 @@ internal sealed class ConnectionErrors(HttpMessageHandler inner) : DelegatingHan
     private static bool HasNoConnection(Exception e) => e is HttpRequestException { InnerException: null };
 
     private static IOException Unavailable(Exception cause) => new($"connection error: {cause.Message}");
-
-    private sealed class ResponseContent : HttpContent
-    {
-        private readonly HttpContent _inner;
-
-        public ResponseContent(HttpContent inner)
-        {
-            _inner = inner;
-            foreach (var (name, values) in inner.Headers.NonValidated) Headers.TryAddWithoutValidation(name, values);
-        }
-
-        protected override async Task<Stream> CreateContentReadStreamAsync() =>
-            new ResponseStream(await _inner.ReadAsStreamAsync().ConfigureAwait(false));
-
-        protected override Task SerializeToStreamAsync(Stream stream, System.Net.TransportContext? context) =>
-            _inner.CopyToAsync(stream, context);
-
-        protected override bool TryComputeLength(out long length)
-        {
-            length = 0;
-            return false;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            if (disposing) _inner.Dispose();
-            base.Dispose(disposing);
-        }
-    }
 
     private sealed class ResponseStream(Stream inner) : Stream
     {
