@@ -125,7 +125,7 @@ public sealed class FailureTests
                     new CallOptions(new Metadata { { "refuse", how } }, null, cancellation));
                 await Assert.ThrowsAsync<RpcException>(async () =>
                 {
-                    await call.RequestStream.WriteAsync(new Text("x"), cancellation);
+                    await call.RequestStream.SendAsync(new Text("x"), cancellation);
                     await call.ResponseStream.MoveNext(cancellation);
                 });
             });

@@ -1,6 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
@@ -66,7 +67,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, silence.Token,
             DateTime.UtcNow + HistoryTimeout);
         var create = new WatchCreateRequest { Key = AnyKey, RangeEnd = AnyKey, StartRevision = after + 1, PrevKv = true };
-        await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
+        await call.RequestStream.SendAsync(new WatchRequest { CreateRequest = create }, cancellationToken);
         while (await call.ResponseStream.MoveNext(cancellationToken))
         {
             WatchResponse response = call.ResponseStream.Current;
@@ -175,7 +176,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     {
         using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, cancellationToken,
             DateTime.UtcNow + options.AttemptTimeout);
-        await call.RequestStream.WriteAsync(
+        await call.RequestStream.SendAsync(
             new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key, StartRevision = after + 1 } }, cancellationToken);
         while (await call.ResponseStream.MoveNext(cancellationToken))
             if (call.ResponseStream.Current is { Events.Count: > 0 } response)

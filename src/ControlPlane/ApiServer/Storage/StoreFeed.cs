@@ -2,6 +2,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
@@ -170,7 +171,7 @@ public sealed class StoreFeed(StoreConnection connection, TimeProvider time, ILo
         _following = left;
         CancellationToken cancellation = left.Token;
         using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(member, cancellation);
-        await call.RequestStream.WriteAsync(new WatchRequest
+        await call.RequestStream.SendAsync(new WatchRequest
         {
             CreateRequest = new WatchCreateRequest
             {

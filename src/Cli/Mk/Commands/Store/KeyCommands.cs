@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Etcdserverpb;
 using Google.Protobuf;
+using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
@@ -103,7 +104,7 @@ internal static class KeyCommands
             using var store = await target.OpenAnyAsync(cancellation);
             var (key, end) = keys.Of(arguments);
             using var stream = new Etcdserverpb.Watch.WatchClient(store.Calls).Watch(cancellationToken: cancellation);
-            await stream.RequestStream.WriteAsync(
+            await stream.RequestStream.SendAsync(
                 new WatchRequest
                 {
                     CreateRequest = new WatchCreateRequest

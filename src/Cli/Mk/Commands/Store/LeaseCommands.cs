@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Globalization;
 using Etcdserverpb;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Grpc.Client;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -62,7 +63,7 @@ internal static class LeaseCommands
     private static Command Keep() => OnLease("keep", "Renew a lease once", async (client, id, cancellation) =>
     {
         using var stream = client.LeaseKeepAlive(cancellationToken: cancellation);
-        await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = id }, cancellation);
+        await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = id }, cancellation);
         if (!await stream.ResponseStream.MoveNext(cancellation) || stream.ResponseStream.Current.TTL <= 0)
             throw new CommandException($"lease {Text(id)} expired or revoked.");
         await Console.Out.WriteLineAsync($"lease {Text(id)} keepalived with TTL({Numbers.Text(stream.ResponseStream.Current.TTL)})");

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Machinery.Grpc.Client;
 using V3electionpb;
 using V3lockpb;
 
@@ -100,7 +101,7 @@ internal static class LockCommands
             {
                 using var store = await target.OpenAnyAsync(cancellation);
                 using var stream = new Lease.LeaseClient(store.Calls).LeaseKeepAlive(cancellationToken: cancellation);
-                await stream.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease }, cancellation);
+                await stream.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, cancellation);
                 if (!await stream.ResponseStream.MoveNext(cancellation) || stream.ResponseStream.Current.TTL > 0) continue;
                 await Console.Error.WriteLineAsync($"lease {Numbers.Hex((ulong)lease)} expired or revoked.");
                 return;

@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;
 
@@ -32,12 +33,12 @@ internal static class SnapshotSender
                     Offer = PeerMessages.ToWire(offer),
                     TotalBytes = (ulong)file.Length,
                 };
-                await call.RequestStream.WriteAsync(first, cancellationToken);
+                await call.RequestStream.SendAsync(first, cancellationToken);
                 var buffer = new byte[ChunkBytes];
                 for (int got; (got = await file.ReadAsync(buffer, cancellationToken)) > 0;)
                 {
                     var chunk = new SnapshotChunk { Data = ByteString.CopyFrom(buffer, 0, got) };
-                    await call.RequestStream.WriteAsync(chunk, cancellationToken);
+                    await call.RequestStream.SendAsync(chunk, cancellationToken);
                 }
 
                 await call.RequestStream.CompleteAsync();
