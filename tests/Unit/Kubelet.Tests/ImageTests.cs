@@ -93,8 +93,6 @@ public sealed class ImageTests
             Assert.False(await Allows("job-1"));
             access.Pulled(Named("stranger"), name, "sha256:1", null);
             Assert.True(await Allows("anybody"));
-            access.Pulled(Named("owner"), name, "sha256:1", key);
-            Assert.True(await Allows("anybody"));
         }
         finally
         {

@@ -12,7 +12,6 @@ namespace MiniKube.Node.Kubelet.Images;
 public sealed class ImageAccess(string folder)
 {
     private const int MaxLines = 1000;
-    private const string Public = "public";
     private readonly Lock _gate = new();
 
     /// <summary>Where <see cref="PendingPulls"/> are saved.</summary>
@@ -34,26 +33,6 @@ public sealed class ImageAccess(string folder)
     {
         if (credentials is not null) Add(name, id, LineOf(credentials), LineOf(pod));
         else if (Read(name, id) is not null) File.Delete(FileOf(name, id));
-        KeepIfPublic(name, id);
-    }
-
-    /// <summary>If the image is for all pods, it stays so. Otherwise a pod could take it from the others by pulling it with credentials
-    /// that it does not need. Must not be called for an image that a pending pull may have added.</summary>
-    public void KeepIfPublic(ImageName name, string id)
-    {
-        try
-        {
-            lock (_gate)
-            {
-                if (File.Exists(FileOf(name, id)) || File.Exists(FileOf(name, id, Public))) return;
-                KubeletPaths.MakePrivate(Path.Combine(folder, Public));
-                File.WriteAllBytes(FileOf(name, id, Public), []);
-            }
-        }
-        catch (IOException)
-        {
-            // A full disk must not keep a container from restarting.
-        }
     }
 
     /// <summary>The image may have been pulled with credentials, but it is not known with which.</summary>
@@ -87,8 +66,8 @@ public sealed class ImageAccess(string folder)
 
     private static string Hash(byte[] data) => Convert.ToHexStringLower(SHA256.HashData(data));
 
-    private string FileOf(ImageName name, string id, string subfolder = "") =>
-        Path.Combine(folder, subfolder, Hash(Encoding.UTF8.GetBytes($"{name.Registry}/{name.Repository} {id}")));
+    private string FileOf(ImageName name, string id) =>
+        Path.Combine(folder, Hash(Encoding.UTF8.GetBytes($"{name.Registry}/{name.Repository} {id}")));
 
     private string[]? Read(ImageName name, string id)
     {
@@ -99,7 +78,6 @@ public sealed class ImageAccess(string folder)
     {
         lock (_gate)
         {
-            if (File.Exists(FileOf(name, id, Public))) return;
             KubeletPaths.MakePrivate(folder);
             Write(FileOf(name, id), [.. (Read(name, id) ?? []).Except(lines).TakeLast(MaxLines), .. lines]);
         }

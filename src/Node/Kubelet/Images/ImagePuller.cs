@@ -47,9 +47,7 @@ public sealed class ImagePuller(
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
         await _pulls.SettleAsync(cancellationToken);
         var image = await FindAsync(pod, name, cancellationToken);
-        var isPending = image is not null && _pulls.MayHaveAdded(image);
-        if (image is not null && !isPending) access.KeepIfPublic(name, image.Id);
-        if (image is not null && !isPending && policy != "Always"
+        if (image is not null && policy != "Always" && !_pulls.MayHaveAdded(image)
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
