@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Volumes;
 
@@ -32,7 +33,9 @@ public sealed class PendingPulls(IImageService images, ImageAccess access)
     public void Save(PendingPull pull)
     {
         KubeletPaths.MakePrivate(access.PullFolder);
-        File.WriteAllLines(pull.File, [pull.Name.ToString(), pull.IdBefore ?? ""]);
+        using var file = File.Create(pull.File);
+        file.Write(Encoding.UTF8.GetBytes($"{pull.Name}\n{pull.IdBefore}\n"));
+        file.Flush(flushToDisk: true);
     }
 
     /// <summary>The pull has ended. Unless it has been removed, its result is unknown.</summary>
