@@ -82,7 +82,8 @@ public static class ObjectCodec
     public static JsonObject Parse(ReadOnlySpan<byte> json, string? owner = null) =>
         json.Length > LongWork.LargeTextBytes ? ParseLarge(json.ToArray(), owner ?? LongWork.NamespaceOf(json)) : ParseOnThisThread(json);
 
-    private static JsonObject ParseLarge(byte[] json, string owner) => LongWork.Parse(owner, () => ParseOnThisThread(json));
+    private static JsonObject ParseLarge(byte[] json, string owner) =>
+        LongWork.Parse(owner == Caches ? null : owner, () => ParseOnThisThread(json));
 
     private static JsonObject ParseOnThisThread(ReadOnlySpan<byte> json) =>
         JsonNode.Parse(json, ApiJson.Nodes, ApiJson.ReadingDocuments) as JsonObject
