@@ -21,7 +21,7 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 
     public long Revision => Object.ResourceVersion;
 
-    /// <summary>At least half of what the event keeps in memory.</summary>
+    /// <summary>The size of the larger of the two states.</summary>
     public int Size => Math.Max(Object.Size, Previous?.Size ?? 0);
 
     /// <summary>

@@ -143,11 +143,12 @@ public sealed partial class KindCache
         await Task.Yield();
         var (items, unreadable, first, revision) = await ReadNowAsync(atLeast);
         var listed = new Contents(SortedObjects.From(items), first, unreadable);
-        bool hasChanges = first == revision || await _feed.WaitForAsync(revision, FeedTimeout, CancellationToken.None);
+        bool feedHasCaughtUp = first == revision || await _feed.WaitForAsync(revision, FeedTimeout, CancellationToken.None);
         lock (_gate)
         {
-            if (_gaps != gapsBefore || !hasChanges)
+            if (_gaps != gapsBefore || !feedHasCaughtUp)
                 throw new RpcException(new Status(StatusCode.Aborted, "changes were missed while the cache was being filled"));
+            // The earlier pages are brought up to the revision of the last one. Watches can resume only from there.
             listed = Apply(listed, pending.Where(c => c.Kv.ModRevision <= revision), []) with { LastChange = revision };
             _window.Reset(revision);
             // Readers take no lock: they must not see the contents without the changes that arrived in the meantime.

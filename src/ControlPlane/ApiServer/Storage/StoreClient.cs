@@ -204,7 +204,7 @@ public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFu
 
     public long Quota => ReportedQuota > 0 ? ReportedQuota : UsualQuota;
 
-    /// <summary>The room for writes. That of the file counts twice, so that it only matters if the gaps have not been reused.</summary>
+    /// <summary>The room for writes. Gaps are usually reused, so the file alone makes a store nearly full only at 15/16.</summary>
     public long Free => ReportedQuota > 0 ? Math.Min(Quota - Used, 2 * (Quota - FileSize)) : Quota;
 
     /// <summary>Large writes have to wait: see <see cref="StoreSpace"/>.</summary>

@@ -11,12 +11,15 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>
 /// Keeps one client from filling the store, which would then refuse the writes of all. When space gets short, those who need most are
-/// refused first. Everything is derived from the store's size and the caches, so all servers agree. Administrators are not limited.
+/// refused first. Everything is derived from the store's size and the caches. Administrators are not limited.
 /// </summary>
 public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time)
 {
     /// <summary>In a store that is nearly full, a write must leave room for this many more of its size.</summary>
     private const long SpareWrites = 1000;
+
+    /// <summary>Enough for a Lease. Such writes are left to the store, because the quota in a flag may be too low.</summary>
+    private const int SmallWrite = 2048;
 
     /// <summary>The store is measured early when this server has written this fraction of the free space, or the minimum.</summary>
     private const int PartBetweenMeasurements = 32;
@@ -51,7 +54,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
         }
     }
 
-    /// <summary>Once objects take half of the quota, a share can grow only to half of what is left of three quarters.</summary>
+    /// <summary>Once objects take half of the quota, a share can grow to (3/4 of the quota - all objects) / 2.</summary>
     /// <exception cref="StatusException">403.</exception>
     public void CheckGrowth(RequestContext c, ApiObject obj, ApiObject? old)
     {
@@ -59,8 +62,8 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
             return;
         var share = ShareOf(c.Resource, obj.Metadata.Namespace);
         long used = shares.GetValueOrDefault(share);
-        long charged = c.Subresource == "status" ? 0 : used; // an eviction adds to the status, whoever asks for it
-        if (charged < ((size.Quota / 4 * 3) - objects) / 2 || (old is not null && (IsReport(c) || SizeOf(obj) <= SizeOf(old))))
+        long allowed = ((size.Quota / 4 * 3) - objects) / 2;
+        if ((MayBeEviction(c) ? 0 : used) < allowed || (old is not null && (IsReport(c) || SizeOf(obj) <= SizeOf(old))))
             return;
         throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name,
             $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, and {used / MiB:0} MiB "
@@ -73,7 +76,8 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     /// <exception cref="StatusException">429.</exception>
     public void Take(UserInfo user, int bytes)
     {
-        if (_usage?.Size is { IsNearlyFull: true } size && bytes * SpareWrites > size.Free && !user.InGroup(UserInfo.Masters))
+        if (_usage?.Size is { IsNearlyFull: true } size && bytes > Math.Max(SmallWrite, size.Free / SpareWrites)
+            && !user.InGroup(UserInfo.Masters))
         {
             throw ApiErrors.TooManyRequests($"the store is nearly full: {size.Free / MiB:0} MiB of its {size.Quota / MiB:0} MiB are free, "
                 + $"so a write of {bytes} bytes has to wait until it has been compacted or defragmented", Interval.Seconds);
@@ -106,5 +110,9 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
 
     /// <summary>Without these updates, leaders and nodes would be lost, and pods and namespaces could not end.</summary>
     private static bool IsReport(RequestContext c) =>
-        RequestShares.IsComponent(c.User) && c is { Subresource: "status" } or { Resource.Group: "coordination.k8s.io" };
+        RequestShares.IsComponent(c.User) && (c.Subresource == "status" || c.Resource.Group == "coordination.k8s.io");
+
+    /// <summary>An eviction adds to the status of a pod and of its disruption budget, in the name of whoever asks for it.</summary>
+    private static bool MayBeEviction(RequestContext c) =>
+        c is { Subresource: "status", Resource: { IsCustom: false, Resource: "pods" or "poddisruptionbudgets" } };
 }

@@ -24,6 +24,7 @@ public sealed partial class StaleCacheTests
     [InlineData("tenants", "other", "", "configmaps", "", true)]
     [InlineData("tenants", "default", "", "events", "", true)]
     [InlineData("tenants", "default", "", "pods", "status", true)]
+    [InlineData("tenants", "default", "apps", "deployments", "status", false)]
     [InlineData("tenants", "default", "coordination.k8s.io", "leases", "", false)]
     [InlineData("system:nodes", "default", "", "pods", "", false)]
     [InlineData("system:nodes", "default", "", "pods", "status", true)]
@@ -42,6 +43,7 @@ public sealed partial class StaleCacheTests
     [Theory]
     [InlineData(90_000_000, 90_000_000)]
     [InlineData(10_000_000, 95_000_000)]
+    [InlineData(10_000_000, 200_000_000)]
     public async Task Large_writes_wait_while_the_store_is_nearly_full_of_history_or_gaps(long used, long file)
     {
         string large = new('x', 100_000);
