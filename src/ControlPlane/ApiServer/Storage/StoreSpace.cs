@@ -108,9 +108,9 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     private static (string Type, string Name) ShareOf(ResourceDescriptor resource, string ns) =>
         resource is { Namespaced: true, TimeToLive: null } ? ("namespace", ns) : ("resource", resource.Resource);
 
-    /// <summary>Without these updates, leaders and nodes would be lost, and pods and namespaces could not end.</summary>
+    /// <summary>Without these updates, leaders and nodes would be lost, and pods could neither start nor end.</summary>
     private static bool IsReport(RequestContext c) =>
-        RequestShares.IsComponent(c.User) && (c.Subresource == "status" || c.Resource.Group == "coordination.k8s.io");
+        RequestShares.IsComponent(c.User) && (c.Subresource is "status" or "binding" || c.Resource.Group == "coordination.k8s.io");
 
     /// <summary>An eviction adds to the status of a pod and of its disruption budget, in the name of whoever asks for it.</summary>
     private static bool MayBeEviction(RequestContext c) =>

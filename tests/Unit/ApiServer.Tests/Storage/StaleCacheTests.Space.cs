@@ -29,6 +29,7 @@ public sealed partial class StaleCacheTests
     [InlineData("system:nodes", "default", "", "pods", "", false)]
     [InlineData("system:nodes", "default", "", "pods", "status", true)]
     [InlineData("system:nodes", "default", "coordination.k8s.io", "leases", "", true)]
+    [InlineData("system:nodes", "default", "", "pods", "binding", true)]
     [InlineData("system:masters", "default", "", "configmaps", "", true)]
     public void Others_and_the_reports_of_components_can_still_grow(string users, string ns, string group, string resource,
         string subresource, bool isAllowed)
