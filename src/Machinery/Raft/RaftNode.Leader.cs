@@ -55,14 +55,14 @@ public sealed partial class RaftNode
         ulong slowest = ulong.MaxValue;
         if (Role != RaftRole.Leader) return slowest;
         foreach (Progress member in _tracker.Members)
-            if (member.RecentlyActive && member.State != ProgressState.Snapshot) slowest = Math.Min(slowest, member.Match);
+            if (member.IsResponsive && member.State != ProgressState.Snapshot) slowest = Math.Min(slowest, member.Match);
         return slowest;
     }
 
     private bool HasMemberBehindLog()
     {
         foreach (Progress member in _tracker.Members)
-            if (member.Id != Id && member.RecentlyActive && (member.State == ProgressState.Snapshot || member.Next < _log.FirstIndex))
+            if (member.Id != Id && member.IsResponsive && (member.State == ProgressState.Snapshot || member.Next < _log.FirstIndex))
                 return true;
         return false;
     }

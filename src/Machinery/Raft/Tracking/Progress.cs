@@ -35,6 +35,12 @@ internal sealed class Progress(ulong id, ulong next, RaftConfig config)
     /// <summary>The member was heard from since the last quorum check.</summary>
     public bool RecentlyActive { get; set; }
 
+    /// <summary>The same for the period before that check.</summary>
+    public bool WasActive { get; set; }
+
+    /// <summary>Unlike <see cref="RecentlyActive"/>, this stays true between a check and the member's next response.</summary>
+    public bool IsResponsive => RecentlyActive || WasActive;
+
     /// <summary>Highest heartbeat number that the member has echoed in this term.</summary>
     public ulong AcknowledgedHeartbeat { get; set; }
 
@@ -59,7 +65,7 @@ internal sealed class Progress(ulong id, ulong next, RaftConfig config)
         Next = next;
         SentCommit = 0;
         AcknowledgedHeartbeat = 0;
-        RecentlyActive = false;
+        RecentlyActive = WasActive = false;
     }
 
     public void BecomeProbe()

@@ -49,7 +49,7 @@ internal sealed class ProgressTracker(RaftConfig config)
     public bool TakeQuorumActivity(ulong self)
     {
         bool active = QuorumValue(p => p.Id == self || p.RecentlyActive ? 1ul : 0ul) >= 1;
-        foreach (Progress member in _members) member.RecentlyActive = member.Id == self;
+        foreach (Progress member in _members) (member.WasActive, member.RecentlyActive) = (member.RecentlyActive, member.Id == self);
         return active;
     }
 

@@ -259,6 +259,22 @@ public sealed class ReplicationTests
     }
 
     [Fact]
+    public void A_quorum_check_does_not_make_the_leader_forget_a_slow_follower()
+    {
+        var group = new Group(3);
+        group.Elect(1);
+        ulong stored = group[3].LastIndex;
+        group.HoldDisk(3, true);
+        group.Propose(1, "x");
+        for (int tick = 0; tick < 50; tick++)
+        {
+            group.Settle();
+            group[1].Tick();
+            Assert.Equal(stored, group[1].SlowestMatch());
+        }
+    }
+
+    [Fact]
     public void A_snapshot_that_failed_is_offered_again()
     {
         var group = new Group(3);
