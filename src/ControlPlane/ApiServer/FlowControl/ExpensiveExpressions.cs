@@ -9,7 +9,7 @@ internal static class ExpensiveExpressions
     /// <summary>Several milliseconds.</summary>
     private const long HighCost = 200_000;
 
-    /// <summary>A single evaluation is stopped at this cost, and repeated in turn.</summary>
+    /// <summary>An evaluation that reaches this cost is stopped, and queued to run again as long work.</summary>
     private const long TrialCost = 50_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>

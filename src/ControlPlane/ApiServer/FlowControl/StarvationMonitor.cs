@@ -29,7 +29,7 @@ internal sealed class StarvationMonitor
         }
     }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    /// <summary>Whether few items were completed since the last call, and not even those that were waiting then.</summary>
+    /// <summary>Whether the pool is slow, and has completed fewer items than were queued at the previous call.</summary>
     internal bool IsStarved(long pending, long completed)
     {
         bool isStarved = pending > 0 && completed - _completed < Math.Min(_pending, ManyItems);

@@ -66,7 +66,7 @@ public sealed partial class KindCache
 
     internal string Folder => _folder;
 
-    /// <summary>The objects that can be read; none while the cache is not loaded.</summary>
+    /// <summary>The readable objects. Empty until the cache is loaded.</summary>
     internal IEnumerable<StoredObject> Objects => _contents?.Items.Range() ?? [];
 
     private sealed record Contents(SortedObjects Items, long LastChange, UnreadableObjects Unreadable);

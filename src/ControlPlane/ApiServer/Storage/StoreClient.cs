@@ -207,7 +207,7 @@ public readonly record struct StoreSize(long Used, long ReportedQuota, bool IsFu
     /// <summary>The room for writes. Gaps are usually reused, so the file alone makes a store nearly full only at 15/16.</summary>
     public long Free => ReportedQuota > 0 ? Math.Min(Quota - Used, 2 * (Quota - FileSize)) : Quota;
 
-    /// <summary>Large writes have to wait: see <see cref="StoreSpace"/>.</summary>
+    /// <summary>Whether large writes are refused. See <see cref="StoreSpace"/>.</summary>
     public bool IsNearlyFull => Free < Quota / 8;
 
     /// <summary>Writes are refused until the store is compacted. That does not shrink the file.</summary>

@@ -15,7 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time)
 {
-    /// <summary>In a store that is nearly full, a write must leave room for this many more of its size.</summary>
+    /// <summary>When the store is nearly full, the free space must be at least this many times the size of a write.</summary>
     private const long SpareWrites = 1000;
 
     /// <summary>Enough for a Lease. Such writes are left to the store, because the quota in a flag may be too low.</summary>

@@ -12,7 +12,7 @@ internal abstract record CoreCommand
     /// <summary>A snapshot of this member is durable, and its log says so.</summary>
     public sealed record SnapshotStored(SnapshotPoint Point) : CoreCommand;
 
-    /// <summary>The write-ahead log has given up the entries up to an index, which a snapshot covers.</summary>
+    /// <summary>The write-ahead log has released the entries up to an index, which a snapshot covers.</summary>
     public sealed record LogReleased(ulong Through) : CoreCommand;
 
     /// <summary>The state machine has taken over the leader's snapshot.</summary>

@@ -17,7 +17,7 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     /// <summary>Linux gives a process no more, three quarters of 8 MiB, for its arguments and environment.</summary>
     public const int MaxSize = 6 * 1024 * 1024;
 
-    /// <summary>For all containers of a pod. The runtime keeps their environments in memory that is not counted for any pod.</summary>
+    /// <summary>The total limit for a pod's environments. The runtime's copies do not count toward the pod's memory limit.</summary>
     private const int MaxPodSize = 4 * MaxSize;
 
     /// <summary>What a variable takes in addition to its name and value.</summary>

@@ -5,7 +5,7 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
 {
     private const string Hub = "docker.io";
 
-    /// <summary>More than the longest name (255), tag (128) and digest together.</summary>
+    /// <summary>Allows for the longest valid name (255 characters), tag (128) and digest.</summary>
     private const int MaxLength = 1024;
 
     /// <returns>Null if the text is not an image reference.</returns>
@@ -33,7 +33,7 @@ public sealed record ImageName(string Registry, string Repository, string? Tag, 
     /// <summary>Whether no tag, or the tag latest, and no digest is named: then the default is to pull always.</summary>
     public bool IsLatest => Digest is null && Tag is null or "latest";
 
-    /// <summary>The name with a digest that an image has in this repository. Null if it was not pulled from there.</summary>
+    /// <summary>Returns the image's digest reference in this repository, or null if it was not pulled from there.</summary>
     public string? RepoDigestOf(Cri.Image image) =>
         image.RepoDigests.FirstOrDefault(name => name.StartsWith($"{Registry}/{Repository}@{Digest}", StringComparison.Ordinal));
 

@@ -11,7 +11,7 @@ namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>An image is on the node: the reference to start from, and whom it runs as.</summary>
 /// <param name="Name">The full form of the name in the pod.</param>
-/// <param name="Digest">Its name with a digest in the same repository, or its ID if it was not pulled from there.</param>
+/// <param name="Digest">Its digest reference in the same repository, or its ID if it was not pulled from there.</param>
 public sealed record PresentImage(string Reference, ImageUser User, string Name, string Digest);
 
 /// <summary>A container cannot start for now: the waiting reason for its status, and how long to leave it alone.</summary>

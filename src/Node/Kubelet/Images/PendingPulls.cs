@@ -52,7 +52,7 @@ public sealed class PendingPulls(IImageService images, ImageAccess access)
         _pulls.TryRemove(pull, out _);
     }
 
-    /// <summary>Restricts the images that pulls with unknown results have added. An image without a digest has been imported.</summary>
+    /// <summary>Marks the images of interrupted pulls as private. Skips imported images, which have no digest.</summary>
     public async Task SettleAsync(CancellationToken cancellationToken)
     {
         foreach (var (pull, _) in _pulls.Where(p => p.Value))

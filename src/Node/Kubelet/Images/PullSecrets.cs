@@ -6,7 +6,7 @@ namespace MiniKube.Node.Kubelet.Images;
 /// <summary>Credentials in pull secrets (<c>kubernetes.io/dockerconfigjson</c> and the older <c>dockercfg</c>). Pure.</summary>
 public static class PullSecrets
 {
-    /// <summary>Of all pull secrets of a pod. They are parsed for each attempt to start a container.</summary>
+    /// <summary>The maximum total size of a pod's pull secrets. They are parsed for each attempt to start a container.</summary>
     public const int MaxBytes = 256 * 1024;
 
     public const int MaxCredentials = 32;

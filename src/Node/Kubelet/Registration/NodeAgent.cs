@@ -34,7 +34,7 @@ public sealed class NodeAgent(
     /// <summary>Whether runtime and network were ready at the last look.</summary>
     public bool IsReady => _ready == true;
 
-    /// <summary>Whether the API server has stored that the volume is in use, and no report is under way that would remove it.</summary>
+    /// <summary>Whether the Node's status lists the volume as in use, and no pending update removes it.</summary>
     public bool HasReported(string volume)
     {
         lock (_volumesGate) return _volumes.Contains(volume);
