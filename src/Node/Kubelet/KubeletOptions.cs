@@ -23,6 +23,10 @@ public sealed record KubeletOptions
     [Flag("container-runtime-endpoint", "The endpoint of the container runtime: a Unix socket.")]
     public string? RuntimeEndpoint { get; init; }
 
+    [Flag("registry-config-dir",
+        "containerd's directory certs.d. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
+    public string? RegistryConfigDir { get; init; }
+
     [Flag("root-dir", "Directory for the files of the kubelet, such as volumes.")]
     public string RootDir { get; init; } = KubeletSettings.DefaultRoot;
 

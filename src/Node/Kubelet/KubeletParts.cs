@@ -4,9 +4,11 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Images.Registries;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Probes;
 using MiniKube.Node.Kubelet.Registration;
@@ -83,11 +85,17 @@ public sealed class KubeletParts : IAsyncDisposable
         CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory,
         (long)(NodeRoomReader.PidsMax() * NodePressures.PidsOfPods)));
 
+    public IImagePulls ImagePulls(ImageAccess access, ImageCollector unused) => Settings.RegistryConfigDir is { } folder
+        ? new RegistryPulls(Channel, access, folder, token => unused.MakeRoomAsync(HasRoomForImages, token), Time)
+        : new RuntimePulls(Runtime, access);
+
     public async ValueTask DisposeAsync()
     {
         Channel.Dispose();
         await Client.DisposeAsync();
     }
+
+    private bool HasRoomForImages() => NodePressures.HasRoomForImages(Room.Read(), Settings.Thresholds);
 
     private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts) => new()
     {

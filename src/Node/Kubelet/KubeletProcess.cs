@@ -48,15 +48,16 @@ public sealed class KubeletProcess : IAsyncDisposable
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         _checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
         _status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => _checkpoint.Save(pod with { Status = status }));
+        _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
+        var access = new ImageAccess(parts.Paths.ImageAccess);
         _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time, KubeletParts.PullsPerNamespace,
-            new ImageAccess(parts.Paths.ImageAccess));
+            access, parts.ImagePulls(access, _unusedImages));
         _volumes = Volumes();
         _services = Services();
         _agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, _volumes.InUse,
             parts.Events, parts.Time, parts.Log);
         _pods = new PodManager(_services, _checkpoint, () => _agent.Node);
         _source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, _pods, _checkpoint, parts.Time, parts.Log);
-        _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)

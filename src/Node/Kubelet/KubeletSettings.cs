@@ -15,6 +15,9 @@ public sealed record KubeletSettings
 
     public required string RuntimeEndpoint { get; init; }
 
+    /// <summary>Null if the runtime pulls images.</summary>
+    public string? RegistryConfigDir { get; init; }
+
     public required string RootDir { get; init; }
 
     public required string LogRoot { get; init; }
@@ -110,6 +113,7 @@ public sealed record KubeletSettings
             Kubeconfig = flags.Kubeconfig,
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
+            RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
             LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
             NodeAddresses = flags.NodeIp,

@@ -165,6 +165,8 @@ public sealed class RunningNode : IAsyncDisposable
             HostnameOverride = NodeName,
             NodeIp = ["127.0.0.1"],
             RuntimeEndpoint = "unix://" + Socket,
+            RegistryConfigDir = _folder["certs.d"],
+            EvictionHard = [],
             RootDir = _folder["kubelet"],
             CgroupRoot = CgroupRoot,
             PodManifestPath = _folder["manifests"],

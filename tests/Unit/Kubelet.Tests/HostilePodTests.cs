@@ -278,22 +278,4 @@ public sealed class HostilePodTests : IAsyncDisposable
         await _world.Ended;
         Assert.Equal(isKilled, _world.Runtime.Calls.Contains("stop main 0"));
     }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task An_image_that_another_pod_is_pulling_can_be_used_only_if_it_was_there_before(bool wasThere)
-    {
-        const string image = "silent.example/private:1";
-        Task EnsureAsync(string policy) =>
-            _world.Images.EnsureAsync(Pod(), new Container { Image = image, ImagePullPolicy = policy }, new(), default);
-        if (wasThere) _world.Runtime.Images.Add(image);
-        var pull = EnsureAsync("Always");
-        _world.Runtime.Images.Add(image);
-        var refusal = await Record.ExceptionAsync(() => EnsureAsync("Never"));
-        Assert.Equal(wasThere ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
-        _world.Runtime.SilentPull.SetResult(image);
-        await pull;
-        await EnsureAsync("Never");
-    }
 }

@@ -23,6 +23,10 @@ public sealed class ImageTests
     [InlineData("UPPER/case")]
     [InlineData("a:")]
     [InlineData("//x")]
+    [InlineData("../x")]
+    [InlineData("a.example/mine/../theirs")]
+    [InlineData("a.example/x:1?y")]
+    [InlineData("a.example#/x")]
     public void What_is_no_reference_is_refused(string text) => Assert.Null(ImageName.Parse(text));
 
     [Theory]
@@ -45,6 +49,27 @@ public sealed class ImageTests
             () => puller.EnsureAsync(Samples.Pod(), container with { ImagePullPolicy = "Never" }, new(), default));
 
         Assert.Equal(isImported ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_image_that_another_pod_is_pulling_can_be_used_only_if_it_was_there_before(bool wasThere)
+    {
+        const string image = "silent.example/private:1";
+        await using var world = new WorkerWorld();
+        world.Secret = new() { Data = new Dictionary<string, byte[]> { [".dockercfg"] = """{"silent.example":{}}"""u8.ToArray() } };
+        var pod = Samples.Pod().With(s => s with { ImagePullSecrets = [new() { Name = "registry" }] });
+        Task EnsureAsync(string policy) =>
+            world.Images.EnsureAsync(pod, new Container { Image = image, ImagePullPolicy = policy }, new(), default);
+        if (wasThere) world.Runtime.Images.Add(image);
+        var pull = EnsureAsync("Always");
+        world.Runtime.Images.Add(image);
+        var refusal = await Record.ExceptionAsync(() => EnsureAsync("Never"));
+        Assert.Equal(wasThere ? null : "ErrImageNeverPull", ((StartException?)refusal)?.Reason);
+        world.Runtime.SilentPull.SetResult(image);
+        await pull;
+        await EnsureAsync("Never");
     }
 
     [Fact]

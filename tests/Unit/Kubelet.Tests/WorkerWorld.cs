@@ -127,7 +127,11 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult(Secret);
 
-    public ImagePuller NewPuller() => new(Runtime, this, Doubling(), this, Time, 3, new ImageAccess(Path.Combine(_folder, "image-access")));
+    public ImagePuller NewPuller()
+    {
+        var access = new ImageAccess(Path.Combine(_folder, "image-access"));
+        return new(Runtime, this, Doubling(), this, Time, 3, access, new RuntimePulls(Runtime, access));
+    }
 
     public IReadOnlyCollection<Service> List() => [];
 

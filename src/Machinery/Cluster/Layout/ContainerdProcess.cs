@@ -25,6 +25,8 @@ public static class ContainerdProcess
 
     public static string ConfigFile(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "containerd.toml");
 
+    public static string RegistryFolder(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "certs.d");
+
     /// <summary>All paths are in the folder of the node, because every containerd of a machine has the same defaults.</summary>
     /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. Null for crun, which takes half
     /// the CPU time.</param>
@@ -70,7 +72,7 @@ public static class ContainerdProcess
                 default_runtime_name = "{Path.GetFileName(runtime)}"
             {string.Join('\n', handlers)}
               [plugins."io.containerd.grpc.v1.cri".registry]
-                config_path = "{node}/certs.d"
+                config_path = "{RegistryFolder(n, paths)}"
 
             """;
     }

@@ -43,6 +43,7 @@ public static class KubeletProcess
                 $"--hostname-override={node}",
                 $"--node-ip={string.Join(',', spec.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
+                $"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}",
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root=/mk/{node}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",

@@ -13,7 +13,17 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     /// <param name="underPressure">Asked before each removal: whether room is still wanted.</param>
     /// <returns>Whether an image was removed.</returns>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
-    public async Task<bool> RunOnceAsync(Func<bool> underPressure, CancellationToken cancellationToken)
+    public Task<bool> RunOnceAsync(Func<bool> underPressure, CancellationToken cancellationToken) =>
+        RemoveAsync(_ => true, underPressure, cancellationToken);
+
+    /// <summary>Makes room for a pull. Keeps imported images, because they cannot be pulled again.</summary>
+    /// <returns>Whether there is room now.</returns>
+    public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken) =>
+        hasRoom() || (await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken) && hasRoom());
+
+    private static bool IsImported(Cri.Image image) => image.RepoTags.Count > 0 && image.RepoDigests.All(CriRuntime.IsFixedName);
+
+    private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool> underPressure, CancellationToken cancellationToken)
     {
         using var running = await _locks.EnterAsync("images", cancellationToken);
         var removed = false;
@@ -29,7 +39,7 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
             else _lastUsed.TryAdd(image.Id, now);
         }
         foreach (var gone in _lastUsed.Keys.Except(all.Select(i => i.Id)).ToArray()) _lastUsed.Remove(gone);
-        foreach (var image in all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage)).OrderBy(i => _lastUsed[i.Id]))
+        foreach (var image in all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && mayRemove(i)).OrderBy(i => _lastUsed[i.Id]))
         {
             if (!underPressure()) break;
             if (_lastUsed[image.Id] > now - MinimumAge) continue;

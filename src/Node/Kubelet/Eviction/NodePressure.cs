@@ -26,6 +26,8 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     /// <summary>A large disk that is nearly full of other things can still have much room.</summary>
     private const long EnoughDisk = 20L << 30;
 
+    private const long PullMarginBytes = 512L << 20, PullMarginFiles = 20_000;
+
     /// <summary>Less than a fifth of the disk is left, and less than 20 GiB.</summary>
     public bool IsDiskScarce { get; init; }
 
@@ -42,6 +44,11 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     {
         IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
     };
+
+    /// <summary>Pulls stop a little before the thresholds, so that a huge image does not get pods evicted.</summary>
+    public static bool HasRoomForImages(NodeRoom room, EvictionThresholds thresholds) => !Judge(
+        room with { DiskAvailable = room.DiskAvailable - PullMarginBytes, FilesAvailable = room.FilesAvailable - PullMarginFiles },
+        thresholds).HasFullDisk;
 
     /// <summary>Whether the disk of a folder is so full that volumes must not exceed the size of their claims.</summary>
     public static bool IsScarceAt(string folder)

@@ -14,7 +14,7 @@ public sealed class ImageAccess(string folder)
     private const int MaxLines = 1000;
     private readonly Lock _gate = new();
 
-    /// <summary>Where <see cref="PendingPulls"/> are saved.</summary>
+    /// <summary>Where <see cref="RuntimePulls"/> saves the pulls in progress.</summary>
     public string PullFolder => Path.Combine(folder, "pulls");
 
     /// <param name="credentials">What the pod has for this image. Only read if it matters: the pod may have to restart while the API server
@@ -58,6 +58,14 @@ public sealed class ImageAccess(string folder)
         }
     }
 
+    /// <summary>For the files without which an image would be public after a power failure.</summary>
+    public static void WriteDurably(string path, IEnumerable<string> lines)
+    {
+        using var file = File.Create(path);
+        file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
+        file.Flush(flushToDisk: true);
+    }
+
     private static string LineOf(Pod pod) => LineOf(pod.Uid);
 
     private static string LineOf(string podUid) => "pod " + podUid;
@@ -79,7 +87,8 @@ public sealed class ImageAccess(string folder)
         lock (_gate)
         {
             KubeletPaths.MakePrivate(folder);
-            Write(FileOf(name, id), [.. (Read(name, id) ?? []).Except(lines).TakeLast(MaxLines), .. lines]);
+            if (Read(name, id) is { } known) Write(FileOf(name, id), [.. known.Except(lines).TakeLast(MaxLines), .. lines]);
+            else WriteDurably(FileOf(name, id), lines);
         }
     }
 

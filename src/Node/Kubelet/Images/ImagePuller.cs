@@ -28,13 +28,12 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 /// up the pods of other tenants.</param>
 public sealed class ImagePuller(
     IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int pullsPerNamespace,
-    ImageAccess access)
+    ImageAccess access, IImagePulls pulls)
         : IDisposable
 {
     private sealed record Failure(DateTimeOffset At, string Message);
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly PendingPulls _pulls = new(images, access);
     private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
     private readonly SemaphoreSlim _slots = new(3 * pullsPerNamespace);
 
@@ -45,9 +44,8 @@ public sealed class ImagePuller(
         var text = container.Image ?? "";
         var name = ImageName.Parse(text) ?? throw Invalid(pod, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
-        await _pulls.SettleAsync(cancellationToken);
         var image = await FindAsync(pod, name, cancellationToken);
-        if (image is not null && policy != "Always" && !_pulls.MayHaveAdded(image)
+        if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
             events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
@@ -61,15 +59,7 @@ public sealed class ImagePuller(
             events.Event(pod, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        var pull = _pulls.Begin(name, image?.Id);
-        try
-        {
-            return await PullAsync(pod, text, name, pull, sandbox, cancellationToken);
-        }
-        finally
-        {
-            _pulls.End(pull);
-        }
+        return await PullAsync(pod, text, name, sandbox, cancellationToken);
     }
 
     private StartException Invalid(Pod pod, string text)
@@ -93,7 +83,7 @@ public sealed class ImagePuller(
         }
     }
 
-    private async Task<PresentImage> PullAsync(Pod pod, string text, ImageName name, PendingPull pull, Cri.PodSandboxConfig sandbox,
+    private async Task<PresentImage> PullAsync(Pod pod, string text, ImageName name, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
     {
         var key = $"{pod.Uid}/image/{text}";
@@ -109,15 +99,11 @@ public sealed class ImagePuller(
         try
         {
             var started = time.GetTimestamp();
-            var (reference, credentials) = await PullWithCredentialsAsync(pod, name, pull, sandbox, cancellationToken);
-            var image = await images.ImageStatusAsync(reference, cancellationToken)
-                ?? await images.ImageStatusAsync(name.ToString(), cancellationToken);
-            access.Pulled(pod, name, image?.Id ?? reference, credentials);
-            _pulls.Remove(pull);
+            var image = await PullWithCredentialsAsync(new ImagePull(pod, name, null, sandbox), cancellationToken);
             events.Event(pod, "Normal", "Pulled",
-                $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image?.Size ?? 0} bytes.");
+                $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image.Size} bytes.");
             Forget(key);
-            return Present(name, image ?? new Cri.Image { Id = reference });
+            return Present(name, image);
         }
         catch (RuntimeException e)
         {
@@ -150,25 +136,21 @@ public sealed class ImagePuller(
     private async Task<IReadOnlyList<Cri.AuthConfig>> CredentialsAsync(Pod pod, ImageName name, CancellationToken cancellationToken) =>
         PullSecrets.For(name, await SecretsAsync(pod, cancellationToken));
 
-    private async Task<(string Reference, Cri.AuthConfig? Credentials)> PullWithCredentialsAsync(Pod pod, ImageName name,
-        PendingPull pull, Cri.PodSandboxConfig sandbox, CancellationToken cancellationToken)
+    private async Task<Cri.Image> PullWithCredentialsAsync(ImagePull pull, CancellationToken cancellationToken)
     {
         RuntimeException? last = null;
-        var credentials = await CredentialsAsync(pod, name, cancellationToken);
-        if (credentials.Count > 0) _pulls.Save(pull);
-        foreach (var auth in credentials)
+        foreach (var credentials in await CredentialsAsync(pull.Pod, pull.Name, cancellationToken))
         {
             try
             {
-                return (await images.PullImageAsync(name.ToString(), auth, sandbox, cancellationToken), auth);
+                return await pulls.PullAsync(pull with { Credentials = credentials }, cancellationToken);
             }
             catch (RuntimeException e)
             {
                 last = e;
             }
         }
-        if (last is not null) throw last;
-        return (await images.PullImageAsync(name.ToString(), null, sandbox, cancellationToken), null);
+        return last is null ? await pulls.PullAsync(pull, cancellationToken) : throw last;
     }
 
     private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)

@@ -29,7 +29,7 @@ public static class PullSecrets
                           let location = Location(entry.Name)
                           where entry.Value.ValueKind == JsonValueKind.Object && Fits(location, image)
                           select (location.Length, Auth(entry.Value));
-            return [.. matches.Take(MaxCredentials)];
+            return [.. matches.OrderByDescending(m => m.Length).Take(MaxCredentials)];
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException or KeyNotFoundException)
         {

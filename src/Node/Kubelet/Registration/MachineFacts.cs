@@ -18,6 +18,9 @@ public sealed record MachineFacts
 
     public string Architecture { get; init; } = "amd64";
 
+    public static string ThisArchitecture =>
+        RuntimeInformation.OSArchitecture == System.Runtime.InteropServices.Architecture.Arm64 ? "arm64" : "amd64";
+
     public int Cpus { get; init; }
 
     public long MemoryBytes { get; init; }
@@ -39,7 +42,7 @@ public sealed record MachineFacts
             BootId = ReadLine("/proc/sys/kernel/random/boot_id"),
             KernelVersion = ReadLine("/proc/sys/kernel/osrelease"),
             OsImage = OsName(),
-            Architecture = RuntimeInformation.OSArchitecture == System.Runtime.InteropServices.Architecture.Arm64 ? "arm64" : "amd64",
+            Architecture = ThisArchitecture,
             Cpus = Environment.ProcessorCount,
             MemoryBytes = memory.GetValueOrDefault("MemTotal"),
             SwapBytes = memory.GetValueOrDefault("SwapTotal"),

@@ -25,19 +25,13 @@ public sealed partial class CriRuntime
         {
             if (e.Code == "Unimplemented") return; // the runtime is not containerd
         }
-        // The CRI plugin learns of the name through an event.
-        var started = time.GetTimestamp();
-        while ((await ImageStatusAsync(image.Id, cancellationToken))?.RepoDigests.Any(IsFixedName) != true)
-        {
-            if (time.GetElapsedTime(started) > CallTimeout)
-                throw new RuntimeException("DeadlineExceeded", $"the runtime does not list the fixed name of image {image.Id}");
-            await Task.Delay(NamePollInterval, cancellationToken);
-        }
+        if (await WaitForImageAsync(image.Id, listed => listed.RepoDigests.Any(IsFixedName), cancellationToken) is null)
+            throw new RuntimeException("DeadlineExceeded", $"the runtime does not list the fixed name of image {image.Id}");
     }
 
     private async Task AddFixedNameAsync(Cri.Image image, CancellationToken cancellationToken)
     {
-        var options = Options(cancellationToken).WithHeaders(Namespace);
+        var options = NameOptions(cancellationToken);
         Names.Image record;
         try
         {

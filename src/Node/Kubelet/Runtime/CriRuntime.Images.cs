@@ -27,7 +27,7 @@ public sealed partial class CriRuntime
         catch (RuntimeException e) when (e.IsTooLarge)
         {
             // The list contains the user of each image, which can have any length. Without a list, no image would be removed again.
-            var ids = _names.ListAsync(new() { Filters = { "name~=^sha256:" } }, Options(cancellationToken).WithHeaders(Namespace));
+            var ids = _names.ListAsync(new() { Filters = { "name~=^sha256:" } }, NameOptions(cancellationToken));
             var images = new List<Cri.Image>();
             foreach (var record in (await Call(ids, cancellationToken)).Images)
             {

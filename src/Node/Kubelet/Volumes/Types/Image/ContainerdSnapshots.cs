@@ -9,10 +9,10 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Image;
 /// </summary>
 public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) : IImageContents
 {
-    private const string Snapshotter = "overlayfs";
+    public const string Snapshotter = "overlayfs";
 
     /// <summary>The kernel silently truncates the mount options of more layers. Docker builds at most 127.</summary>
-    private const int MaxLayers = 190;
+    public const int MaxLayers = 190;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
     private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };

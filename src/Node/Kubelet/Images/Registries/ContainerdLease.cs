@@ -1,0 +1,136 @@
+using Containerd.Contents.V1;
+using Containerd.Diffs.V1;
+using Containerd.Images.V1;
+using Containerd.Leases.V1;
+using Containerd.Snapshots.V1;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
+
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>Adds content and snapshots to containerd. When the lease ends, containerd removes those that no image refers to.</summary>
+public sealed class ContainerdLease : IAsyncDisposable
+{
+    private const string SourcesLabel = "mk.sources";
+    private const int MaxSources = 32;
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(6);
+    private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
+
+    private readonly string _id = NewName();
+    private readonly GrpcChannel _channel;
+    private readonly Leases.LeasesClient _leases;
+    private readonly Snapshots.SnapshotsClient _snapshots;
+
+    private ContainerdLease(GrpcChannel channel) => (_channel, _leases, _snapshots) = (channel, new(channel), new(channel));
+
+    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, CancellationToken cancellationToken)
+    {
+        var lease = new ContainerdLease(channel);
+        var request = new CreateRequest { Id = lease._id };
+        request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
+        await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
+        return lease;
+    }
+
+    /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
+    public async Task<string[]?> HoldAsync(Layer layer, CancellationToken cancellationToken)
+    {
+        var options = Options(cancellationToken);
+        var resource = new Resource { Id = layer.Snapshot, Type = "snapshots/" + Snapshotter };
+        await _leases.AddResourceAsync(new() { Id = _id, Resource = resource }, options);
+        try
+        {
+            var snapshot = await _snapshots.StatAsync(new() { Snapshotter = Snapshotter, Key = layer.Snapshot }, options);
+            return snapshot.Info.Labels.GetValueOrDefault(SourcesLabel)?.Split(' ') ?? [];
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>A source that is dropped, or lost to a concurrent pull, only costs another download.</summary>
+    public async Task SetSourcesAsync(Layer layer, IEnumerable<string> sources, CancellationToken cancellationToken) =>
+        await _snapshots.UpdateAsync(new()
+        {
+            Snapshotter = Snapshotter,
+            Info = new() { Name = layer.Snapshot, Labels = { [SourcesLabel] = string.Join(' ', sources.TakeLast(MaxSources)) } },
+            UpdateMask = new() { Paths = { "labels." + SourcesLabel } },
+        }, Options(cancellationToken));
+
+    /// <param name="size">Of the layer's archive, which must have been written.</param>
+    public async Task UnpackAsync(Layer layer, long size, CancellationToken cancellationToken)
+    {
+        var (key, options) = (NewName(), Options(cancellationToken));
+        var folder = await _snapshots.PrepareAsync(new() { Snapshotter = Snapshotter, Key = key, Parent = layer.Parent }, options);
+        var archive = new ContentDescriptor { MediaType = ImageManifest.LayerType, Digest = layer.DiffId, Size = size };
+        await new Diff.DiffClient(_channel).ApplyAsync(new() { Diff = archive, Mounts = { folder.Mounts } }, options);
+        await IgnoreExistingAsync(
+            _snapshots.CommitAsync(new() { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot }, options).ResponseAsync);
+    }
+
+    /// <summary>Writes the configuration and the manifest, which keeps the snapshots of its layers but not their archives.</summary>
+    public async Task<ContentDescriptor> WriteAsync(ImageManifest manifest, CancellationToken cancellationToken)
+    {
+        var json = manifest.ToJson();
+        var references = new Dictionary<string, string>(StringComparer.Ordinal)
+        {
+            ["containerd.io/gc.ref.content.config"] = manifest.Id,
+            ["containerd.io/gc.ref.snapshot." + Snapshotter] = manifest.Layers[^1].Snapshot,
+        };
+        await WriteAsync(Whole(manifest.Config), [], cancellationToken);
+        await WriteAsync(Whole(json), references, cancellationToken);
+        return new ContentDescriptor { MediaType = ImageManifest.MediaType, Digest = Digests.Of(json), Size = json.Length };
+    }
+
+    /// <summary>Each write has a name of its own, so one that stalls blocks no other write of the same content.</summary>
+    /// <returns>The number of bytes.</returns>
+    public async Task<long> WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, Dictionary<string, string> labels,
+        CancellationToken cancellationToken)
+    {
+        using var call = new Content.ContentClient(_channel).Write(Options(cancellationToken));
+        var (name, size) = (NewName(), 0L);
+        await foreach (var chunk in chunks.WithCancellation(cancellationToken))
+        {
+            await SendAsync(new() { Action = WriteAction.Write, Ref = name, Offset = size, Data = UnsafeByteOperations.UnsafeWrap(chunk) });
+            size += chunk.Length;
+        }
+        await IgnoreExistingAsync(SendAsync(new() { Action = WriteAction.Commit, Ref = name, Offset = size, Labels = { labels } }));
+        return size;
+
+        async Task SendAsync(WriteContentRequest request)
+        {
+            await call.RequestStream.WriteAsync(request, cancellationToken);
+            await call.ResponseStream.MoveNext(cancellationToken);
+        }
+    }
+
+    /// <summary>If containerd is down, the lease stays until it expires.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        using var patience = new CancellationTokenSource(DeleteTimeout);
+        Task deletion = _leases.DeleteAsync(new() { Id = _id }, Options(patience.Token)).ResponseAsync;
+        await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static string NewName() => $"pull-{Guid.NewGuid():N}";
+
+    private static IAsyncEnumerable<ReadOnlyMemory<byte>> Whole(ReadOnlyMemory<byte> content) => AsyncEnumerable.Repeat(content, 1);
+
+    private CallOptions Options(CancellationToken cancellationToken) =>
+        new([new("containerd-namespace", "k8s.io"), new("containerd-lease", _id)], cancellationToken: cancellationToken);
+
+    private static async Task IgnoreExistingAsync(Task call)
+    {
+        try
+        {
+            await call;
+        }
+        catch (RpcException e) when (e.StatusCode == StatusCode.AlreadyExists)
+        {
+            // Another pull was faster.
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.Buffers.Binary;
+using System.Globalization;
+
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>Follows the entries of a tar archive as Go does, and refuses one that containerd would need too much memory to unpack: it
+/// keeps the path of each file, and the whole header of each folder. The reader of .NET disagrees with Go's on odd archives.</summary>
+public sealed class LayerCheck
+{
+    public const long MaxBytes = 128L << 30;
+    public const int MaxEntries = 500_000;
+
+    private const int BlockSize = 512;
+    private const int MaxExtensionBytes = 64 * 1024;
+
+    /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
+    private const int EntryCost = 256, RecordCost = 64, MaxCost = MaxEntries * EntryCost;
+
+    /// <summary>The PAX records that apply to the next entry.</summary>
+    private readonly List<byte> _records = [];
+
+    private long _cost;
+    private long _bodyLeft;
+    private bool _isInRecords;
+    private bool _hasEnded;
+
+    public long Size { get; private set; }
+
+    /// <param name="chunk">The next bytes of the archive. All chunks but the last must have a multiple of 512 bytes.</param>
+    /// <exception cref="InvalidDataException">The layer must not be unpacked.</exception>
+    public void Add(ReadOnlySpan<byte> chunk)
+    {
+        if ((Size += chunk.Length) > MaxBytes) throw Refusal($"it exceeds {MaxBytes >> 30} GiB");
+        for (var start = 0; start < chunk.Length && !_hasEnded; start += BlockSize)
+        {
+            var block = chunk[start..Math.Min(start + BlockSize, chunk.Length)];
+            if (_bodyLeft > 0) ReadBody(block[..(int)Math.Min(block.Length, _bodyLeft)]);
+            else if (block.ContainsAnyExcept((byte)0)) ReadHeader(block);
+            else _hasEnded = true;
+        }
+    }
+
+    private void ReadBody(ReadOnlySpan<byte> part)
+    {
+        if (_isInRecords) _records.AddRange(part);
+        _bodyLeft -= part.Length;
+    }
+
+    private void ReadHeader(ReadOnlySpan<byte> header)
+    {
+        // This also refuses the text from which the name of a snapshot is derived. As a first layer, it would have that name.
+        if (header.Length < BlockSize) throw Refusal("it is not a tar archive");
+        var type = (char)header[156];
+        (_bodyLeft, _isInRecords) = (SizeIn(header.Slice(124, 12)), type == 'x');
+        if (type is 'x' or 'g' or 'L' or 'K')
+        {
+            if (_bodyLeft > MaxExtensionBytes) throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
+            _cost += _bodyLeft;
+        }
+        else BeginEntry(type);
+        if (type is not ('L' or 'K')) _records.Clear();
+        if (_cost > MaxCost) throw Refusal($"it has more than {MaxEntries} files, or their names and attributes are too large");
+    }
+
+    private void BeginEntry(char type)
+    {
+        var (count, size) = ReadRecords(_records.ToArray());
+        _cost += type is '5' or '\0' ? (2 * EntryCost) + (count * RecordCost) : EntryCost;
+        _bodyLeft = type is >= '1' and <= '6' ? 0 : size ?? _bodyLeft;
+        // Whether an entry without a type has a body depends on its name.
+        if (type is not (>= '0' and <= '6') && (type != '\0' || _bodyLeft > 0))
+            throw Refusal($"entries of type 0x{(int)type:x2} are not supported");
+    }
+
+    /// <summary>Each record has the form <c>LENGTH KEY=VALUE\n</c>.</summary>
+    private static (int Count, long? Size) ReadRecords(ReadOnlySpan<byte> records)
+    {
+        var (count, size) = (0, (long?)null);
+        for (; !records.IsEmpty; count++)
+        {
+            var space = records.IndexOf((byte)' ');
+            var length = space < 0 ? 0 : NumberIn(records[..space]);
+            if (length < space + 2 || length > records.Length) throw Refusal("an extended header is invalid");
+            var record = records[(space + 1)..((int)length - 1)];
+            if (record.StartsWith("GNU.sparse."u8)) throw Refusal("sparse files are not supported");
+            if (record.StartsWith("size="u8)) size = NumberIn(record["size="u8.Length..]);
+            records = records[(int)length..];
+        }
+        return (count, size);
+    }
+
+    private static long NumberIn(ReadOnlySpan<byte> text) =>
+        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) ? n : throw Refusal("a number is invalid");
+
+    /// <summary>A size is octal, or binary if its first bit is set.</summary>
+    private static long SizeIn(ReadOnlySpan<byte> field)
+    {
+        if (field is [0x80, 0, 0, 0, 0, ..]) return BinaryPrimitives.ReadInt64BigEndian(field[4..]);
+        var size = 0L;
+        foreach (var digit in field.Trim(" \0"u8))
+            size = digit is >= (byte)'0' and <= (byte)'7' ? (size * 8) + digit - '0' : throw Refusal("it is not a tar archive");
+        return size;
+    }
+
+    private static InvalidDataException Refusal(string reason) => new("a layer cannot be unpacked: " + reason);
+}

@@ -1,0 +1,149 @@
+using System.Net;
+using Grpc.Core;
+using Grpc.Net.Client;
+using MiniKube.Node.Kubelet.Runtime;
+
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull trusts the registry with its
+/// memory, and lets an image use any layer on the node just by naming it. Thread-safe.</summary>
+/// <param name="configFolder">containerd's <c>certs.d</c>.</param>
+/// <param name="makeRoom">Frees disk space if needed, and returns whether the disk can take more without the eviction of pods.</param>
+public sealed class RegistryPulls(
+    GrpcChannel channel, ImageAccess access, string configFolder, Func<CancellationToken, Task<bool>> makeRoom, TimeProvider time)
+    : IImagePulls
+{
+    private const int ParallelLayers = 3;
+    private const int MaxErrorLength = 1024;
+
+    /// <summary>The source of a layer that was downloaded without credentials.</summary>
+    private const string Public = "public";
+
+    private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(200);
+    private readonly CriRuntime _runtime = new(channel, time);
+
+    /// <summary>An image gets its names only after its access has been recorded.</summary>
+    public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
+
+    public async Task<Cri.Image> PullAsync(ImagePull pull, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var repository = Open(pull.Name, pull.Credentials);
+            var digest = await repository.ResolveAsync(cancellationToken);
+            var exactName = $"{repository.Name}@{digest}";
+            var known = await _runtime.ImageStatusAsync(exactName, cancellationToken);
+            var id = known?.Id ?? await AddAsync(repository, digest, cancellationToken);
+            var isPublic = repository.IsAnonymous || await IsPublicAsync(pull.Name, digest, cancellationToken);
+            access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Credentials);
+            string[] names = pull.Name.Digest is null ? [pull.Name.ToString(), exactName] : [exactName];
+            return await _runtime.NameImageAsync(known is null ? id : exactName, names, cancellationToken);
+        }
+        catch (Exception e)
+        {
+            // Whatever a registry sends, and whichever parser it upsets, it must only fail this pull.
+            cancellationToken.ThrowIfCancellationRequested();
+            var message = $"failed to pull and unpack image \"{pull.Name}\": {Reason(e)}";
+            var code = e is HttpRequestException { StatusCode: HttpStatusCode.NotFound } ? "NotFound" : "Unknown";
+            throw new RuntimeException(code, message[..Math.Min(message.Length, MaxErrorLength)], e);
+        }
+    }
+
+    private Repository Open(ImageName name, Cri.AuthConfig? credentials) =>
+        new(RegistryHost.For(name.Registry, configFolder), name, credentials);
+
+    private async Task<bool> IsPublicAsync(ImageName name, string digest, CancellationToken cancellationToken)
+    {
+        try
+        {
+            using var repository = Open(name, credentials: null);
+            return await repository.ResolveAsync(cancellationToken) == digest;
+        }
+        catch (Exception) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    /// <returns>The ID of the image, which is its only name so far.</returns>
+    private async Task<string> AddAsync(Repository repository, string digest, CancellationToken cancellationToken)
+    {
+        var manifest = await repository.ManifestAsync(digest, cancellationToken);
+        await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+        await WhileThereIsRoomAsync(token => AddLayersAsync(repository, manifest.Layers, lease, token), cancellationToken);
+        await _runtime.AddImageAsync(manifest.Id, await lease.WriteAsync(manifest, cancellationToken));
+        return manifest.Id;
+    }
+
+    /// <summary>Downloads several layers at a time, and unpacks them in order.</summary>
+    private Task AddLayersAsync(Repository repository, IReadOnlyList<Layer> layers, ContainerdLease lease,
+        CancellationToken cancellationToken)
+    {
+        var added = layers.Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).ToArray();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ParallelLayers, CancellationToken = cancellationToken };
+        return Parallel.ForAsync(0, layers.Count, options, async (i, token) =>
+        {
+            var parentAdded = i == 0 ? Task.CompletedTask : added[i - 1].Task;
+            await AddLayerAsync(repository, layers[i], lease, parentAdded, token);
+            await parentAdded.WaitAsync(token); // nothing may be unpacked on top of a layer that has not been verified
+            added[i].SetResult();
+        });
+    }
+
+    private async Task AddLayerAsync(Repository repository, Layer layer, ContainerdLease lease, Task parentAdded,
+        CancellationToken cancellationToken)
+    {
+        var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
+        var sources = await lease.HoldAsync(layer, cancellationToken);
+        if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
+        var archive = LayerDownload.ReadAsync(repository, layer, cancellationToken);
+        if (sources is null)
+        {
+            await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+            var size = await download.WriteAsync(archive, [], cancellationToken);
+            await parentAdded.WaitAsync(cancellationToken);
+            await lease.UnpackAsync(layer, size, cancellationToken);
+        }
+        else
+        {
+            // The layer may belong to another tenant, so this repository has to prove that it has the same content.
+            await archive.CountAsync(cancellationToken);
+        }
+        await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
+    }
+
+    private async Task WhileThereIsRoomAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await RequireRoomAsync(cancellationToken);
+        var task = work(stop.Token);
+        try
+        {
+            while (await Task.WhenAny(task, Task.Delay(DiskCheckInterval, time, CancellationToken.None)) != task)
+                await RequireRoomAsync(cancellationToken);
+            await task;
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task RequireRoomAsync(CancellationToken cancellationToken)
+    {
+        if (!await makeRoom(cancellationToken))
+            throw new IOException("no space left on device: the node's disk is close to its eviction threshold");
+    }
+
+    private static string Reason(Exception e) => e switch
+    {
+        RpcException call => call.Status.Detail,
+        RuntimeException call => call.Detail,
+        OperationCanceledException => "the registry did not respond in time",
+        HttpRequestException { StatusCode: HttpStatusCode.NotFound } => "not found: " + e.Message,
+        HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+            $"the TLS handshake failed; a private authority or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
+        _ => e.Message,
+    };
+}

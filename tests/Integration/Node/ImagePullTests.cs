@@ -1,0 +1,185 @@
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Runtime;
+using Runtime.V1;
+using static MiniKube.Integration.Tests.Node.ScriptedRegistry;
+
+namespace MiniKube.Integration.Tests.Node;
+
+public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode>, IAsyncLifetime
+{
+    private static readonly AuthConfig Login = new() { Username = "owner", Password = "secret" };
+    private readonly byte[] _base = NewLayer(), _top = NewLayer();
+    private ScriptedRegistry _registry = null!;
+
+    public async Task InitializeAsync() => _registry = await StartAsync();
+
+    public async Task DisposeAsync() => await _registry.DisposeAsync();
+
+    [Fact]
+    public async Task An_image_cannot_use_a_private_layer_that_its_registry_does_not_have()
+    {
+        await node.PullAsync(_registry.Publish("private", [_base]), Login);
+        var thief = _registry.Publish("thief", [_base, _top]);
+        _registry.Routes[PathOf("thief", _base)] = Sending(NewLayer());
+
+        await RefusesAsync(thief, "does not match the digest");
+        await node.PullAsync(_registry.Publish("honest", [_base, _top]));
+    }
+
+    [Fact]
+    public async Task A_layer_cannot_have_the_name_of_a_private_snapshot()
+    {
+        await node.PullAsync(_registry.Publish("private", [_base, _top]), Login);
+        var chain = Encoding.ASCII.GetBytes($"{Digests.Of(_base)} {Digests.Of(_top)}");
+        await RefusesAsync(_registry.Publish("thief", [chain]), "not a tar archive");
+    }
+
+    [Theory]
+    [InlineData(""","RootFS":{}""", 1, "ambiguous")]
+    [InlineData(""","rootf\u017f":{}""", 1, "ambiguous")]
+    [InlineData(""","a":{}""", 10_000, "at most 20000 tokens")]
+    [InlineData(" ", ImageJson.MaxBytes, "at most 1048576 bytes")]
+    public Task A_configuration_that_is_ambiguous_or_huge_is_refused(string field, int times, string reason) =>
+        RefusesAsync(_registry.Publish("app", [_base], string.Concat(Enumerable.Repeat(field, times))), reason);
+
+    [Theory]
+    [InlineData("private", "private")]
+    [InlineData("public", "private")]
+    public async Task A_layer_that_is_public_or_from_the_same_repository_is_downloaded_once(string first, string second)
+    {
+        await node.PullAsync(_registry.Publish(first, [_base]), first == "private" ? Login : null);
+        var name = _registry.Publish(second, [_base, _top, _top]);
+        _registry.Routes.TryRemove(PathOf(second, _base), out _);
+        await node.CollectGarbageAsync();
+
+        var image = await node.PullAsync(name, Login);
+
+        Assert.Equal([name], image.RepoTags);
+        Assert.Equal(image.Id, (await node.PullAsync(image.RepoDigests.Single(), Login)).Id);
+    }
+
+    [Theory]
+    [InlineData("private", false)]
+    [InlineData("public", true)]
+    public async Task An_image_is_private_only_if_its_registry_requires_credentials(string repository, bool isPublic)
+    {
+        var name = _registry.Publish(repository, [_base]);
+        Assert.Equal(isPublic, await node.IsPublicAsync(name, await node.PullAsync(name, Login)));
+        Assert.Equal(isPublic, await Record.ExceptionAsync(() => node.PullAsync(name)) is null);
+    }
+
+    [Fact]
+    public async Task A_stalled_layer_does_not_block_another_pull_of_it()
+    {
+        using var stop = new CancellationTokenSource();
+        var name = _registry.Publish("slow", [_base]);
+        var stalled = Stall(PathOf("slow", _base), _base);
+        var pull = node.PullAsync(name, cancellationToken: stop.Token);
+        await await Task.WhenAny(stalled, pull);
+
+        await node.PullAsync(_registry.Publish("app", [_base]));
+
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => pull);
+    }
+
+    [Fact]
+    public async Task A_pull_that_fills_the_disk_ends_and_leaves_nothing()
+    {
+        var name = _registry.Publish("app", [_base, _top]);
+        var stalled = Stall(PathOf("app", _top), _top);
+
+        var error = await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(name, hasRoom: () => !stalled.IsCompleted));
+
+        Assert.Contains("no space left", error.Message, StringComparison.Ordinal);
+        await node.CollectGarbageAsync();
+        Assert.DoesNotContain("pull-", await node.CtrAsync("content", "active"), StringComparison.Ordinal);
+        Assert.DoesNotContain(Digests.Of(_base), await node.CtrAsync("snapshots", "list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Room_is_made_by_removing_pulled_images_but_not_imported_ones()
+    {
+        var pulled = await node.PullAsync(_registry.Publish("app", [_base]));
+        var time = new FakeTimeProvider();
+        var unused = new ImageCollector(node.Runtime, node.Runtime, CriRuntime.PauseImage, time, NullLogger.Instance);
+        await unused.RunOnceAsync(() => false, default);
+        time.Advance(TimeSpan.FromHours(1));
+
+        Assert.False(await unused.MakeRoomAsync(() => false, default));
+
+        Assert.Null(await node.Runtime.ImageStatusAsync(pulled.Id, default));
+        Assert.NotNull(await node.Runtime.ImageStatusAsync("busybox:1.35", default));
+    }
+
+    [Fact]
+    public async Task A_redirect_does_not_take_credentials_to_another_server()
+    {
+        await using var storage = await StartAsync();
+        var name = _registry.Publish("private", [_base]);
+        storage.Routes["/blob"] = http => Sending(http.Request.Headers.Authorization.Count == 0 ? _base : [])(http);
+        _registry.Routes[PathOf("private", _base)] = http =>
+        {
+            http.Response.Redirect($"http://{storage.Address}/blob");
+            return Task.CompletedTask;
+        };
+        await node.PullAsync(name, Login);
+    }
+
+    [Fact]
+    public async Task An_index_with_zstd_layers_is_pulled_from_the_first_mirror_that_has_it()
+    {
+        using var zstd = new ZstdSharp.Compressor();
+        _registry.Publish("app", [_base], compress: layer => zstd.Wrap(layer).ToArray());
+        var manifest = _registry.Routes.Keys.Single(path => path.Contains("manifests/sha256", StringComparison.Ordinal)).Split('/')[^1];
+        var index = Encoding.UTF8.GetBytes($$$"""
+            {"manifests": [
+              {"digest": "{{{Digests.Of("other")}}}", "platform": {"os": "linux", "architecture": "s390x"}},
+              {"digest": "{{{manifest}}}", "platform": {"os": "linux", "architecture": "{{{MachineFacts.ThisArchitecture}}}"}}]}
+            """);
+        _registry.Routes["/v2/app/manifests/2"] = _registry.Routes["/v2/app/manifests/" + Digests.Of(index)] =
+            http => Sending(http.Request.Headers["x-key"] == "k" && http.Request.Query["ns"] == "a.example" ? index : [])(http);
+        node.Configure("a.example", $"""
+            [host."http://{_registry.Address}/empty"]
+            [host."http://{_registry.Address}"]
+              capabilities = ["pull", "resolve"]
+              header.x-key = "k"
+            """);
+
+        Assert.Equal(["a.example/app@" + Digests.Of(index)], (await node.PullAsync("a.example/app:2")).RepoDigests);
+    }
+
+    [Theory]
+    [InlineData("color = 1", "the setting \"color\" is not supported")]
+    [InlineData("\nserver = secret", "hosts.toml is not valid at line 2")]
+    public Task A_mistake_in_the_configuration_is_named(string hostsToml, string reason)
+    {
+        node.Configure(_registry.Address, hostsToml);
+        return RefusesAsync(_registry.Publish("app", [_base]), reason);
+    }
+
+    private async Task RefusesAsync(string name, string reason)
+    {
+        Assert.Contains(reason, (await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(name))).Message, StringComparison.Ordinal);
+        Assert.Null(await node.Runtime.ImageStatusAsync(name, default));
+    }
+
+    /// <summary>Makes the registry send only half of a layer. The task ends when it has.</summary>
+    private Task Stall(string path, byte[] layer)
+    {
+        var stalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _registry.Routes[path] = async http =>
+        {
+            await http.Response.Body.WriteAsync(layer.AsMemory(0, layer.Length / 2));
+            stalled.TrySetResult();
+            await Task.Delay(Timeout.Infinite, http.RequestAborted);
+        };
+        return stalled.Task;
+    }
+}

@@ -1,0 +1,67 @@
+using Grpc.Net.Client;
+using MiniKube.Integration.Tests.Parts;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Node.Kubelet.Images;
+using MiniKube.Node.Kubelet.Images.Registries;
+using MiniKube.Node.Kubelet.Runtime;
+using Runtime.V1;
+
+namespace MiniKube.Integration.Tests.Node;
+
+/// <summary>The real containerd with the local images, and the part of the kubelet that pulls.</summary>
+public sealed class PullingNode : IAsyncLifetime, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private ChildProcess _containerd = null!;
+    private GrpcChannel _channel = null!;
+
+    public CriRuntime Runtime => new(_channel, TimeProvider.System);
+
+    private ImageAccess Access => new(_folder["access"]);
+
+    private string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
+
+    public async Task InitializeAsync()
+    {
+        _containerd = await RunningContainerd.StartAsync(new ClusterPaths(_folder.Path));
+        _channel = CriRuntime.Connect(Socket);
+        var images = await LocalImages.EnsureAsync(_folder.Path, default);
+        await NodeImages.ImportAsync(Socket, _folder.Path, [images], TimeProvider.System, default);
+    }
+
+    public Task<Image> PullAsync(string name, AuthConfig? credentials = null, Func<bool>? hasRoom = null,
+        CancellationToken cancellationToken = default) =>
+        new RegistryPulls(_channel, Access, _folder["certs.d"], _ => Task.FromResult(hasRoom?.Invoke() ?? true), TimeProvider.System)
+            .PullAsync(new(PodOf("owner"), ImageName.Parse(name)!, credentials, new()), cancellationToken);
+
+    public Task<bool> IsPublicAsync(string name, Image image) =>
+        Access.AllowsAsync(PodOf("stranger"), ImageName.Parse(name)!, image.Id, () => Task.FromResult<IReadOnlyList<AuthConfig>>([]));
+
+    /// <returns>The folder with the settings of all registries.</returns>
+    public string Configure(string registry, string hostsToml)
+    {
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(_folder["certs.d/" + registry]).FullName, "hosts.toml"), hostsToml);
+        return _folder["certs.d"];
+    }
+
+    public async Task<string> CtrAsync(params string[] arguments)
+    {
+        var result = await Tool.RunAsync("ctr", ["-a", Socket, "-n", "k8s.io", .. arguments]);
+        Assert.True(result.ExitCode == 0, result.ToString());
+        return result.Output;
+    }
+
+    public async Task CollectGarbageAsync() => await CtrAsync("leases", "delete", "--sync", (await CtrAsync("leases", "create")).Trim());
+
+    public async Task DisposeAsync() => await _containerd.DisposeAsync();
+
+    public void Dispose()
+    {
+        _channel.Dispose();
+        _folder.Dispose();
+    }
+
+    private static Pod PodOf(string uid) => new() { Metadata = new() { Uid = uid } };
+}

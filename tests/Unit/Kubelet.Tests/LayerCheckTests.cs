@@ -1,0 +1,61 @@
+using System.Formats.Tar;
+using System.Text;
+using MiniKube.Node.Kubelet.Images.Registries;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class LayerCheckTests
+{
+    private static readonly byte[] Sparse = Header('S', 0);
+
+    [Theory]
+    [InlineData(TarEntryFormat.Pax)]
+    [InlineData(TarEntryFormat.Gnu)]
+    public void The_content_of_a_file_is_not_taken_for_a_header(TarEntryFormat format)
+    {
+        using var archive = new MemoryStream();
+        using var writer = new TarWriter(archive, format);
+        var entry = new GnuTarEntry(TarEntryType.RegularFile, new string('n', 300)) { DataStream = new MemoryStream([.. Sparse, 1]) };
+        writer.WriteEntry(format == TarEntryFormat.Pax ? new PaxTarEntry(entry) : entry);
+        var check = new LayerCheck();
+
+        check.Add(archive.ToArray());
+
+        Assert.Throws<InvalidDataException>(() => check.Add(Sparse));
+    }
+
+    [Fact]
+    public void A_header_cannot_hide_in_a_body_that_Go_does_not_skip()
+    {
+        Refuses([.. Header('5', 512), .. Sparse]);
+        Refuses([.. Header('\0', 512), .. Sparse]);
+        Refuses([.. Records("10 size=0\n"), .. Header('0', 512), .. Sparse]);
+        Refuses([.. Records("12 size=512\n"), .. Header('g', 0), .. Header('0', 0), .. Sparse]);
+        Refuses([.. Records("22 GNU.sparse.major=1\n"), .. Header('0', 0)]);
+    }
+
+    [Fact]
+    public void The_number_of_files_and_the_headers_of_folders_are_limited()
+    {
+        Refuses(Header('0', 0), times: LayerCheck.MaxEntries + 1);
+        Refuses([.. Records(string.Concat(Enumerable.Repeat("6 a=b\n", 10_000))), .. Header('5', 0)], times: 200);
+        Refuses(Header('x', 1 << 20));
+    }
+
+    private static void Refuses(byte[] entries, int times = 1) => Assert.Throws<InvalidDataException>(() =>
+    {
+        var check = new LayerCheck();
+        for (var i = 0; i < times; i++) check.Add(entries);
+    });
+
+    private static byte[] Records(string text) =>
+        [.. Header('x', text.Length), .. Encoding.ASCII.GetBytes(text), .. new byte[-text.Length & 511]];
+
+    private static byte[] Header(char type, int size)
+    {
+        var header = new byte[512];
+        Encoding.ASCII.GetBytes(Convert.ToString(size, 8), header.AsSpan(124));
+        header[156] = (byte)type;
+        return header;
+    }
+}
