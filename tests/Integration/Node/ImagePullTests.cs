@@ -22,6 +22,50 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     public async Task DisposeAsync() => await _registry.DisposeAsync();
 
     [Fact]
+    public async Task A_pod_sees_the_files_of_all_layers_without_those_that_were_deleted()
+    {
+        var lower = LayerOf(("busybox", await File.ReadAllBytesAsync("/bin/busybox")), ("data/kept", []), ("data/deleted", []));
+        var upper = LayerOf(("data/.wh.deleted", []), ("data/added", []));
+        var name = _registry.Publish("app", [lower, upper], compress: layer => [.. Gzip(layer[..1000]), .. Gzip(layer[1000..])]);
+        await using var other = await RunningNode.StartAsync(
+            $"  restartPolicy: Never\n  containers: [{{name: c, image: '{name}', command: [/busybox, ls, /data]}}]");
+
+        await other.SeeAsync(s => s.Phase is "Succeeded" or "Failed" || s.ContainerStatuses?[0].State?.Waiting?.Message is not null);
+
+        Assert.Equal("added\nkept\n", await other.LogAsync("c"));
+    }
+
+    [Fact]
+    public async Task A_pull_survives_a_busy_registry_and_a_broken_connection()
+    {
+        var name = _registry.Publish("app", [_base]);
+        var requests = 0;
+        _registry.Routes[PathOf("app", _base)] = http =>
+        {
+            (http.Response.StatusCode, http.Response.ContentLength) = (++requests == 1 ? 429 : 200, _base.Length);
+            return http.Response.Body.WriteAsync(requests == 2 ? _base[..400_000] : _base).AsTask();
+        };
+        await node.PullAsync(name);
+        Assert.Equal(3, requests);
+    }
+
+    [Fact]
+    public async Task A_pull_deletes_the_leases_of_a_killed_kubelet()
+    {
+        await node.CtrAsync("leases", "create", "--id=pull-old");
+        await node.PullAsync(_registry.Publish("app", [_base]));
+        Assert.DoesNotContain("pull-old", await node.CtrAsync("leases", "list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_manifest_must_match_the_digest_in_the_name()
+    {
+        _registry.Publish("app", [_base]);
+        _registry.Routes["/v2/app/manifests/" + Digests.Of("other")] = _registry.Routes["/v2/app/manifests/1"];
+        await RefusesAsync($"{_registry.Address}/app@{Digests.Of("other")}", "does not match the digest");
+    }
+
+    [Fact]
     public async Task An_image_cannot_use_a_private_layer_that_its_registry_does_not_have()
     {
         await node.PullAsync(_registry.Publish("private", [_base]), Login);
@@ -119,7 +163,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
-    public async Task A_redirect_does_not_take_credentials_to_another_server()
+    public async Task A_redirect_to_another_server_drops_the_authorization()
     {
         await using var storage = await StartAsync();
         var name = _registry.Publish("private", [_base]);
@@ -133,7 +177,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
-    public async Task An_index_with_zstd_layers_is_pulled_from_the_first_mirror_that_has_it()
+    public async Task An_index_with_zstd_layers_is_pulled_from_the_mirror_that_has_it()
     {
         using var zstd = new ZstdSharp.Compressor();
         _registry.Publish("app", [_base], compress: layer => zstd.Wrap(layer).ToArray());

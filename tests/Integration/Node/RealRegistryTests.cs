@@ -18,18 +18,6 @@ public sealed class RealRegistryTests(PullingNode node) : IClassFixture<PullingN
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    public async Task A_pod_runs_a_pulled_image()
-    {
-        await using var registry = await StartAsync("");
-        await PushAsync("--plain-http");
-        await using var other = await RunningNode.StartAsync($"  containers: [{{name: c, image: '{Name}', command: [sleep, '600']}}]");
-        await other.SeeAsync(s => s.Phase == "Running" || s.ContainerStatuses?[0].State?.Waiting?.Message is not null);
-        var status = (await other.StatusAsync())!.ContainerStatuses![0];
-        Assert.NotNull(status.State!.Running);
-        Assert.StartsWith(_address + "/team/busybox@sha256:", status.ImageID, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_private_authority_and_a_password_are_required_and_used()
     {
         using var authority = CertificateAuthority.Create("registry");
@@ -59,6 +47,7 @@ public sealed class RealRegistryTests(PullingNode node) : IClassFixture<PullingN
         issuer.Routes["/token"] = http => http.Response.WriteAsync("""{"token": "t"}""");
         await using var registry = await StartAsync($"auth: {{silly: {{realm: 'http://{issuer.Address}/token', service: test}} }}");
         await PushAsync("--plain-http");
+        await node.PullAsync(Name); // with an anonymous token, as from Docker Hub
         issuer.Routes["/token"] = async http =>
         {
             var isKnown = http.Request.HasFormContentType

@@ -29,11 +29,17 @@ internal sealed class ScriptedRegistry(WebApplication app) : IAsyncDisposable
     }
 
     /// <summary>Returns an archive that no other test has.</summary>
-    public static byte[] NewLayer()
+    public static byte[] NewLayer() => LayerOf(($"{Guid.NewGuid()}", new byte[600_000]));
+
+    public static byte[] LayerOf(params (string Name, byte[] Content)[] files)
     {
         using var archive = new MemoryStream();
-        var file = new PaxTarEntry(TarEntryType.RegularFile, $"{Guid.NewGuid()}") { DataStream = new MemoryStream(new byte[600_000]) };
-        using (var writer = new TarWriter(archive)) writer.WriteEntry(file);
+        using var writer = new TarWriter(archive);
+        foreach (var (name, content) in files)
+        {
+            var data = new MemoryStream(content);
+            writer.WriteEntry(new PaxTarEntry(TarEntryType.RegularFile, name) { DataStream = data, Mode = UnixFileMode.UserExecute });
+        }
         return archive.ToArray();
     }
 

@@ -25,28 +25,35 @@ public sealed class LayerCheckTests
     }
 
     [Fact]
+    public void A_file_in_the_oldest_format_is_accepted() => new LayerCheck().Add([(byte)'a', .. Header('\0', 512)[1..], .. Sparse]);
+
+    [Fact]
     public void A_header_cannot_hide_in_a_body_that_Go_does_not_skip()
     {
-        Refuses([.. Header('5', 512), .. Sparse]);
-        Refuses([.. Header('\0', 512), .. Sparse]);
-        Refuses([.. Records("10 size=0\n"), .. Header('0', 512), .. Sparse]);
-        Refuses([.. Records("12 size=512\n"), .. Header('g', 0), .. Header('0', 0), .. Sparse]);
-        Refuses([.. Records("22 GNU.sparse.major=1\n"), .. Header('0', 0)]);
+        Refuses("SparseFile", [.. Header('5', 512), .. Sparse]);
+        Refuses("a file or a folder", [.. Header('\0', 512), .. Sparse]);
+        Refuses("SparseFile", [.. Records("10 size=0\n"), .. Header('0', 512), .. Sparse]);
+        Refuses("SparseFile", [.. Records("12 size=512\n"), .. Header('g', 0), .. Header('0', 0), .. Sparse]);
+        Refuses("sparse files", [.. Records("22 GNU.sparse.major=1\n"), .. Header('0', 0)]);
     }
 
     [Fact]
     public void The_number_of_files_and_the_headers_of_folders_are_limited()
     {
-        Refuses(Header('0', 0), times: LayerCheck.MaxEntries + 1);
-        Refuses([.. Records(string.Concat(Enumerable.Repeat("6 a=b\n", 10_000))), .. Header('5', 0)], times: 200);
-        Refuses(Header('x', 1 << 20));
+        Refuses("more than", Header('0', 0), times: LayerCheck.MaxEntries + 1);
+        Refuses("too large", [.. Records(string.Concat(Enumerable.Repeat("6 a=b\n", 10_000))), .. Header('5', 0)], times: 200);
+        Refuses("exceeds", Header('x', 1 << 20));
     }
 
-    private static void Refuses(byte[] entries, int times = 1) => Assert.Throws<InvalidDataException>(() =>
+    private static void Refuses(string reason, byte[] entries, int times = 1)
     {
         var check = new LayerCheck();
-        for (var i = 0; i < times; i++) check.Add(entries);
-    });
+        var error = Assert.Throws<InvalidDataException>(() =>
+        {
+            for (var i = 0; i < times; i++) check.Add(entries);
+        });
+        Assert.Contains(reason, error.Message, StringComparison.Ordinal);
+    }
 
     private static byte[] Records(string text) =>
         [.. Header('x', text.Length), .. Encoding.ASCII.GetBytes(text), .. new byte[-text.Length & 511]];

@@ -31,7 +31,8 @@ public static class ClientTls
             new HandshakeStream(await connect(context, cancellationToken).ConfigureAwait(false));
         handler.PlaintextStreamFilter = (context, cancellationToken) =>
         {
-            ((HandshakeStream)(context.PlaintextStream is SslStream tls ? InnerStream(tls) : context.PlaintextStream)).End();
+            // In the tunnel of a proxy, the transport is another stream, and the handshake is not limited.
+            ((context.PlaintextStream is SslStream tls ? InnerStream(tls) : context.PlaintextStream) as HandshakeStream)?.End();
             return filter?.Invoke(context, cancellationToken) ?? ValueTask.FromResult(context.PlaintextStream);
         };
         return handler;

@@ -15,8 +15,11 @@ public sealed class ContainerdLease : IAsyncDisposable
 {
     private const string SourcesLabel = "mk.sources";
     private const int MaxSources = 32;
-    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(6);
+    private static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>The beginning of all names that this process creates.</summary>
+    private static readonly string OwnPrefix = $"pull-{Random.Shared.NextInt64():x}-";
 
     private readonly string _id = NewName();
     private readonly GrpcChannel _channel;
@@ -32,6 +35,13 @@ public sealed class ContainerdLease : IAsyncDisposable
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
         await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
         return lease;
+    }
+
+    /// <summary>Frees what an earlier kubelet was pulling when it was killed.</summary>
+    public async Task DeleteAbandonedAsync(CancellationToken cancellationToken)
+    {
+        var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
+        foreach (var lease in all.Leases.Where(l => !l.Id.StartsWith(OwnPrefix, StringComparison.Ordinal))) await DeleteAsync(lease.Id);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -72,7 +82,7 @@ public sealed class ContainerdLease : IAsyncDisposable
     }
 
     /// <summary>Writes the configuration and the manifest, which keeps the snapshots of its layers but not their archives.</summary>
-    public async Task<ContentDescriptor> WriteAsync(ImageManifest manifest, CancellationToken cancellationToken)
+    public async Task<ContentDescriptor> WriteManifestAsync(ImageManifest manifest, CancellationToken cancellationToken)
     {
         var json = manifest.ToJson();
         var references = new Dictionary<string, string>(StringComparer.Ordinal)
@@ -107,15 +117,17 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
     }
 
+    public async ValueTask DisposeAsync() => await DeleteAsync(_id);
+
     /// <summary>If containerd is down, the lease stays until it expires.</summary>
-    public async ValueTask DisposeAsync()
+    private async Task DeleteAsync(string id)
     {
         using var patience = new CancellationTokenSource(DeleteTimeout);
-        Task deletion = _leases.DeleteAsync(new() { Id = _id }, Options(patience.Token)).ResponseAsync;
+        Task deletion = _leases.DeleteAsync(new() { Id = id }, Options(patience.Token)).ResponseAsync;
         await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static string NewName() => $"pull-{Guid.NewGuid():N}";
+    private static string NewName() => $"{OwnPrefix}{Guid.NewGuid():N}";
 
     private static IAsyncEnumerable<ReadOnlyMemory<byte>> Whole(ReadOnlyMemory<byte> content) => AsyncEnumerable.Repeat(content, 1);
 

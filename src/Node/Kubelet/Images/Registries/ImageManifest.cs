@@ -68,6 +68,11 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
         new() { ["mediaType"] = type, ["digest"] = digest, ["size"] = size };
 
     private static bool Fits(ImageJson platform) =>
-        platform["os"].Text == "linux" && platform["architecture"].Text == MachineFacts.ThisArchitecture
-        && platform["variant"].Text is null or "" or "v1" or "v8";
+        platform["os"].Text == "linux" && platform["variant"].Text is null or "" or "v1" or "v8" or "8"
+        && MachineFacts.ThisArchitecture == platform["architecture"].Text switch
+        {
+            "x86_64" or "x86-64" => "amd64",
+            "aarch64" => "arm64",
+            var name => name,
+        };
 }

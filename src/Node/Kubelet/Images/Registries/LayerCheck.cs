@@ -1,5 +1,7 @@
 using System.Buffers.Binary;
+using System.Formats.Tar;
 using System.Globalization;
+using static System.Formats.Tar.TarEntryType;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
@@ -10,11 +12,13 @@ public sealed class LayerCheck
     public const long MaxBytes = 128L << 30;
     public const int MaxEntries = 500_000;
 
-    private const int BlockSize = 512;
+    private const int BlockSize = 512, TypeOffset = 156;
     private const int MaxExtensionBytes = 64 * 1024;
 
     /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
     private const int EntryCost = 256, RecordCost = 64, MaxCost = MaxEntries * EntryCost;
+
+    private static readonly Range NameField = ..100, SizeField = 124..136;
 
     /// <summary>The PAX records that apply to the next entry.</summary>
     private readonly List<byte> _records = [];
@@ -22,6 +26,7 @@ public sealed class LayerCheck
     private long _cost;
     private long _bodyLeft;
     private bool _isInRecords;
+    private bool _followsExtension;
     private bool _hasEnded;
 
     public long Size { get; private set; }
@@ -48,28 +53,32 @@ public sealed class LayerCheck
 
     private void ReadHeader(ReadOnlySpan<byte> header)
     {
-        // This also refuses the text from which the name of a snapshot is derived. As a first layer, it would have that name.
+        // This also refuses the text whose digest is a chain ID. As a first layer, that text would stand for another image's snapshot.
         if (header.Length < BlockSize) throw Refusal("it is not a tar archive");
-        var type = (char)header[156];
-        (_bodyLeft, _isInRecords) = (SizeIn(header.Slice(124, 12)), type == 'x');
-        if (type is 'x' or 'g' or 'L' or 'K')
-        {
-            if (_bodyLeft > MaxExtensionBytes) throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
-            _cost += _bodyLeft;
-        }
-        else BeginEntry(type);
-        if (type is not ('L' or 'K')) _records.Clear();
+        var type = (TarEntryType)header[TypeOffset];
+        var isExtension = type is ExtendedAttributes or GlobalExtendedAttributes or LongPath or LongLink;
+        (_bodyLeft, _isInRecords) = (SizeIn(header[SizeField]), type == ExtendedAttributes);
+        if (!isExtension) BeginEntry(type, header[NameField]);
+        else _cost += _bodyLeft <= MaxExtensionBytes ? _bodyLeft : throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
+        _followsExtension = isExtension;
+        if (type is not (LongPath or LongLink)) _records.Clear();
         if (_cost > MaxCost) throw Refusal($"it has more than {MaxEntries} files, or their names and attributes are too large");
     }
 
-    private void BeginEntry(char type)
+    private void BeginEntry(TarEntryType type, ReadOnlySpan<byte> name)
     {
         var (count, size) = ReadRecords(_records.ToArray());
-        _cost += type is '5' or '\0' ? (2 * EntryCost) + (count * RecordCost) : EntryCost;
-        _bodyLeft = type is >= '1' and <= '6' ? 0 : size ?? _bodyLeft;
-        // Whether an entry without a type has a body depends on its name.
-        if (type is not (>= '0' and <= '6') && (type != '\0' || _bodyLeft > 0))
-            throw Refusal($"entries of type 0x{(int)type:x2} are not supported");
+        // In the oldest format, a folder is a file whose name ends with a slash. An extension can replace that name.
+        var mayBeFolder = type == TarEntryType.Directory
+            || (type == V7RegularFile && (_followsExtension || name is [0, ..] or [.., (byte)'/'] || name.IndexOf("/\0"u8) >= 0));
+        _cost += mayBeFolder ? (2 * EntryCost) + (count * RecordCost) : EntryCost;
+        _bodyLeft = type switch
+        {
+            RegularFile or V7RegularFile => size ?? _bodyLeft,
+            HardLink or SymbolicLink or CharacterDevice or BlockDevice or TarEntryType.Directory or Fifo => 0,
+            _ => throw Refusal($"entries of type {type} are not supported"),
+        };
+        if (mayBeFolder && _bodyLeft > 0) throw Refusal("an entry could be a file or a folder");
     }
 
     /// <summary>Each record has the form <c>LENGTH KEY=VALUE\n</c>.</summary>

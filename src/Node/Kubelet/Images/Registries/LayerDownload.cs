@@ -41,6 +41,9 @@ public static class LayerDownload
         Digests.Expect(layer.DiffId, Digests.Of(hash));
     }
 
+    public static async Task VerifyAsync(Repository repository, Layer layer, CancellationToken cancellationToken) =>
+        await ReadAsync(repository, layer, cancellationToken).CountAsync(cancellationToken);
+
     /// <summary>Goes by the first bytes, because media types are often wrong.</summary>
     private static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
     {

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using Tomlyn;
 using Tomlyn.Model;
@@ -10,11 +11,13 @@ namespace MiniKube.Node.Kubelet.Images.Registries;
 /// <param name="Url">The root of its API, without a slash at the end.</param>
 public sealed record RegistryHost(Uri Url)
 {
-    private static readonly string[] Settings = ["capabilities", "ca", "client", "skip_verify", "header", "override_path"];
+    private static readonly string[] Settings = ["capabilities", "ca", "client", "skip_verify", "header", "override_path", "dial_timeout"];
 
     public IReadOnlyList<string> Capabilities { get; private init; } = ["pull", "resolve"];
 
     public IReadOnlyList<(string Name, string Value)> Headers { get; private init; } = [];
+
+    public TimeSpan DialTimeout { get; private init; }
 
     private IReadOnlyList<string> AuthorityFiles { get; init; } = [];
 
@@ -37,7 +40,7 @@ public sealed record RegistryHost(Uri Url)
         {
             var table = TomlSerializer.Deserialize<TomlTable>(File.ReadAllText(file))!;
             var mirrors = table.Remove("host", out var hosts) ? (TomlTable)hosts : [];
-            if (table.Remove("server", out var url)) server = (string)url;
+            if (table.Remove("server", out var url) && url is not "") server = (string)url;
             return [.. mirrors.Select(mirror => Parse(mirror.Key, (TomlTable)mirror.Value, folder)), Parse(server, table, folder)];
         }
         catch (Exception e) when (e is TomlException or InvalidCastException)
@@ -80,6 +83,8 @@ public sealed record RegistryHost(Uri Url)
         var host = new RegistryHost(new Uri(url))
         {
             Headers = [.. from header in (TomlTable?)Get("header") ?? [] from value in Strings(header.Value) select (header.Key, value)],
+            DialTimeout = GoDuration.TryParse((string?)Get("dial_timeout") ?? "30s", out var timeout) ? timeout
+                : throw new InvalidDataException($"{folder}/hosts.toml: dial_timeout is not a duration"),
             AuthorityFiles = Files("ca"),
             ClientFiles = Files("client"),
             SkipsVerification = (bool?)Get("skip_verify") == true,

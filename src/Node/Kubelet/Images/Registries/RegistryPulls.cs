@@ -1,6 +1,7 @@
 using System.Net;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
@@ -13,7 +14,7 @@ public sealed class RegistryPulls(
     GrpcChannel channel, ImageAccess access, string configFolder, Func<CancellationToken, Task<bool>> makeRoom, TimeProvider time)
     : IImagePulls
 {
-    private const int ParallelLayers = 3;
+    private const int ParallelLayers = 3, DownloadAttempts = 3;
     private const int MaxErrorLength = 1024;
 
     /// <summary>The source of a layer that was downloaded without credentials.</summary>
@@ -21,6 +22,7 @@ public sealed class RegistryPulls(
 
     private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(200);
     private readonly CriRuntime _runtime = new(channel, time);
+    private readonly KeyedLocks _byImage = new();
 
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
@@ -32,6 +34,7 @@ public sealed class RegistryPulls(
             using var repository = Open(pull.Name, pull.Credentials);
             var digest = await repository.ResolveAsync(cancellationToken);
             var exactName = $"{repository.Name}@{digest}";
+            using var turn = await _byImage.EnterAsync(exactName, cancellationToken);
             var known = await _runtime.ImageStatusAsync(exactName, cancellationToken);
             var id = known?.Id ?? await AddAsync(repository, digest, cancellationToken);
             var isPublic = repository.IsAnonymous || await IsPublicAsync(pull.Name, digest, cancellationToken);
@@ -70,8 +73,9 @@ public sealed class RegistryPulls(
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
         await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+        await lease.DeleteAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(token => AddLayersAsync(repository, manifest.Layers, lease, token), cancellationToken);
-        await _runtime.AddImageAsync(manifest.Id, await lease.WriteAsync(manifest, cancellationToken));
+        await _runtime.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken));
         return manifest.Id;
     }
 
@@ -84,7 +88,7 @@ public sealed class RegistryPulls(
         return Parallel.ForAsync(0, layers.Count, options, async (i, token) =>
         {
             var parentAdded = i == 0 ? Task.CompletedTask : added[i - 1].Task;
-            await AddLayerAsync(repository, layers[i], lease, parentAdded, token);
+            await RetryAsync(() => AddLayerAsync(repository, layers[i], lease, parentAdded, token));
             await parentAdded.WaitAsync(token); // nothing may be unpacked on top of a layer that has not been verified
             added[i].SetResult();
         });
@@ -96,20 +100,32 @@ public sealed class RegistryPulls(
         var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
         var sources = await lease.HoldAsync(layer, cancellationToken);
         if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
-        var archive = LayerDownload.ReadAsync(repository, layer, cancellationToken);
         if (sources is null)
         {
+            // The archive has its own lease, so that it is removed as soon as it has been unpacked.
             await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
-            var size = await download.WriteAsync(archive, [], cancellationToken);
+            var size = await download.WriteAsync(LayerDownload.ReadAsync(repository, layer, cancellationToken), [], cancellationToken);
             await parentAdded.WaitAsync(cancellationToken);
             await lease.UnpackAsync(layer, size, cancellationToken);
         }
         else
         {
             // The layer may belong to another tenant, so this repository has to prove that it has the same content.
-            await archive.CountAsync(cancellationToken);
+            await LayerDownload.VerifyAsync(repository, layer, cancellationToken);
         }
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
+    }
+
+    private static async Task RetryAsync(Func<Task> download, int attempts = DownloadAttempts)
+    {
+        try
+        {
+            await download();
+        }
+        catch (IOException) when (attempts > 1)
+        {
+            await RetryAsync(download, attempts - 1);
+        }
     }
 
     private async Task WhileThereIsRoomAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
@@ -138,6 +154,7 @@ public sealed class RegistryPulls(
 
     private static string Reason(Exception e) => e switch
     {
+        AggregateException hosts => string.Join("; next host: ", hosts.InnerExceptions.Select(Reason)),
         RpcException call => call.Status.Detail,
         RuntimeException call => call.Detail,
         OperationCanceledException => "the registry did not respond in time",

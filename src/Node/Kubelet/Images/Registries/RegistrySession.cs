@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
-using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.WebUtilities;
 using MiniKube.Machinery.Hosting.Tls;
@@ -13,8 +11,8 @@ namespace MiniKube.Node.Kubelet.Images.Registries;
 /// <summary>The requests of one pull to one host. Follows redirects, and logs in when it is asked to. Thread-safe.</summary>
 public sealed partial class RegistrySession(RegistryHost host, ImageName image, Cri.AuthConfig? credentials) : IDisposable
 {
-    private const int MaxRequests = 10;
-    private const int MaxTokenBytes = 64 * 1024;
+    private const int MaxRedirects = 10, MaxRetries = 3;
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500), DocumentTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>By origin, so that a redirect does not take a token to another server.</summary>
     private readonly ConcurrentDictionary<string, string> _authorizations = new(StringComparer.Ordinal);
@@ -22,12 +20,11 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         SslOptions = host.TlsOptions(),
-        ConnectTimeout = TimeSpan.FromSeconds(30),
+        ConnectTimeout = host.DialTimeout,
         AllowAutoRedirect = false,
         UseCookies = false,
     }.WithLimitedHandshakes())
     {
-        MaxResponseContentBufferSize = MaxTokenBytes,
         DefaultRequestHeaders = { { "User-Agent", "kubelet/" + NodeBuilder.Version } },
     };
 
@@ -43,52 +40,97 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     {
         var isMirror = host.Url.Authority != image.Registry && host.Url.Host != "registry-1.docker.io";
         var url = new Uri($"{host.Url.AbsoluteUri.TrimEnd('/')}/{image.Repository}/{path}" + (isMirror ? "?ns=" + image.Registry : ""));
-        var logins = new HashSet<string>(StringComparer.Ordinal);
-        for (var i = 0; i < MaxRequests; i++)
+        for (var hasLoggedIn = false; ;)
         {
-            using var request = Request(method, url, _authorizations.GetValueOrDefault(Origin(url)));
-            request.Headers.Add("Accept", ImageManifest.AcceptedTypes);
-            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            var response = await FollowAsync(url, next => RegistryRequest(method, next), cancellationToken);
             if (response.IsSuccessStatusCode) return response;
             response.Dispose();
-            if ((int)response.StatusCode / 100 == 3 && response.Headers.Location is { } location) url = new Uri(url, location);
-            else if (response.StatusCode == HttpStatusCode.Unauthorized && logins.Add(Origin(url)))
-                _authorizations[Origin(url)] = await LogInAsync(response.Headers, cancellationToken) ?? throw Refusal(request, response);
-            else throw Refusal(request, response);
+            if (!hasLoggedIn && response.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                hasLoggedIn = true;
+                _authorizations[Origin(response.RequestMessage!.RequestUri!)] =
+                    await LogInAsync(response, cancellationToken) ?? throw Refusal(response);
+            }
+            else if (method == HttpMethod.Head && response.StatusCode == HttpStatusCode.MethodNotAllowed) method = HttpMethod.Get;
+            else throw Refusal(response);
         }
-        throw new HttpRequestException($"stopped after {MaxRequests} redirects");
+    }
+
+    public static async Task<byte[]> ReadDocumentAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        patience.CancelAfter(DocumentTimeout);
+        try
+        {
+            await response.Content.LoadIntoBufferAsync(ImageJson.MaxBytes, patience.Token);
+            return await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw new InvalidDataException($"a manifest, configuration or token must have at most {ImageJson.MaxBytes} bytes");
+        }
     }
 
     public void Dispose() => _http.Dispose();
 
-    private async Task<string?> LogInAsync(HttpResponseHeaders headers, CancellationToken cancellationToken)
+    /// <summary>Follows redirects, and repeats a request if the server is busy.</summary>
+    private async Task<HttpResponseMessage> FollowAsync(Uri url, Func<Uri, HttpRequestMessage> create, CancellationToken cancellationToken)
     {
-        if (headers.WwwAuthenticate.FirstOrDefault(c => c.Scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) is not { } challenge)
-            return Basic;
+        for (var (redirects, retries) = (0, 0); redirects <= MaxRedirects;)
+        {
+            using var request = create(url);
+            var response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            var status = (int)response.StatusCode;
+            var location = status / 100 == 3 ? response.Headers.Location : null;
+            var mayRetry = status is 408 or 429 or 500 or 502 or 503 or 504 && retries < MaxRetries;
+            if (location is null && !mayRetry) return response;
+            response.Dispose();
+            if (location is null) await Task.Delay(RetryPause * ++retries, cancellationToken);
+            else (url, redirects) = (new Uri(url, location), redirects + 1);
+        }
+        throw new HttpRequestException($"stopped after {MaxRedirects} redirects");
+    }
+
+    /// <returns>The value for the header Authorization, or null if there is no way to log in.</returns>
+    private async Task<string?> LogInAsync(HttpResponseMessage refusal, CancellationToken cancellationToken)
+    {
+        var challenges = refusal.Headers.WwwAuthenticate.ToLookup(c => c.Scheme, c => c.Parameter, StringComparer.OrdinalIgnoreCase);
+        if (challenges["Bearer"].FirstOrDefault() is not { } challenge) return challenges.Contains("Basic") ? Basic : null;
         if (credentials is { RegistryToken.Length: > 0 }) return "Bearer " + credentials.RegistryToken;
-        using var request = TokenRequest(challenge.Parameter ?? "");
-        using var response = await _http.SendAsync(request, cancellationToken);
-        if (!response.IsSuccessStatusCode) throw Refusal(request, response);
-        var body = JsonNode.Parse(await response.Content.ReadAsByteArrayAsync(cancellationToken));
-        return new[] { (string?)body?["access_token"], (string?)body?["token"] }.FirstOrDefault(t => t?.Length > 0) is { } token
+        using var response = await RequestTokenAsync(challenge, cancellationToken);
+        if (!response.IsSuccessStatusCode) throw Refusal(response);
+        var body = ImageJson.Parse(await ReadDocumentAsync(response, cancellationToken));
+        return new[] { body["access_token"].Text, body["token"].Text }.FirstOrDefault(t => t?.Length > 0) is { } token
             ? "Bearer " + token
             : null;
     }
 
-    private HttpRequestMessage TokenRequest(string challenge)
+    private Task<HttpResponseMessage> RequestTokenAsync(string challenge, CancellationToken cancellationToken)
     {
         var parameters = Parameter().Matches(challenge)
             .ToLookup(m => m.Groups["name"].Value, m => m.Groups["value"].Value, StringComparer.OrdinalIgnoreCase);
         var realm = parameters["realm"].FirstOrDefault() ?? throw new HttpRequestException("no realm specified for token auth challenge");
-        var fields = new Dictionary<string, string?>(StringComparer.Ordinal)
+        var scopes = parameters["scope"].SelectMany(list => list.Split(' ')).DefaultIfEmpty($"repository:{image.Repository}:pull");
+        List<KeyValuePair<string, string?>> fields =
+            [new("service", parameters["service"].FirstOrDefault()), .. scopes.Select(s => KeyValuePair.Create("scope", (string?)s))];
+        var isOAuth = credentials is { IdentityToken.Length: > 0 };
+        var start = new Uri(isOAuth ? realm : QueryHelpers.AddQueryString(realm, fields));
+        return FollowAsync(start, TokenRequest, cancellationToken);
+
+        HttpRequestMessage TokenRequest(Uri url)
         {
-            ["service"] = parameters["service"].FirstOrDefault(),
-            ["scope"] = parameters["scope"].FirstOrDefault() ?? $"repository:{image.Repository}:pull",
-        };
-        if (credentials is not { IdentityToken.Length: > 0 })
-            return Request(HttpMethod.Get, new Uri(QueryHelpers.AddQueryString(realm, fields)), Basic);
-        (fields["grant_type"], fields["refresh_token"], fields["client_id"]) = ("refresh_token", credentials.IdentityToken, "kubelet");
-        return Request(HttpMethod.Post, new Uri(realm), null, new FormUrlEncodedContent(fields));
+            if (url.Host != start.Host) return Request(HttpMethod.Get, url, null);
+            if (!isOAuth) return Request(HttpMethod.Get, url, Basic);
+            return Request(HttpMethod.Post, url, null, new FormUrlEncodedContent([.. fields,
+                new("grant_type", "refresh_token"), new("refresh_token", credentials!.IdentityToken), new("client_id", "kubelet")]));
+        }
+    }
+
+    private HttpRequestMessage RegistryRequest(HttpMethod method, Uri url)
+    {
+        var request = Request(method, url, _authorizations.GetValueOrDefault(Origin(url)));
+        request.Headers.Add("Accept", ImageManifest.AcceptedTypes);
+        return request;
     }
 
     private HttpRequestMessage Request(HttpMethod method, Uri url, string? authorization, HttpContent? secretForm = null)
@@ -108,8 +150,9 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private static string Origin(Uri url) => $"{url.Scheme}://{url.Authority}";
 
     /// <summary>Leaves out the query, which may be signed, and the body, which may come from any server that the node can reach.</summary>
-    private static HttpRequestException Refusal(HttpRequestMessage request, HttpResponseMessage response)
+    private static HttpRequestException Refusal(HttpResponseMessage response)
     {
+        var request = response.RequestMessage!;
         var (url, code) = (request.RequestUri!, (int)response.StatusCode);
         var hint = code is 401 or 403 ? "pull access denied, repository does not exist or may require authorization: " : "";
         return new HttpRequestException(

@@ -1,12 +1,9 @@
-using System.Net;
-
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>The repository of an image, read with one set of credentials from the first host that has what is asked for.</summary>
 public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, Cri.AuthConfig? credentials) : IDisposable
 {
     private const int MaxIndexDepth = 3;
-    private static readonly TimeSpan DocumentTimeout = TimeSpan.FromMinutes(1);
     private readonly RegistrySession[] _sessions = [.. hosts.Select(host => new RegistrySession(host, name, credentials))];
 
     public string Name => $"{name.Registry}/{name.Repository}";
@@ -18,9 +15,9 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
     {
         var path = "manifests/" + (name.Digest ?? name.Tag ?? "latest");
         using var response = await SendAsync(HttpMethod.Head, path, cancellationToken);
-        var digest = response.Headers.TryGetValues("Docker-Content-Digest", out var values)
-            ? Digests.Valid(values.First())
-            : Digests.Of(await ReadAsync(path, cancellationToken));
+        var claimed = response.Headers.TryGetValues("Docker-Content-Digest", out var values) ? values.First() : null;
+        if (claimed is not null && (name.Digest is null || claimed == name.Digest)) return Digests.Valid(claimed);
+        var digest = Digests.Of(await ReadAsync(path, cancellationToken));
         Digests.Expect(name.Digest ?? digest, digest);
         return digest;
     }
@@ -30,9 +27,12 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
     {
         for (var depth = 0; depth <= MaxIndexDepth; depth++)
         {
-            var document = ImageJson.Parse(await ReadAsync("manifests", digest, cancellationToken));
+            var document = ImageJson.Parse(await ReadVerifiedAsync("manifests", digest, cancellationToken));
             if (ImageManifest.ChooseFromIndex(document) is not { } next)
-                return ImageManifest.From(document, await ReadAsync("blobs", ImageManifest.ConfigDigest(document), cancellationToken));
+            {
+                var config = await ReadVerifiedAsync("blobs", ImageManifest.ConfigDigest(document), cancellationToken);
+                return ImageManifest.From(document, config);
+            }
             digest = next;
         }
         throw new InvalidDataException($"the image has more than {MaxIndexDepth} nested indexes");
@@ -46,7 +46,7 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
         foreach (var session in _sessions) session.Dispose();
     }
 
-    private async Task<byte[]> ReadAsync(string kind, string digest, CancellationToken cancellationToken)
+    private async Task<byte[]> ReadVerifiedAsync(string kind, string digest, CancellationToken cancellationToken)
     {
         var content = await ReadAsync($"{kind}/{digest}", cancellationToken);
         Digests.Expect(digest, Digests.Of(content));
@@ -56,34 +56,30 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
     private async Task<byte[]> ReadAsync(string path, CancellationToken cancellationToken)
     {
         using var response = await SendAsync(HttpMethod.Get, path, cancellationToken);
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        patience.CancelAfter(DocumentTimeout);
-        try
-        {
-            await response.Content.LoadIntoBufferAsync(ImageJson.MaxBytes, patience.Token);
-            return await response.Content.ReadAsByteArrayAsync(cancellationToken);
-        }
-        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
-        {
-            throw new InvalidDataException($"a manifest or configuration must have at most {ImageJson.MaxBytes} bytes");
-        }
+        return await RegistrySession.ReadDocumentAsync(response, cancellationToken);
     }
 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
-        var capability = path.Contains(':') ? "pull" : "resolve"; // a host must be trusted to say what a tag means
-        Exception? failure = null;
+        var isByDigest = path.Contains(':');
+        var capability = isByDigest ? "pull" : "resolve"; // a host must be trusted to say what a tag means
+        var failures = new List<Exception>();
         foreach (var session in _sessions.Where(s => s.Host.Capabilities.Contains(capability)))
         {
             try
             {
                 return await session.SendAsync(method, path, cancellationToken);
             }
-            catch (Exception e) when (e is HttpRequestException or TaskCanceledException && !cancellationToken.IsCancellationRequested)
+            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
             {
-                if (failure is null or HttpRequestException { StatusCode: HttpStatusCode.NotFound }) failure = e;
+                failures.Add(e);
             }
         }
-        throw failure ?? new HttpRequestException($"no host of {name.Registry} has the capability \"{capability}\"");
+        throw failures switch
+        {
+            [] => new HttpRequestException($"no host of {name.Registry} has the capability \"{capability}\""),
+            [var only] => only,
+            _ => new AggregateException(failures),
+        };
     }
 }
