@@ -25,7 +25,7 @@ public sealed partial class KindCache
 
     private volatile Contents? _contents;
     private Task? _loading;
-    private List<Event>? _pending;
+    private PendingChanges? _pending;
     private int _gaps;
     private long _missing;
     private long _decodeErrors;
@@ -66,8 +66,8 @@ public sealed partial class KindCache
 
     internal string Folder => _folder;
 
-    /// <summary>The readable objects. Empty until the cache is loaded.</summary>
-    internal IEnumerable<StoredObject> Objects => _contents?.Items.Range() ?? [];
+    /// <summary>The readable objects. Null until the cache is loaded.</summary>
+    internal SortedObjects? Objects => _contents?.Items;
 
     private sealed record Contents(SortedObjects Items, long LastChange, UnreadableObjects Unreadable);
 
@@ -120,7 +120,7 @@ public sealed partial class KindCache
         {
             if (_contents is not { } before)
             {
-                _pending?.AddRange(changes);
+                _pending?.Add(changes);
                 return;
             }
             var applied = new List<CachedEvent>(changes.Count);
@@ -136,7 +136,7 @@ public sealed partial class KindCache
     /// <summary>Must be called with the gate held, so that every change from now on is either read from the store or pending.</summary>
     private async Task LoadAsync()
     {
-        var pending = new List<Event>();
+        var pending = new PendingChanges();
         _pending = pending;
         int gapsBefore = _gaps;
         long atLeast = Math.Max(_feed.Revision, _missing);
@@ -149,10 +149,11 @@ public sealed partial class KindCache
             if (_gaps != gapsBefore || !feedHasCaughtUp)
                 throw new RpcException(new Status(StatusCode.Aborted, "changes were missed while the cache was being filled"));
             // The earlier pages are brought up to the revision of the last one. Watches can resume only from there.
-            listed = Apply(listed, pending.Where(c => c.Kv.ModRevision <= revision), []) with { LastChange = revision };
+            revision = Math.Max(revision, pending.CompleteAfter);
+            listed = Apply(listed, pending.InOrder.Where(c => c.Kv.ModRevision <= revision), []) with { LastChange = revision };
             _window.Reset(revision);
             // Readers take no lock: they must not see the contents without the changes that arrived in the meantime.
-            _contents = Apply(listed, pending, []);
+            _contents = Apply(listed, pending.InOrder, []);
             _pending = null;
         }
         StorageLog.CacheFilled(_log, Resource.QualifiedResource, items.Count, revision);

@@ -10,8 +10,8 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>
-/// Keeps one client from filling the store, which would then refuse the writes of all. When space gets short, those who need most are
-/// refused first. Everything is derived from the store's size and the caches. Administrators are not limited.
+/// Keeps one client from filling the store, which would then refuse the writes of all. When space gets short, those who add most are
+/// refused first. Like the limits on requests, this applies to each server separately. Administrators are not limited.
 /// </summary>
 public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time)
 {
@@ -20,6 +20,12 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
 
     /// <summary>Enough for a Lease. Such writes are left to the store, because the quota in a flag may be too low.</summary>
     private const int SmallWrite = 2048;
+
+    /// <summary>Enough for the first status of a usual pod.</summary>
+    private const int SmallGrowth = 4096;
+
+    /// <summary>Every user can add this fraction of the quota to each namespace, whatever others have added.</summary>
+    private const int LeastPart = 8192;
 
     /// <summary>The store is measured early when this server has written this fraction of the free space, or the minimum.</summary>
     private const int PartBetweenMeasurements = 32;
@@ -31,11 +37,14 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
 
     /// <summary>Null while there is plenty of space, if the quota is unknown, and while the store itself refuses writes.</summary>
     private volatile Usage? _usage;
+    private volatile GrowthLedger _ledger = new(time);
     private long _bytesUntilDue;
 
     /// <param name="Objects">The size of all objects, without their history.</param>
-    /// <param name="Shares">The same, by <see cref="ShareOf"/>.</param>
-    private sealed record Usage(StoreSize Size, long Objects, Dictionary<(string Type, string Name), long> Shares);
+    private sealed record Usage(StoreSize Size, long Objects)
+    {
+        public bool IsShort => Objects >= Size.Quota / 2;
+    }
 
     /// <summary>Measures the store until cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -54,22 +63,20 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
         }
     }
 
-    /// <summary>Once objects take half of the quota, a share can grow to (3/4 of the quota - all objects) / 2.</summary>
+    /// <summary>Once objects take half of the quota, users share the room up to three quarters. See <see cref="GrowthLedger"/>.</summary>
     /// <exception cref="StatusException">403.</exception>
     public void CheckGrowth(RequestContext c, ApiObject obj, ApiObject? old)
     {
-        if (_usage is not var (size, objects, shares) || objects < size.Quota / 2 || c.User.InGroup(UserInfo.Masters))
+        if (_usage is not (var size, var objects) { IsShort: true } || c.DryRun || c.User.InGroup(UserInfo.Masters))
             return;
-        var share = ShareOf(c.Resource, obj.Metadata.Namespace);
-        long used = shares.GetValueOrDefault(share);
-        long allowed = ((size.Quota / 4 * 3) - objects) / 2;
-        if ((MayBeEviction(c) ? 0 : used) < allowed || (old is not null && (IsReport(c) || SizeOf(obj) <= SizeOf(old))))
+        int growth = obj.Json.Length - (old?.Json.Length ?? 0);
+        var account = new GrowthAccount(RequestShares.KeyOf(c.User), obj.Metadata.Namespace, old is not null && growth <= SmallGrowth);
+        if (growth <= 0 || _ledger.TryAdd(account, (caches.For(c.Resource).Folder, obj.Metadata.Name, obj.Json.Length), growth,
+            (Room: (size.Quota / 4 * 3) - objects, Least: size.Quota / LeastPart)))
             return;
         throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name,
-            $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, and {used / MiB:0} MiB "
-            + $"of them belong to the {share.Type} \"{share.Name}\", which cannot grow until objects are deleted");
-
-        static int SizeOf(ApiObject o) => ObjectCodec.ToBytes(o.Document).Length;
+            $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, "
+            + $"and user \"{c.User.Name}\" cannot add {growth} more bytes here until objects are deleted");
     }
 
     /// <summary>Every write adds to the history. Large ones have to wait for a compaction, so that there is room for small ones.</summary>
@@ -89,30 +96,22 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     internal void Update(StoreSize size)
     {
         Volatile.Write(ref _bytesUntilDue, Math.Max(size.Free / PartBetweenMeasurements, LeastBetweenMeasurements));
-        _usage = size.Free <= size.Quota / 2 && !size.IsFull ? Count(size) : null;
+        Usage? usage = size.Free <= size.Quota / 2 ? Count(size) : null;
+        _usage = size.IsFull ? null : usage;
+        if (usage is not { IsShort: true })
+            _ledger = new GrowthLedger(time);
     }
 
+    /// <summary>While a cache is not loaded, everything in the store is assumed to be objects.</summary>
     private Usage Count(StoreSize size)
     {
-        var shares = new Dictionary<(string, string), long>();
-        foreach (KindCache cache in caches.All.Where(c => c.IsLoaded).DistinctBy(c => c.Folder))
-            foreach (StoredObject obj in cache.Objects)
-            {
-                var share = ShareOf(cache.Resource, obj.Namespace);
-                shares[share] = shares.GetValueOrDefault(share) + cache.Folder.Length + obj.Key.Length + obj.Size;
-            }
-        return new Usage(size, shares.Values.Sum(), shares);
+        Dictionary<string, SortedObjects?> folders = caches.All.GroupBy(c => c.Folder)
+            .ToDictionary(same => same.Key, same => same.Select(c => c.Objects).FirstOrDefault(o => o is not null));
+        _ledger.Settle((folder, ns, name) => folders.TryGetValue(folder, out SortedObjects? objects) && objects is null
+            ? int.MaxValue
+            : objects?.Find(StoredObject.KeyOf(ns, name))?.Size ?? 0);
+        return new Usage(size, folders.ContainsValue(null)
+            ? size.Used
+            : folders.Sum(folder => folder.Value!.Range().Sum(o => (long)folder.Key.Length + o.Key.Length + o.Size)));
     }
-
-    /// <summary>Events do not count towards their namespace, because every node can write them in all namespaces.</summary>
-    private static (string Type, string Name) ShareOf(ResourceDescriptor resource, string ns) =>
-        resource is { Namespaced: true, TimeToLive: null } ? ("namespace", ns) : ("resource", resource.Resource);
-
-    /// <summary>Without these updates, leaders and nodes would be lost, and pods could neither start nor end.</summary>
-    private static bool IsReport(RequestContext c) =>
-        RequestShares.IsComponent(c.User) && (c.Subresource is "status" or "binding" || c.Resource.Group == "coordination.k8s.io");
-
-    /// <summary>An eviction adds to the status of a pod and of its disruption budget, in the name of whoever asks for it.</summary>
-    private static bool MayBeEviction(RequestContext c) =>
-        c is { Subresource: "status", Resource: { IsCustom: false, Resource: "pods" or "poddisruptionbudgets" } };
 }

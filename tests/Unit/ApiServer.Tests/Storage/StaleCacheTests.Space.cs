@@ -1,44 +1,61 @@
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
-using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 
 public sealed partial class StaleCacheTests
 {
     [Fact]
-    public async Task The_namespace_that_fills_the_store_can_change_and_delete_but_not_grow()
+    public async Task The_user_who_fills_the_store_can_make_small_changes_and_delete_but_not_grow()
     {
-        FillDefaultNamespace();
+        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000)); // most caches are not loaded, so all of this counts
 
-        var refusal = await Assert.ThrowsAsync<StatusException>(() => CreateAsync("new"));
-        Assert.Contains("belong to the namespace \"default\"", refusal.Message, StringComparison.Ordinal);
-        Assert.Equal(403, (await Assert.ThrowsAsync<StatusException>(() => SetAsync("cached", "long"))).Code);
-        await SetAsync("cached", "yes");
+        var refusal = await Assert.ThrowsAsync<StatusException>(async () =>
+        {
+            for (int i = 0; i < 1000; i++) await CreateAsync($"new-{i}");
+        });
+        Assert.Contains("the store is short of space", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(403, (await Assert.ThrowsAsync<StatusException>(() => SetAsync("cached", new string('x', 5000)))).Code);
+        await SetAsync("cached", new string('x', 500));
         Assert.True((await DeleteAsync("cached")).Gone);
     }
 
     [Theory]
-    [InlineData("tenants", "other", "", "configmaps", "", true)]
-    [InlineData("tenants", "default", "", "events", "", true)]
-    [InlineData("tenants", "default", "", "pods", "status", true)]
-    [InlineData("tenants", "default", "apps", "deployments", "status", false)]
-    [InlineData("tenants", "default", "coordination.k8s.io", "leases", "", false)]
-    [InlineData("system:nodes", "default", "", "pods", "", false)]
-    [InlineData("system:nodes", "default", "", "pods", "status", true)]
-    [InlineData("system:nodes", "default", "coordination.k8s.io", "leases", "", true)]
-    [InlineData("system:nodes", "default", "", "pods", "binding", true)]
-    [InlineData("system:masters", "default", "", "configmaps", "", true)]
-    public void Others_and_the_reports_of_components_can_still_grow(string users, string ns, string group, string resource,
-        string subresource, bool isAllowed)
+    [InlineData("pods", "status")]
+    [InlineData("events", "")]
+    public void A_user_who_writes_in_many_namespaces_leaves_room_for_others_in_them(string resource, string subresource)
     {
-        FillDefaultNamespace();
-        var c = Requests.Context(new InMemoryObjects(), group, resource, ns: ns, subresource: subresource, user: Requests.User("u", users));
-        var grown = new ApiObject(Requests.Json($$$"""{"metadata":{"namespace":"{{{ns}}}"}}"""));
+        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000));
 
-        Assert.Equal(isAllowed, Record.Exception(() => _storage.Space.CheckGrowth(c, grown, new ApiObject(Requests.Json("{}")))) is null);
+        int[] accepted = [.. Enumerable.Range(0, 20).Select(ns => Fill("stolen", $"ns-{ns}"))];
+
+        Assert.Equal([4, 3, 2], accepted[..3]);
+        Assert.InRange(accepted.Sum(), 0, 18);
+        Assert.Equal(4, Fill("honest", "ns-0"));
+
+        int Fill(string user, string ns) => Enumerable.Range(0, 100).TakeWhile(i => Record.Exception(() => _storage.Space.CheckGrowth(
+            Requests.Context(new InMemoryObjects(), "", resource, subresource: subresource, user: Requests.User(user, "system:nodes")),
+            new(Requests.Json($$"""{"metadata":{"namespace":"{{ns}}","name":"{{i}}"},"x":"{{new string('x', 9400)}}"}""")),
+            new(Requests.Json("{}")))) is null).Count();
+    }
+
+    [Fact]
+    public void Growth_counts_until_the_object_is_known_to_be_gone()
+    {
+        var time = new FakeTimeProvider();
+        var ledger = new GrowthLedger(time);
+        bool Add(string name, int size) => ledger.TryAdd(new("u", "ns", false), ("folder", name, size), size, (Room: -1, Least: 100));
+        Assert.True(Add("kept", 50) && Add("kept", 1) && Add("deleted", 50));
+
+        ledger.Settle((_, _, _) => 0);
+        Assert.False(Add("early", 1));
+        time.Advance(TimeSpan.FromMinutes(1));
+        ledger.Settle((_, _, name) => name == "kept" ? 1000 : 0);
+
+        Assert.False(Add("new", 51));
+        Assert.True(Add("new", 50));
     }
 
     [Theory]
@@ -48,6 +65,7 @@ public sealed partial class StaleCacheTests
     public async Task Large_writes_wait_while_the_store_is_nearly_full_of_history_or_gaps(long used, long file)
     {
         string large = new('x', 100_000);
+        foreach (KindCache cache in _storage.Caches.All) await cache.EnsureLoadedAsync(default);
         _storage.Space.Update(new StoreSize(used, 100_000_000, FileSize: file));
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => SetAsync("cached", large))).Code);
         await CreateAsync("small");
@@ -61,12 +79,5 @@ public sealed partial class StaleCacheTests
     {
         _storage.Space.Update(new StoreSize(3_000_000_000, 0));
         Assert.Equal("long", Value(await SetAsync("cached", "long")));
-    }
-
-    private void FillDefaultNamespace()
-    {
-        Cache.Receive([Change(Event.Types.EventType.Put, "large", 100,
-            $$$"""{"metadata":{"namespace":"default","name":"large"},"data":{"x":"{{{new string('x', 55_000)}}}"}}""")]);
-        _storage.Space.Update(new StoreSize(60_000, 100_000));
     }
 }
