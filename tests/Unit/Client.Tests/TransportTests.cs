@@ -35,6 +35,15 @@ public sealed class TransportTests : IDisposable
     }
 
     [Fact]
+    public async Task A_name_that_would_break_the_shared_connection_is_not_sent()
+    {
+        await using var api = await SecureAsync();
+        await using var client = KubeClient.FromConfig(Config(api, _authority));
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => client.Resource<Node>().GetAsync(null, new('%', 11_000), default));
+        Assert.Equal(414, refusal.Code);
+    }
+
+    [Fact]
     public async Task Requests_go_over_http2_with_the_clients_certificate()
     {
         await using var api = await SecureAsync();

@@ -8,6 +8,9 @@ namespace MiniKube.Machinery.Client.Rest;
 internal sealed class KubeTransport : IDisposable
 {
     private const int MaxTries = 8;
+
+    /// <summary>A server closes the whole connection if a header exceeds 32 KiB, and users choose the names that are looked up.</summary>
+    private const int LongestUrl = 32_000;
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     private readonly KubeClientOptions _options;
     private readonly RequestIdentity _identity;
@@ -39,6 +42,7 @@ internal sealed class KubeTransport : IDisposable
     /// <exception cref="HttpRequestException">No server was reached.</exception>
     public async Task<HttpResponseMessage> SendAsync(TransportRequest request, CancellationToken cancellationToken)
     {
+        if (request.PathAndQuery.Length > LongestUrl) return new HttpResponseMessage(HttpStatusCode.RequestUriTooLong);
         var right = IsRead(request.Method) ? null : _options.WriteRight?.Invoke();
         for (var attempt = 1; ; attempt++)
         {
