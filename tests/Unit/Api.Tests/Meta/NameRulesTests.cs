@@ -6,6 +6,15 @@ namespace MiniKube.Api.Tests.Meta;
 public class NameRulesTests
 {
     [Fact]
+    public void The_fields_of_an_owner_are_limited()
+    {
+        var owner = new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Pod", ["name"] = "p", ["uid"] = new string('u', 2049) };
+        var obj = new JsonObject { ["metadata"] = new JsonObject { ["name"] = "x", ["ownerReferences"] = new JsonArray(owner) } };
+        var error = Assert.Single(ObjectMetaValidator.Validate(obj, namespaced: false, NameRules.Dns1123Subdomain));
+        Assert.StartsWith("metadata.ownerReferences.uid: Too long", error.ToString(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_words_carry_pattern_and_examples()
     {
         Assert.Equal(

@@ -14,6 +14,9 @@ public static class ObjectMetaValidator
     /// <summary>The garbage collector has to look up each owner.</summary>
     private const int OwnersMax = 100;
 
+    /// <summary>For each field of an owner. The garbage collector remembers missing owners after their dependents are gone.</summary>
+    private const int OwnerFieldMax = 2048;
+
     private const string Immutable = "field is immutable";
 
     /// <param name="nameRule">The kind's rule for names, one of <see cref="NameRules"/>.</param>
@@ -143,6 +146,7 @@ public static class ObjectMetaValidator
                 if (Text(owner, field).Length == 0)
                     yield return FieldError.Invalid(path.Child(field), "",
                         field == "apiVersion" ? "version must not be empty" : "must not be empty");
+                if (Text(owner, field).Length > OwnerFieldMax) yield return FieldError.TooLong(path.Child(field), OwnerFieldMax);
             }
 
             if (owner["controller"] is not JsonValue c || !c.TryGetValue<bool>(out var isController) || !isController) continue;
