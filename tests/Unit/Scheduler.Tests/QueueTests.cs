@@ -15,6 +15,19 @@ public sealed class QueueTests : IDisposable
     public void Dispose() => _world.Dispose();
 
     [Fact]
+    public async Task A_rejected_pod_is_retried_after_those_that_were_waiting()
+    {
+        Queue.AddOrUpdate(Make.Info(Make.Pod("rejected")));
+        var rejected = await Queue.PopAsync(default);
+        _world.Time.Advance(TimeSpan.FromSeconds(1));
+        Queue.AddOrUpdate(Make.Info(Make.Pod("waiting")));
+        _world.Time.Advance(TimeSpan.FromSeconds(1));
+        Queue.Reject(rejected, new HashSet<string>());
+        _world.Time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal("default/waiting", (await Queue.PopAsync(default)).Pod.Key);
+    }
+
+    [Fact]
     public async Task Backoff_doubles_up_to_its_limit()
     {
         Queue.AddOrUpdate(Make.Info(Make.Pod("p")));

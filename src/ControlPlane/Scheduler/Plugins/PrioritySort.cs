@@ -3,7 +3,7 @@ using MiniKube.ControlPlane.Scheduler.Queue;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 
-/// <summary>Sorts pods by priority, and pods of the same priority by the time they were added.</summary>
+/// <summary>Sorts pods by priority, and pods of the same priority by how long they have waited for this attempt.</summary>
 public sealed class PrioritySort : IQueueSortPlugin
 {
     public const string PluginName = "PrioritySort";
@@ -13,6 +13,6 @@ public sealed class PrioritySort : IQueueSortPlugin
     public int Compare(QueuedPod a, QueuedPod b)
     {
         var byPriority = b.Pod.Priority.CompareTo(a.Pod.Priority);
-        return byPriority != 0 ? byPriority : a.Added.CompareTo(b.Added);
+        return byPriority != 0 ? byPriority : a.Since.CompareTo(b.Since);
     }
 }

@@ -20,7 +20,7 @@ public sealed class QueuedPod(PodInfo pod, DateTimeOffset added)
     /// <summary>When it was added to the queue for the first time.</summary>
     public DateTimeOffset Added { get; } = added;
 
-    /// <summary>When it was added to its current part of the queue.</summary>
+    /// <summary>When it was added, or last rejected.</summary>
     public DateTimeOffset Since { get; internal set; } = added;
 
     /// <summary>The number of attempts to schedule it.</summary>

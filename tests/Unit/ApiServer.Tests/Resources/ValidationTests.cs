@@ -111,6 +111,18 @@ public sealed class ValidationTests
         Assert.Equal(expected, await Strategies.UpdateErrorsAsync(Strategies.Context(jobs, "status"), Failed(failed), Failed(2)));
     }
 
+    [Theory]
+    [InlineData("""{"affinity":{"podAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":[TERM,TERM]}}}""")]
+    [InlineData("""{"topologySpreadConstraints":[TERM,TERM]}""")]
+    public async Task The_selectors_that_the_scheduler_compares_with_every_pod_are_limited_together(string spec)
+    {
+        string labels = string.Join(',', Enumerable.Range(0, 501).Select(i => $"\"k{i}\":\"v\""));
+        spec = spec.Replace("TERM", $$"""{"topologyKey":"z","labelSelector":{"matchLabels":{ {{labels}} } } }""", StringComparison.Ordinal);
+        var pod = JsonNode.Parse($$"""{"metadata":{"name":"p","namespace":"default"},"spec":{{spec}} }""")!.AsObject();
+        string errors = await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod);
+        Assert.Contains("together may have at most 2000", errors, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_repeated_owner_is_removed_with_a_warning()
     {
