@@ -6,6 +6,22 @@ namespace MiniKube.Scheduler.Tests;
 public sealed class PodInfoTests
 {
     [Fact]
+    public void A_pod_that_is_kept_only_by_finalizers_takes_no_room()
+    {
+        Assert.True(Make.Info(new Pod { Metadata = new() { DeletionGracePeriodSeconds = 0 } }).IsTerminal);
+        Assert.False(Make.Info(new Pod { Metadata = new() { DeletionGracePeriodSeconds = 1 } }).IsTerminal);
+    }
+
+    [Fact]
+    public void The_affinity_of_a_mirror_pod_is_ignored()
+    {
+        var pod = new Pod { Spec = new() { NodeName = "a", Affinity = new() { PodAntiAffinity = new() } } };
+        var mirror = new ObjectMeta { Annotations = new Dictionary<string, string> { ["kubernetes.io/config.mirror"] = "x" } };
+        Assert.True(Make.Info(pod).HasAffinity);
+        Assert.False(Make.Info(pod with { Metadata = mirror }).HasAffinity);
+    }
+
+    [Fact]
     public void Of_a_pod_with_a_node_only_what_matters_to_others_is_kept()
     {
         var pod = Labelled("p", "a").Using("data");

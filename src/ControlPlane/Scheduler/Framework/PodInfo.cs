@@ -31,14 +31,15 @@ public sealed class PodInfo : IKubeObject
         SchedulerName = Spec.SchedulerName ?? Configuration.ProfileConfiguration.DefaultName;
         Priority = Spec.Priority ?? 0;
         Owner = pod.ControllerRef is { Kind: "ReplicaSet" or "StatefulSet" or "ReplicationController" } owner ? owner.Uid : null;
-        IsTerminal = pod.IsTerminal;
+        IsTerminal = pod.IsTerminal || Metadata.DeletionGracePeriodSeconds == 0;
         IsPreempted = pod.IsBeingDeleted && pod.Condition("DisruptionTarget") is { Status: "True", Reason: PreemptionReason };
         StartTime = Status.StartTime?.Value ?? DateTimeOffset.MaxValue;
         Requests = ResourceAmounts.Of(PodResources.Requests(pod));
         NonZeroRequests = ResourceAmounts.Of(PodResources.Requests(pod, DefaultRequests));
         Ports = HostPort.Of(pod);
         Claims = PodClaim.Of(pod);
-        HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null);
+        HasAffinity = Spec.Affinity is { } affinity && (affinity.PodAffinity is not null || affinity.PodAntiAffinity is not null)
+            && !pod.Annotations.ContainsKey(MirrorPod.Annotation);
         if (NodeName is not null || IsTerminal) (Metadata, Spec, Status) = (Shorten(Metadata), Shorten(Spec), NoStatus);
     }
 
@@ -68,6 +69,7 @@ public sealed class PodInfo : IKubeObject
     /// <summary>The UID of the ReplicaSet, StatefulSet or ReplicationController, whose pods are alike.</summary>
     public string? Owner { get; }
 
+    /// <summary>Whether the pod has ended, or is kept only by finalizers. Quotas do not count such pods either.</summary>
     public bool IsTerminal { get; }
 
     /// <summary>Whether the pod is ending because a scheduler evicted it for another.</summary>
@@ -85,7 +87,8 @@ public sealed class PodInfo : IKubeObject
     /// <summary>The persistent volume claims of the pod.</summary>
     public IReadOnlyList<PodClaim> Claims { get; }
 
-    /// <summary>Whether the pod has affinity or anti-affinity to other pods.</summary>
+    /// <summary>Whether the pod has affinity or anti-affinity to other pods. That of a mirror pod is ignored, because a node could keep
+    /// pods off all other nodes with it.</summary>
     public bool HasAffinity { get; }
 
     public bool Uses(PersistentVolumeClaim claim)
