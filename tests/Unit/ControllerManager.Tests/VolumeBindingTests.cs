@@ -58,6 +58,13 @@ public sealed class VolumeBindingTests
     private static Dictionary<string, Quantity> Size(string size) => new() { ["storage"] = new Quantity(size) };
 
     [Fact]
+    public void A_claim_that_pretends_to_be_bound_gets_no_volume_of_another_class()
+    {
+        _volumes.Set(Volume("free"));
+        Assert.Equal("VolumeMismatch", Plan(Claim("other", "free", VolumeAnnotations.BindCompleted)).Event?.Reason);
+    }
+
+    [Fact]
     public void A_claim_and_an_available_volume_are_bound_to_each_other()
     {
         _volumes.Set(Volume("v1"));

@@ -54,6 +54,8 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
             return Lose(claim, "ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
         if (volumes.Get(null, name) is not { } volume)
             return Lose(claim, "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
+        // Users can write the annotation of a bound claim, but not its status.
+        if (volume.Spec?.ClaimRef is null && claim.Status?.Phase != "Bound") return BindTo(claim, name);
         return volume.Spec?.ClaimRef is null || volume.IsReservedFor(claim)
             ? BindingPlan.Bind(claim, volume)
             : Lose(claim, "ClaimMisbound", "Two claims are bound to the same volume, this one is bound incorrectly");
