@@ -74,14 +74,15 @@ public static class PodResources
 
     /// <summary>
     /// While a container is being resized, the larger of what it has and what it requests counts. A request that the node can never satisfy
-    /// does not count.
+    /// does not count, unless it has changed since the node said so.
     /// </summary>
     private static ResourceList RequestsOf(Pod pod, Container container)
     {
         var requests = RequestsOf(container);
-        if (StatusOf(pod, container) is not { } status) return requests;
+        if (pod.Metadata?.Generation == 1 || StatusOf(pod, container) is not { } status) return requests;
         var has = Combine(Reported(status.Resources?.Requests, requests), Reported(status.AllocatedResources, requests), Max);
-        var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending")?.Reason == "Infeasible";
+        var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending") is { Reason: "Infeasible" } pending
+            && !(pending.ObservedGeneration < pod.Metadata?.Generation);
         return isInfeasible ? has : Combine(requests, has, Max);
     }
 

@@ -31,18 +31,21 @@ public sealed class PodResourcesTests
     [Fact]
     public void While_a_container_is_resized_the_larger_amount_counts()
     {
-        static Pod Resized(string spec, string allocated, string reason = "Deferred") => new()
+        static Pod Resized(string spec, string allocated, string reason = "Deferred", long generation = 2) => new()
         {
+            Metadata = new ObjectMeta { Generation = generation },
             Spec = new PodSpec { Containers = [Requesting(spec)] },
             Status = new PodStatus
             {
-                Conditions = [new PodCondition { Type = "PodResizePending", Status = "True", Reason = reason }],
+                Conditions = [new PodCondition { Type = "PodResizePending", Status = "True", Reason = reason, ObservedGeneration = 2 }],
                 ContainerStatuses = [new ContainerStatus { Name = "c", AllocatedResources = Amounts(("cpu", allocated)) }],
             },
         };
         Assert.Equal(2000, PodResources.Requests(Resized("1", "2"))["cpu"].MilliValue);
         Assert.Equal(3000, PodResources.Requests(Resized("3", "2"))["cpu"].MilliValue);
         Assert.Equal(2000, PodResources.Requests(Resized("300", "2", "Infeasible"))["cpu"].MilliValue);
+        Assert.Equal(3000, PodResources.Requests(Resized("3", "2", "Infeasible", generation: 3))["cpu"].MilliValue);
+        Assert.Equal(1000, PodResources.Requests(Resized("1", "99", generation: 1))["cpu"].MilliValue);
     }
 
     [Theory]
