@@ -13,7 +13,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission;
 /// <summary>Refuses objects that would exceed a quota of their namespace. Usage is counted from the existing objects, not from the quota's
 /// status, so deletions count at once. One object after the other is counted and written, or many requests at once would exceed a quota;
 /// only several servers may together exceed it, by one object each. The status is updated in the process.</summary>
-public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmission
+public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmission, IValidatingAdmission
 {
     public const string PluginName = "ResourceQuota";
 
@@ -27,6 +27,19 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmi
     public string Name => PluginName;
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
+
+    /// <summary>Changes nothing. Node ports are allocated before validation, so requests that the quota is going to refuse could hold all
+    /// of them in the meantime.</summary>
+    public ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken) =>
+        attributes.Is("", "services") && attributes.Object?.As<Service>().Spec?.Type is "NodePort" or "LoadBalancer"
+            ? ValidateAsync(new AdmissionAttributes
+            {
+                Context = attributes.Context.AsDryRun(),
+                Operation = attributes.Operation,
+                Object = attributes.Object,
+                OldObject = attributes.OldObject,
+            }, cancellationToken)
+            : default;
 
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
@@ -80,6 +93,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmi
         : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize")
             || (a.Is("", "pods") && HasDeadline(a.Object) && !HasDeadline(a.OldObject));
 
+    private static bool IsMirror(IKubeObject? obj) => obj is Pod pod && pod.Annotations.ContainsKey(MirrorPod.Annotation);
+
     private static bool HasDeadline(ApiObject? pod) => pod?.As<Pod>().Spec?.ActiveDeadlineSeconds is not null;
 
     /// <param name="present">The objects of the same kind. They are read once for all quotas, and only if one of them counts.</param>
@@ -119,7 +134,10 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IValidatingAdmi
                 .ToDictionary(name => name, _ => Quantity.FromValue(count), StringComparer.Ordinal);
         }
 
-        foreach (var content in members.Select(o => Content(resource, o)).Where(c => QuotaScopes.Covers(spec, c)))
+        // Every node can create mirror pods in all namespaces, so they do not keep other pods from being created.
+        var countsMirrors = IsMirror(Content(resource, attributes.Object!));
+        var contents = members.Select(o => Content(resource, o)).Where(c => countsMirrors || !IsMirror(c));
+        foreach (var content in contents.Where(c => QuotaScopes.Covers(spec, c)))
         {
             foreach (var (name, quantity) in QuotaUsage.Of(resource.Type.GroupResource, content, now))
                 used[name] = used.TryGetValue(name, out var sum) ? sum + quantity : quantity;

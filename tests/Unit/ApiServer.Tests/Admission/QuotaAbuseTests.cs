@@ -1,0 +1,35 @@
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Admission;
+
+public sealed class QuotaAbuseTests
+{
+    private readonly InMemoryObjects _objects = new InMemoryObjects().With("", "resourcequotas",
+        """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"pods":"1","services.nodeports":"1"}}}""");
+
+    [Fact]
+    public async Task Too_many_node_ports_are_refused_before_they_are_allocated()
+    {
+        var request = Create("services", """{"metadata":{"name":"s"},"spec":{"type":"NodePort","ports":[{"port":1},{"port":2}]}}""");
+        await Assert.ThrowsAsync<StatusException>(async () => await new ResourceQuotaPlugin(_objects).AdmitAsync(request, default));
+    }
+
+    [Fact]
+    public async Task Mirror_pods_use_up_a_quota_only_for_other_mirror_pods()
+    {
+        string mirror = """{"metadata":{"name":"m","namespace":"default","annotations":{"kubernetes.io/config.mirror":"x"}},"spec":{}}""";
+        var plugin = new ResourceQuotaPlugin(_objects.With("", "pods", mirror));
+        await plugin.ValidateAsync(Create("pods", """{"metadata":{"name":"p"},"spec":{}}"""), default);
+        await Assert.ThrowsAsync<StatusException>(async () => await plugin.ValidateAsync(Create("pods", mirror), default));
+    }
+
+    private AdmissionAttributes Create(string resource, string json) => new()
+    {
+        Context = Requests.Context(_objects, "", resource),
+        Operation = AdmissionOperation.Create,
+        Object = new ApiObject(Requests.Json(json)),
+    };
+}
