@@ -33,6 +33,31 @@ public sealed class CertificateTests
     }
 
     [Fact]
+    public async Task The_requests_of_one_node_do_not_delay_those_of_others()
+    {
+        await using var world = new ControllerWorld(paused: true);
+        var reviewed = new List<string?>();
+        world.Api.OnWrite += (kind, o) =>
+        {
+            if (kind.Kind != "SubjectAccessReview") return;
+            reviewed.Add((string?)o["spec"]!["user"]);
+            o["status"] = new JsonObject { ["allowed"] = true };
+        };
+        var spec = Spec(CertificateSigners.KubeletClient, "O=system:nodes, CN=system:node:n1", ClientUsages);
+        foreach (var name in new[] { "a1", "a2", "a3", "b1" })
+        {
+            var request = new CertificateSigningRequest { Metadata = new() { Name = name }, Spec = spec with { Username = name[..1] } };
+            await world.CreateAsync(request);
+            await world.UntilCachedAsync<CertificateSigningRequest>(r => r.Name == name);
+        }
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => world.All<CertificateSigningRequest>().All(r => r.IsApproved), "the approvals");
+        Assert.Equal(["a", "b", "a", "a"], reviewed);
+    }
+
+    [Fact]
     public async Task A_deleted_node_joins_again_although_the_caches_of_nodes_and_roles_lag()
     {
         await using var world = new ControllerWorld();

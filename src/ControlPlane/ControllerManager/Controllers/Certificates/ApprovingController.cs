@@ -48,6 +48,9 @@ public sealed class ApprovingController : KeyedController
         return await nodeExists(request.CommonName[CertificateSigners.NodeUserPrefix.Length..]) ? null : "nodeclient";
     }
 
+    /// <summary>Users take turns, so that one node cannot keep the others from renewing their certificates.</summary>
+    protected override string NamespaceOf(string key) => _requests.Get(key)?.Spec?.Username ?? "";
+
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_requests.Get(key) is not { IsApproved: false, IsDenied: false, IsIssued: false, Spec: { } spec } request

@@ -30,6 +30,9 @@ public sealed class SigningController : KeyedController
     public static SigningController? Create(ControllerContext context, SigningOptions options) =>
         options.Authorities.Count == 0 ? null : new SigningController(context, options);
 
+    /// <summary>Users take turns, so that one node cannot keep the others from renewing their certificates.</summary>
+    protected override string NamespaceOf(string key) => _requests.Get(key)?.Spec?.Username ?? "";
+
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_requests.Get(key) is not { IsApproved: true, HasFailed: false, IsIssued: false, Spec: { } spec } request
