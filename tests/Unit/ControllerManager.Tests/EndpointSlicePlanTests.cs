@@ -29,6 +29,13 @@ public sealed class EndpointSlicePlanTests
         [.. plan.Create.Select((s, i) => s with { Metadata = s.Metadata! with { Name = "web-" + i } })];
 
     [Fact]
+    public void AnEmptyZoneIsNoZone()
+    {
+        var service = Service() with { Spec = Service().Spec! with { TrafficDistribution = "PreferSameZone" } };
+        Assert.Null(EndpointSlicePlan.For(service, [Pod("a", ip: "10.0.0.1")], _ => "", [], 100).Create[0].Endpoints![0].Hints);
+    }
+
+    [Fact]
     public void EveryServingPodIsAnEndpointWithItsConditions()
     {
         var plan = Plan(Service(),

@@ -98,7 +98,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         var serving = pod.IsReady;
         var terminating = pod.IsBeingDeleted;
         var node = pod.Spec?.NodeName is { Length: > 0 } name ? name : null;
-        var zone = node is null ? null : zoneOf(node);
+        var zone = node is not null && zoneOf(node) is { Length: > 0 } label ? label : null;
         return new Endpoint
         {
             Addresses = [ServicePods.Address(pod, service)!],
