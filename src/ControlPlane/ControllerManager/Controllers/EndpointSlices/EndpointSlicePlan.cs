@@ -76,16 +76,13 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
         var groups = new SortedDictionary<string, (IReadOnlyList<EndpointPort> Ports, List<Endpoint> Endpoints)>(StringComparer.Ordinal);
         foreach (var pod in pods.Where(p => ServicePods.Address(p, service) is not null).OrderBy(p => p.Key, StringComparer.Ordinal))
         {
-            IReadOnlyList<EndpointPort> ports = [.. from port in service.Spec?.Ports ?? []
-                                                    let number = ServicePods.TargetPort(pod, port)
-                                                    where number is not null
-                                                    select new EndpointPort
-                                                    {
-                                                        Name = port.Name ?? "",
-                                                        Port = number,
-                                                        Protocol = port.Protocol ?? "TCP",
-                                                        AppProtocol = port.AppProtocol,
-                                                    }];
+            IReadOnlyList<EndpointPort> ports = [.. ServicePods.TargetPorts(pod, service).Select(target => new EndpointPort
+            {
+                Name = target.Port.Name ?? "",
+                Port = target.Number,
+                Protocol = target.Port.Protocol ?? "TCP",
+                AppProtocol = target.Port.AppProtocol,
+            })];
             var key = PortsKey(ports);
             if (!groups.TryGetValue(key, out var group)) groups[key] = group = (ports, []);
             group.Endpoints.Add(ToEndpoint(pod, service, zoneOf));

@@ -22,13 +22,20 @@ public static class ServicePods
     /// <summary>Whether the Service has a selector. The endpoints of other Services are managed by users.</summary>
     public static bool IsManaged(Service service) => service.Spec is { Selector.Count: > 0, Type: not "ExternalName" };
 
-    /// <summary>The port number of a Service port in this pod, or null if the pod has no port of that name.</summary>
-    public static int? TargetPort(Pod pod, ServicePort port)
+    /// <summary>The ports of a Service with their numbers in this pod, except those whose name the pod does not have.</summary>
+    public static IEnumerable<(ServicePort Port, int Number)> TargetPorts(Pod pod, Service service)
     {
-        if (port.TargetPort is not { } target || target is { Text: null, Int: 0 }) return port.Port;
-        if (target.Text is null) return target.Int;
-        return (pod.Spec?.LongRunningContainers() ?? []).SelectMany(c => c.Ports ?? [])
-            .FirstOrDefault(p => p.Name == target.Text && (p.Protocol ?? "TCP") == (port.Protocol ?? "TCP"))?.ContainerPortValue;
+        ILookup<(string?, string), ContainerPort>? named = null;
+        foreach (var port in service.Spec?.Ports ?? [])
+        {
+            if (port.TargetPort?.Text is not { } name)
+            {
+                yield return (port, port.TargetPort is { Int: not 0 } target ? target.Int : port.Port);
+                continue;
+            }
+            named ??= (pod.Spec?.LongRunningContainers() ?? []).SelectMany(c => c.Ports ?? []).ToLookup(p => (p.Name, p.Protocol ?? "TCP"));
+            if (named[(name, port.Protocol ?? "TCP")].FirstOrDefault() is { } found) yield return (port, found.ContainerPortValue);
+        }
     }
 
     public static ObjectReference Reference(Pod pod) => new() { Kind = "Pod", Namespace = pod.Namespace, Name = pod.Name, Uid = pod.Uid };

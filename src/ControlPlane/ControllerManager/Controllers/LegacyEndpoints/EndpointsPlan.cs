@@ -45,16 +45,13 @@ public static class EndpointsPlan
             .Where(p => !p.IsBeingDeleted || service.Spec?.PublishNotReadyAddresses == true)
             .OrderBy(p => ServicePods.Address(p, service), StringComparer.Ordinal))
         {
-            IReadOnlyList<EndpointPort> ports = [.. from port in service.Spec?.Ports ?? []
-                                                    let number = ServicePods.TargetPort(pod, port)
-                                                    where number is not null
-                                                    select new EndpointPort
-                                                    {
-                                                        Name = port.Name,
-                                                        Port = number.Value,
-                                                        Protocol = port.Protocol ?? "TCP",
-                                                        AppProtocol = port.AppProtocol,
-                                                    }];
+            IReadOnlyList<EndpointPort> ports = [.. ServicePods.TargetPorts(pod, service).Select(target => new EndpointPort
+            {
+                Name = target.Port.Name,
+                Port = target.Number,
+                Protocol = target.Port.Protocol ?? "TCP",
+                AppProtocol = target.Port.AppProtocol,
+            })];
             if (ports.Count == 0 && (service.Spec?.Ports ?? []).Count > 0) continue;
             var key = string.Join(';', ports.Select(p => $"{p.Name}/{p.Protocol}/{p.Port}"));
             if (!groups.TryGetValue(key, out var group)) groups[key] = group = (ports, [], []);
