@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -53,6 +54,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             .Where(q => q.Spec?.Hard is { Count: > 0 } && QuotaScopes.Covers(q.Spec, content))
             .ToList();
         if (quotas.Count == 0) return;
+        if (IsMirror(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
+            throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");
         var now = attributes.Context.Time.GetUtcNow();
         var kind = attributes.Resource.Type.GroupResource;
         var usage = QuotaUsage.Of(kind, content, now);

@@ -105,7 +105,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     /// <summary>While a cache is not loaded, everything in the store is assumed to be objects.</summary>
     private Usage Count(StoreSize size)
     {
-        Dictionary<string, SortedObjects?> folders = caches.All.GroupBy(c => c.Folder)
+        var folders = caches.All.GroupBy(c => c.Folder)
             .ToDictionary(same => same.Key, same => same.Select(c => c.Objects).FirstOrDefault(o => o is not null));
         _ledger.Settle((folder, ns, name) => folders.TryGetValue(folder, out SortedObjects? objects) && objects is null
             ? int.MaxValue

@@ -11,6 +11,13 @@ public sealed class QuotaAbuseTests
         """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"pods":"1","services.nodeports":"1"}}}""");
 
     [Fact]
+    public async Task A_tenant_cannot_exceed_its_quota_with_mirror_pods()
+    {
+        var request = Create("pods", """{"metadata":{"name":"m","annotations":{"kubernetes.io/config.mirror":"x"}},"spec":{}}""", "ann");
+        await Assert.ThrowsAsync<StatusException>(async () => await new ResourceQuotaPlugin(_objects).ValidateAsync(request, default));
+    }
+
+    [Fact]
     public async Task Too_many_node_ports_are_refused_before_they_are_allocated()
     {
         var request = Create("services", """{"metadata":{"name":"s"},"spec":{"type":"NodePort","ports":[{"port":1},{"port":2}]}}""");
@@ -26,9 +33,9 @@ public sealed class QuotaAbuseTests
         await Assert.ThrowsAsync<StatusException>(async () => await plugin.ValidateAsync(Create("pods", mirror), default));
     }
 
-    private AdmissionAttributes Create(string resource, string json) => new()
+    private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") => new()
     {
-        Context = Requests.Context(_objects, "", resource),
+        Context = Requests.Context(_objects, "", resource, user: Requests.User(user, "system:nodes")),
         Operation = AdmissionOperation.Create,
         Object = new ApiObject(Requests.Json(json)),
     };
