@@ -32,12 +32,14 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
         await node.PullAsync(_registry.Publish("honest", [_base, _top]));
     }
 
-    [Fact]
-    public async Task A_layer_cannot_have_the_name_of_a_private_snapshot()
+    [Theory]
+    [InlineData("private")]
+    [InlineData("public")]
+    public async Task A_layer_cannot_have_the_name_of_a_snapshot_of_several_layers(string repository)
     {
-        await node.PullAsync(_registry.Publish("private", [_base, _top]), Login);
+        await node.PullAsync(_registry.Publish(repository, [_base, _top]), repository == "private" ? Login : null);
         var chain = Encoding.ASCII.GetBytes($"{Digests.Of(_base)} {Digests.Of(_top)}");
-        await RefusesAsync(_registry.Publish("thief", [chain]), "not a tar archive");
+        await RefusesAsync(_registry.Publish("thief", [chain]), "not the digest of a layer");
     }
 
     [Theory]

@@ -25,6 +25,10 @@ public sealed class LayerCheckTests
     }
 
     [Fact]
+    public void The_text_from_which_a_snapshot_gets_its_name_is_not_a_layer() =>
+        Refuses(Encoding.ASCII.GetBytes($"{Digests.Of("a")} {Digests.Of("b")}"));
+
+    [Fact]
     public void A_header_cannot_hide_in_a_body_that_Go_does_not_skip()
     {
         Refuses([.. Header('5', 512), .. Sparse]);

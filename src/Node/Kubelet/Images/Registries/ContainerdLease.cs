@@ -43,6 +43,8 @@ public sealed class ContainerdLease : IAsyncDisposable
         try
         {
             var snapshot = await _snapshots.StatAsync(new() { Snapshotter = Snapshotter, Key = layer.Snapshot }, options);
+            // A first layer can claim the name of any snapshot as its digest, and would get all layers below that one.
+            if (snapshot.Info.Parent != layer.Parent) throw new InvalidDataException($"{layer.DiffId} is not the digest of a layer");
             return snapshot.Info.Labels.GetValueOrDefault(SourcesLabel)?.Split(' ') ?? [];
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)

@@ -108,6 +108,7 @@ public sealed class RegistryPulls(
         {
             // The layer may belong to another tenant, so this repository has to prove that it has the same content.
             await archive.CountAsync(cancellationToken);
+            await parentAdded.WaitAsync(cancellationToken);
         }
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
     }
