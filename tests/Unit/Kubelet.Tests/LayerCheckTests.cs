@@ -44,6 +44,33 @@ public sealed class LayerCheckTests
         Refuses(Header('0', 0), times: LayerCheck.MaxEntries + 1);
         Refuses([.. Records(string.Concat(Enumerable.Repeat("6 a=b\n", 10_000))), .. Header('5', 0)], times: 200);
         Refuses(Header('x', 1 << 20));
+        Refuses(Header('g', 0), times: 10);
+        var folders = string.Concat(Enumerable.Repeat("/d", 49));
+        Refuses([.. Header('0', 0, "a" + folders), .. Header('0', 0, "b" + folders)], times: (LayerCheck.MaxEntries / 100) + 1);
+    }
+
+    [Theory]
+    [InlineData(TarEntryFormat.Pax)]
+    [InlineData(TarEntryFormat.Gnu)]
+    [InlineData(TarEntryFormat.Ustar)]
+    public void A_path_cannot_be_very_deep_or_lead_through_a_link(TarEntryFormat format)
+    {
+        var link = new string('l', 99);
+        new LayerCheck().Add(Archive($"usr/{link}/file"));
+        Refuses(Archive($"./{link}//file"));
+        Refuses(Archive($"usr/../{link}/file"));
+        Refuses(Archive(string.Join('/', Enumerable.Repeat('d', LayerPaths.MaxDepth + 1))));
+
+        byte[] Archive(string path)
+        {
+            using var archive = new MemoryStream();
+            using var writer = new TarWriter(archive);
+            writer.WriteEntry(new UstarTarEntry(TarEntryType.SymbolicLink, link) { LinkName = "target" });
+            var file = new UstarTarEntry(TarEntryType.RegularFile, path);
+            writer.WriteEntry(
+                format switch { TarEntryFormat.Pax => new PaxTarEntry(file), TarEntryFormat.Gnu => new GnuTarEntry(file), _ => file });
+            return archive.ToArray();
+        }
     }
 
     private static void Refuses(byte[] entries, int times = 1) => Assert.Throws<InvalidDataException>(() =>
@@ -55,10 +82,11 @@ public sealed class LayerCheckTests
     private static byte[] Records(string text) =>
         [.. Header('x', text.Length), .. Encoding.ASCII.GetBytes(text), .. new byte[-text.Length & 511]];
 
-    private static byte[] Header(char type, int size)
+    private static byte[] Header(char type, int size, string name = "")
     {
         var header = new byte[512];
         Encoding.ASCII.GetBytes(Convert.ToString(size, 8), header.AsSpan(124));
+        Encoding.ASCII.GetBytes(name, header);
         header[156] = (byte)type;
         return header;
     }

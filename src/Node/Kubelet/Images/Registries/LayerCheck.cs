@@ -16,12 +16,17 @@ public sealed class LayerCheck
     /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
     private const int EntryCost = 256, RecordCost = 64, MaxCost = MaxEntries * EntryCost;
 
-    /// <summary>The PAX records that apply to the next entry.</summary>
-    private readonly List<byte> _records = [];
+    /// <summary>containerd treats a global header like a file. Only a few are allowed, so their paths need not be followed.</summary>
+    private const int GlobalHeaderCost = MaxCost / 8;
+
+    /// <summary>The PAX records and the GNU name that apply to the next entry.</summary>
+    private readonly List<byte> _records = [], _longName = [];
+
+    private readonly LayerPaths _paths = new();
 
     private long _cost;
     private long _bodyLeft;
-    private bool _isInRecords;
+    private List<byte>? _extension;
     private bool _hasEnded;
 
     public long Size { get; private set; }
@@ -42,7 +47,7 @@ public sealed class LayerCheck
 
     private void ReadBody(ReadOnlySpan<byte> part)
     {
-        if (_isInRecords) _records.AddRange(part);
+        _extension?.AddRange(part);
         _bodyLeft -= part.Length;
     }
 
@@ -51,21 +56,24 @@ public sealed class LayerCheck
         // This also refuses the text from which the name of a snapshot is derived. As a first layer, it would have that name.
         if (header.Length < BlockSize) throw Refusal("it is not a tar archive");
         var type = (char)header[156];
-        (_bodyLeft, _isInRecords) = (SizeIn(header.Slice(124, 12)), type == 'x');
+        (_bodyLeft, _extension) = (SizeIn(header.Slice(124, 12)), type switch { 'x' => _records, 'L' => _longName, _ => null });
         if (type is 'x' or 'g' or 'L' or 'K')
         {
             if (_bodyLeft > MaxExtensionBytes) throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
-            _cost += _bodyLeft;
+            _cost += type == 'g' ? GlobalHeaderCost : _bodyLeft;
         }
-        else BeginEntry(type);
+        else BeginEntry(type, header);
         if (type is not ('L' or 'K')) _records.Clear();
+        if (type is not ('x' or 'K')) _longName.Clear();
         if (_cost > MaxCost) throw Refusal($"it has more than {MaxEntries} files, or their names and attributes are too large");
     }
 
-    private void BeginEntry(char type)
+    private void BeginEntry(char type, ReadOnlySpan<byte> header)
     {
-        var (count, size) = ReadRecords(_records.ToArray());
-        _cost += type is '5' or '\0' ? (2 * EntryCost) + (count * RecordCost) : EntryCost;
+        var (count, size, path) = ReadRecords(_records.ToArray());
+        if (LayerPaths.TextIn(_longName.ToArray()) is { Length: > 0 } longName) path = longName;
+        var files = _paths.Add(path.Length > 0 ? path : LayerPaths.PathIn(header), isLink: type is '1' or '2');
+        _cost += (files * EntryCost) + (type is '5' or '\0' ? EntryCost + (count * RecordCost) : 0);
         _bodyLeft = type is >= '1' and <= '6' ? 0 : size ?? _bodyLeft;
         // Whether an entry without a type has a body depends on its name.
         if (type is not (>= '0' and <= '6') && (type != '\0' || _bodyLeft > 0))
@@ -73,9 +81,9 @@ public sealed class LayerCheck
     }
 
     /// <summary>Each record has the form <c>LENGTH KEY=VALUE\n</c>.</summary>
-    private static (int Count, long? Size) ReadRecords(ReadOnlySpan<byte> records)
+    private static (int Count, long? Size, string Path) ReadRecords(ReadOnlySpan<byte> records)
     {
-        var (count, size) = (0, (long?)null);
+        var (count, size, path) = (0, (long?)null, "");
         for (; !records.IsEmpty; count++)
         {
             var space = records.IndexOf((byte)' ');
@@ -84,9 +92,10 @@ public sealed class LayerCheck
             var record = records[(space + 1)..((int)length - 1)];
             if (record.StartsWith("GNU.sparse."u8)) throw Refusal("sparse files are not supported");
             if (record.StartsWith("size="u8)) size = NumberIn(record["size="u8.Length..]);
+            if (record.StartsWith("path="u8)) path = LayerPaths.TextIn(record["path="u8.Length..]);
             records = records[(int)length..];
         }
-        return (count, size);
+        return (count, size, path);
     }
 
     private static long NumberIn(ReadOnlySpan<byte> text) =>
@@ -102,5 +111,5 @@ public sealed class LayerCheck
         return size;
     }
 
-    private static InvalidDataException Refusal(string reason) => new("a layer cannot be unpacked: " + reason);
+    internal static InvalidDataException Refusal(string reason) => new("a layer cannot be unpacked: " + reason);
 }
