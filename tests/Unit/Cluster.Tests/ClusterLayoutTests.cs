@@ -97,6 +97,10 @@ public sealed class ClusterLayoutTests
     }
 
     [Fact]
+    public void Runtimes_leave_the_volumes_of_an_image_in_the_writable_layer() =>
+        Assert.Contains("ignore_image_defined_volumes = true", ContainerdProcess.Config(1, Paths), StringComparison.Ordinal);
+
+    [Fact]
     public void Runtimes_do_not_share_the_NRI_socket_of_the_machine() =>
         Assert.Contains("[plugins.\"io.containerd.nri.v1.nri\"]\n  disable = true\n", ContainerdProcess.Config(1, Paths),
             StringComparison.Ordinal);

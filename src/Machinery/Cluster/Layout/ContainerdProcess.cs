@@ -61,6 +61,8 @@ public static class ContainerdProcess
               restrict_oom_score_adj = true
               # Any image can claim to be a checkpoint. Versions without this option ignore it.
               enable_criu = false
+              # Nothing would measure what is copied or written to a VOLUME of an image.
+              ignore_image_defined_volumes = true
               stream_server_address = "127.0.0.1"
               stream_server_port = "0"
               [plugins."io.containerd.grpc.v1.cri".cni]
