@@ -106,6 +106,14 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
+    public async Task A_pull_frees_what_an_interrupted_one_has_left()
+    {
+        await node.CtrAsync("leases", "create", "--id", "pull-interrupted");
+        await node.PullAsync(_registry.Publish("app", [_base]));
+        Assert.DoesNotContain("pull-", await node.CtrAsync("leases", "list"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Room_is_made_by_removing_pulled_images_but_not_imported_ones()
     {
         var pulled = await node.PullAsync(_registry.Publish("app", [_base]));

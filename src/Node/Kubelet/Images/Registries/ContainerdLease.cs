@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Containerd.Contents.V1;
 using Containerd.Diffs.V1;
 using Containerd.Images.V1;
@@ -18,6 +19,9 @@ public sealed class ContainerdLease : IAsyncDisposable
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(6);
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
+    /// <summary>The leases that this process uses.</summary>
+    private static readonly ConcurrentDictionary<string, bool> InUse = new(StringComparer.Ordinal);
+
     private readonly string _id = NewName();
     private readonly GrpcChannel _channel;
     private readonly Leases.LeasesClient _leases;
@@ -30,8 +34,24 @@ public sealed class ContainerdLease : IAsyncDisposable
         var lease = new ContainerdLease(channel);
         var request = new CreateRequest { Id = lease._id };
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
-        await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
-        return lease;
+        InUse[lease._id] = true;
+        try
+        {
+            await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
+            return lease;
+        }
+        catch
+        {
+            InUse.TryRemove(lease._id, out _);
+            throw;
+        }
+    }
+
+    /// <summary>Frees what pulls have left because the kubelet or containerd was restarted.</summary>
+    public async Task EndAbandonedAsync(CancellationToken cancellationToken)
+    {
+        var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
+        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -109,11 +129,18 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
     }
 
-    /// <summary>If containerd is down, the lease stays until it expires.</summary>
+    /// <summary>If containerd is down, the lease stays until the next pull, or until it expires.</summary>
     public async ValueTask DisposeAsync()
     {
+        await EndAsync(_id);
+        InUse.TryRemove(_id, out _);
+    }
+
+    /// <summary>Waits until the disk space is free. containerd would collect its garbage much later.</summary>
+    private async Task EndAsync(string id)
+    {
         using var patience = new CancellationTokenSource(DeleteTimeout);
-        Task deletion = _leases.DeleteAsync(new() { Id = _id }, Options(patience.Token)).ResponseAsync;
+        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = true }, Options(patience.Token)).ResponseAsync;
         await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

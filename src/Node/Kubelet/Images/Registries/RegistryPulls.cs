@@ -70,6 +70,7 @@ public sealed class RegistryPulls(
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
         await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+        await lease.EndAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(token => AddLayersAsync(repository, manifest.Layers, lease, token), cancellationToken);
         await _runtime.AddImageAsync(manifest.Id, await lease.WriteAsync(manifest, cancellationToken));
         return manifest.Id;
