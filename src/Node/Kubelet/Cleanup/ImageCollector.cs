@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Cleanup;
@@ -21,7 +22,8 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken) =>
         hasRoom() || (await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken) && hasRoom());
 
-    private static bool IsImported(Cri.Image image) => image.RepoTags.Count > 0 && image.RepoDigests.All(CriRuntime.IsFixedName);
+    /// <summary>Goes by each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
+    private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
 
     private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool> underPressure, CancellationToken cancellationToken)
     {
