@@ -86,7 +86,7 @@ public sealed class KubeletParts : IAsyncDisposable
         (long)(NodeRoomReader.PidsMax() * NodePressures.PidsOfPods)));
 
     public IImagePulls ImagePulls(ImageAccess access, ImageCollector unused) => Settings.RegistryConfigDir is { } folder
-        ? new RegistryPulls(Channel, access, folder, token => unused.MakeRoomAsync(HasRoomForImages, token), Time)
+        ? new RegistryPulls(Channel, access, folder, new ImageShares(Channel, unused, HasRoomForImages), Time)
         : new RuntimePulls(Runtime, access);
 
     public async ValueTask DisposeAsync()
@@ -95,7 +95,7 @@ public sealed class KubeletParts : IAsyncDisposable
         await Client.DisposeAsync();
     }
 
-    private bool HasRoomForImages() => NodePressures.HasRoomForImages(Room.Read(), Settings.Thresholds);
+    private bool HasRoomForImages(DiskUsage reserve) => NodePressures.HasRoomForImages(Room.Read(), Settings.Thresholds, reserve);
 
     private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts) => new()
     {

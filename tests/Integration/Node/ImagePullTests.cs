@@ -97,7 +97,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
         var name = _registry.Publish("app", [_base, _top]);
         var stalled = Stall(PathOf("app", _top), _top);
 
-        var error = await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(name, hasRoom: () => !stalled.IsCompleted));
+        var error = await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(name, shares: node.Shares(_ => !stalled.IsCompleted)));
 
         Assert.Contains("no space left", error.Message, StringComparison.Ordinal);
         await node.CollectGarbageAsync();
@@ -114,10 +114,40 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
+    public async Task The_images_of_a_namespace_leave_disk_space_for_others()
+    {
+        await node.PullAsync(_registry.Publish("large", [_base, _top, NewLayer()]), owner: "large");
+        var (name, shares) = (_registry.Publish("app", [_base, NewLayer()]), node.Shares(reserve => reserve.Bytes < 800_000));
+
+        var error = await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(name, null, shares, "large"));
+
+        Assert.Contains("no space left", error.Message, StringComparison.Ordinal);
+        await node.PullAsync(name, null, shares, "small");
+    }
+
+    [Fact]
+    public async Task A_namespace_with_too_many_images_gets_more_only_after_its_unused_ones_are_removed()
+    {
+        var time = new FakeTimeProvider();
+        var shares = node.Shares(_ => true, maxMemory: 100_000, time);
+        var (first, second) = (_registry.Publish("first", [_base], new string(' ', 100_000)), _registry.Publish("second", [_base]));
+        await node.PullAsync(first, null, shares, "many");
+        var other = await node.PullAsync(_registry.Publish("other", [_top]), null, shares, "few");
+
+        await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(second, null, shares, "many"));
+        await node.PullAsync(first, null, shares, "many");
+        time.Advance(TimeSpan.FromHours(1));
+        await node.PullAsync(second, null, shares, "many");
+
+        Assert.Null(await node.Runtime.ImageStatusAsync(first, default));
+        Assert.NotNull(await node.Runtime.ImageStatusAsync(other.Id, default));
+    }
+
+    [Fact]
     public async Task Room_is_made_by_removing_pulled_images_but_not_imported_ones()
     {
         var pulled = await node.PullAsync(_registry.Publish("app", [_base]));
-        await node.Runtime.NameImageAsync("docker.io/library/busybox:1.35", ["a.example/copy@" + Digests.Of("copy")], default);
+        await node.Runtime.NameImageAsync("docker.io/library/busybox:1.35", ["a.example/copy@" + Digests.Of("copy")], [], default);
         var time = new FakeTimeProvider();
         var unused = new ImageCollector(node.Runtime, node.Runtime, CriRuntime.PauseImage, time, NullLogger.Instance);
         await unused.RunOnceAsync(() => false, default);

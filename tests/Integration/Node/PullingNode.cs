@@ -1,8 +1,10 @@
 using Grpc.Net.Client;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Integration.Tests.Parts;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Images;
+using MiniKube.Node.Kubelet.Files;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Images.Registries;
 using MiniKube.Node.Kubelet.Runtime;
@@ -31,10 +33,13 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
         await NodeImages.ImportAsync(Socket, _folder.Path, [images], TimeProvider.System, default);
     }
 
-    public Task<Image> PullAsync(string name, AuthConfig? credentials = null, Func<bool>? hasRoom = null,
+    public Task<Image> PullAsync(string name, AuthConfig? credentials = null, ImageShares? shares = null, string owner = "owner",
         CancellationToken cancellationToken = default) =>
-        new RegistryPulls(_channel, Access, _folder["certs.d"], _ => Task.FromResult(hasRoom?.Invoke() ?? true), TimeProvider.System)
-            .PullAsync(new(PodOf("owner"), ImageName.Parse(name)!, credentials, new()), cancellationToken);
+        new RegistryPulls(_channel, Access, _folder["certs.d"], shares ?? Shares(_ => true), TimeProvider.System)
+            .PullAsync(new(PodOf(owner), ImageName.Parse(name)!, credentials, new()), cancellationToken);
+
+    public ImageShares Shares(Func<DiskUsage, bool> hasRoom, long maxMemory = ImageShares.MaxMemory, TimeProvider? time = null) =>
+        new(_channel, new(Runtime, Runtime, CriRuntime.PauseImage, time ?? TimeProvider.System, NullLogger.Instance), hasRoom, maxMemory);
 
     public Task<bool> IsPublicAsync(string name, Image image) =>
         Access.AllowsAsync(PodOf("stranger"), ImageName.Parse(name)!, image.Id, () => Task.FromResult<IReadOnlyList<AuthConfig>>([]));
@@ -63,5 +68,5 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
         _folder.Dispose();
     }
 
-    private static Pod PodOf(string uid) => new() { Metadata = new() { Uid = uid } };
+    private static Pod PodOf(string uid) => new() { Metadata = new() { Uid = uid, Namespace = uid } };
 }

@@ -22,6 +22,10 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken) =>
         hasRoom() || (await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken) && hasRoom());
 
+    /// <returns>Whether one of these images was unused, and has been removed.</returns>
+    public Task<bool> RemovePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
+        RemoveAsync(image => includes(image) && !IsImported(image), () => true, cancellationToken);
+
     /// <summary>Goes by each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
     private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
 

@@ -46,9 +46,11 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     };
 
     /// <summary>Pulls stop a little before the thresholds, so that a huge image does not get pods evicted.</summary>
-    public static bool HasRoomForImages(NodeRoom room, EvictionThresholds thresholds) => !Judge(
-        room with { DiskAvailable = room.DiskAvailable - PullMarginBytes, FilesAvailable = room.FilesAvailable - PullMarginFiles },
-        thresholds).HasFullDisk;
+    public static bool HasRoomForImages(NodeRoom room, EvictionThresholds thresholds, DiskUsage reserve) => !Judge(room with
+    {
+        DiskAvailable = room.DiskAvailable - PullMarginBytes - reserve.Bytes,
+        FilesAvailable = room.FilesAvailable - PullMarginFiles - reserve.Files,
+    }, thresholds).HasFullDisk;
 
     /// <summary>Whether the disk of a folder is so full that volumes must not exceed the size of their claims.</summary>
     public static bool IsScarceAt(string folder)

@@ -8,27 +8,29 @@ public sealed partial class CriRuntime
     private static readonly TimeSpan ListingTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Registers an image by its ID. No pod can use it until it has a name.</summary>
-    public async Task AddImageAsync(string id, Names.ContentDescriptor manifest)
+    public async Task AddImageAsync(string id, Names.ContentDescriptor manifest, Dictionary<string, string> labels)
     {
         // Not cancelled: an image that the plugin cannot read must be deleted here, because nothing else would find it.
-        await SetNameAsync(id, manifest, CancellationToken.None);
+        await SetNameAsync(id, manifest, labels, CancellationToken.None);
         if (await WaitForImageAsync(id, _ => true, CancellationToken.None) is not null) return;
         await Call(_names.DeleteAsync(new() { Name = id }, NameOptions(CancellationToken.None)), CancellationToken.None);
         throw new RuntimeException("InvalidArgument", "the runtime cannot read the configuration of the image");
     }
 
     /// <summary>Gives an image more names, taking them from other images. Waits until the last of them is listed.</summary>
-    public async Task<Cri.Image> NameImageAsync(string image, IReadOnlyList<string> names, CancellationToken cancellationToken)
+    public async Task<Cri.Image> NameImageAsync(string image, IReadOnlyList<string> names, Dictionary<string, string> labels,
+        CancellationToken cancellationToken)
     {
         var record = await Call(_names.GetAsync(new() { Name = image }, NameOptions(cancellationToken)), cancellationToken);
-        foreach (var name in names) await SetNameAsync(name, record.Image.Target, cancellationToken);
+        foreach (var name in names) await SetNameAsync(name, record.Image.Target, labels, cancellationToken);
         return await WaitForImageAsync(names[^1], _ => true, cancellationToken)
             ?? throw new RuntimeException("DeadlineExceeded", $"the runtime does not list the name {names[^1]}");
     }
 
-    private async Task SetNameAsync(string name, Names.ContentDescriptor manifest, CancellationToken cancellationToken)
+    private async Task SetNameAsync(string name, Names.ContentDescriptor manifest, Dictionary<string, string> labels,
+        CancellationToken cancellationToken)
     {
-        var record = new Names.Image { Name = name, Target = manifest, Labels = { ["io.cri-containerd.image"] = "managed" } };
+        var record = new Names.Image { Name = name, Target = manifest, Labels = { labels, { "io.cri-containerd.image", "managed" } } };
         try
         {
             await Call(_names.CreateAsync(new() { Image = record }, NameOptions(cancellationToken)), cancellationToken);

@@ -83,14 +83,14 @@ public sealed class ContainerdLease : IAsyncDisposable
         }, Options(cancellationToken));
 
     /// <param name="size">Of the layer's archive, which must have been written.</param>
-    public async Task UnpackAsync(Layer layer, long size, CancellationToken cancellationToken)
+    public async Task UnpackAsync(Layer layer, long size, Dictionary<string, string> labels, CancellationToken cancellationToken)
     {
         var (key, options) = (NewName(), Options(cancellationToken));
         var folder = await _snapshots.PrepareAsync(new() { Snapshotter = Snapshotter, Key = key, Parent = layer.Parent }, options);
         var archive = new ContentDescriptor { MediaType = ImageManifest.LayerType, Digest = layer.DiffId, Size = size };
         await new Diff.DiffClient(_channel).ApplyAsync(new() { Diff = archive, Mounts = { folder.Mounts } }, options);
-        await IgnoreExistingAsync(
-            _snapshots.CommitAsync(new() { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot }, options).ResponseAsync);
+        var commit = new CommitSnapshotRequest { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot, Labels = { labels } };
+        await IgnoreExistingAsync(_snapshots.CommitAsync(commit, options).ResponseAsync);
     }
 
     /// <summary>Writes the configuration and the manifest, which keeps the snapshots of its layers but not their archives.</summary>

@@ -25,6 +25,9 @@ public sealed record ImageManifest(byte[] Config, IReadOnlyList<Layer> Layers)
 
     public string Id { get; } = Digests.Of(Config);
 
+    /// <summary>An estimate of the bytes that containerd keeps in memory for the image. Commas approximate the number of values.</summary>
+    public long Cost => Config.Length + (64 * Config.AsSpan().Count((byte)',')) + (Layers.Count * ImageShares.RecordCost);
+
     /// <returns>The digest of the entry for this node, or null if the document is not an index.</returns>
     public static string? ChooseFromIndex(ImageJson document)
     {

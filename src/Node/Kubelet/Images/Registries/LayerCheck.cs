@@ -10,7 +10,7 @@ public sealed class LayerCheck
     public const long MaxBytes = 128L << 30;
     public const int MaxEntries = 500_000;
 
-    private const int BlockSize = 512;
+    private const int BlockSize = 512, DiskBlockSize = 4096;
     private const int MaxExtensionBytes = 64 * 1024;
 
     /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
@@ -25,11 +25,15 @@ public sealed class LayerCheck
     private readonly LayerPaths _paths = new();
 
     private long _cost;
+    private long _files;
     private long _bodyLeft;
     private List<byte>? _extension;
     private bool _hasEnded;
 
     public long Size { get; private set; }
+
+    /// <summary>An estimate for the unpacked layer.</summary>
+    public DiskUsage Usage => new(Size + (_files * DiskBlockSize), _files);
 
     /// <param name="chunk">The next bytes of the archive. All chunks but the last must have a multiple of 512 bytes.</param>
     /// <exception cref="InvalidDataException">The layer must not be unpacked.</exception>
@@ -73,6 +77,7 @@ public sealed class LayerCheck
         var (count, size, path) = ReadRecords(_records.ToArray());
         if (LayerPaths.TextIn(_longName.ToArray()) is { Length: > 0 } longName) path = longName;
         var files = _paths.Add(path.Length > 0 ? path : LayerPaths.PathIn(header), isLink: type is '1' or '2');
+        _files += files;
         _cost += (files * EntryCost) + (type is '5' or '\0' ? EntryCost + (count * RecordCost) : 0);
         _bodyLeft = type is >= '1' and <= '6' ? 0 : size ?? _bodyLeft;
         // Whether an entry without a type has a body depends on its name.

@@ -19,7 +19,7 @@ public static class LayerDownload
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns the archive in chunks, each valid until the next. It is verified only when the sequence has ended.</summary>
-    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer,
+    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer, LayerCheck check,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var response = await repository.OpenAsync(layer, cancellationToken);
@@ -27,7 +27,7 @@ public static class LayerDownload
         patience.CancelAfter(ChunkTimeout);
         await using var archive = await DecompressAsync(await response.Content.ReadAsStreamAsync(cancellationToken), patience.Token);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var (check, buffer) = (new LayerCheck(), new byte[ChunkBytes]);
+        var buffer = new byte[ChunkBytes];
         while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
         {
             check.Add(buffer.AsSpan(0, length));

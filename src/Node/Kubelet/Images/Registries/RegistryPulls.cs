@@ -8,9 +8,7 @@ namespace MiniKube.Node.Kubelet.Images.Registries;
 /// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull trusts the registry with its
 /// memory, and lets an image use any layer on the node just by naming it. Thread-safe.</summary>
 /// <param name="configFolder">containerd's <c>certs.d</c>.</param>
-/// <param name="makeRoom">Frees disk space if needed, and returns whether the disk can take more without the eviction of pods.</param>
-public sealed class RegistryPulls(
-    GrpcChannel channel, ImageAccess access, string configFolder, Func<CancellationToken, Task<bool>> makeRoom, TimeProvider time)
+public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, string configFolder, ImageShares shares, TimeProvider time)
     : IImagePulls
 {
     private const int ParallelLayers = 3;
@@ -33,11 +31,14 @@ public sealed class RegistryPulls(
             var digest = await repository.ResolveAsync(cancellationToken);
             var exactName = $"{repository.Name}@{digest}";
             var known = await _runtime.ImageStatusAsync(exactName, cancellationToken);
-            var id = known?.Id ?? await AddAsync(repository, digest, cancellationToken);
+            string[] names = pull.Name.Digest is null ? [pull.Name.ToString(), exactName] : [exactName];
+            var owner = pull.Pod.Namespace;
+            if (known is null || names.Except([exactName, .. known.RepoTags]).Any())
+                await shares.RequireMemoryAsync(owner, cancellationToken);
+            var id = known?.Id ?? await AddAsync(owner, repository, digest, cancellationToken);
             var isPublic = repository.IsAnonymous || await IsPublicAsync(pull.Name, digest, cancellationToken);
             access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Credentials);
-            string[] names = pull.Name.Digest is null ? [pull.Name.ToString(), exactName] : [exactName];
-            return await _runtime.NameImageAsync(known is null ? id : exactName, names, cancellationToken);
+            return await _runtime.NameImageAsync(known is null ? id : exactName, names, ImageShares.Labels(owner), cancellationToken);
         }
         catch (Exception e)
         {
@@ -66,18 +67,19 @@ public sealed class RegistryPulls(
     }
 
     /// <returns>The ID of the image, which is its only name so far.</returns>
-    private async Task<string> AddAsync(Repository repository, string digest, CancellationToken cancellationToken)
+    private async Task<string> AddAsync(string owner, Repository repository, string digest, CancellationToken cancellationToken)
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
         await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
         await lease.EndAbandonedAsync(cancellationToken);
-        await WhileThereIsRoomAsync(token => AddLayersAsync(repository, manifest.Layers, lease, token), cancellationToken);
-        await _runtime.AddImageAsync(manifest.Id, await lease.WriteAsync(manifest, cancellationToken));
+        await WhileThereIsRoomAsync(owner, token => AddLayersAsync(owner, repository, manifest.Layers, lease, token), cancellationToken);
+        await _runtime.AddImageAsync(manifest.Id, await lease.WriteAsync(manifest, cancellationToken),
+            ImageShares.Labels(owner, manifest.Cost));
         return manifest.Id;
     }
 
     /// <summary>Downloads several layers at a time, and unpacks them in order.</summary>
-    private Task AddLayersAsync(Repository repository, IReadOnlyList<Layer> layers, ContainerdLease lease,
+    private Task AddLayersAsync(string owner, Repository repository, IReadOnlyList<Layer> layers, ContainerdLease lease,
         CancellationToken cancellationToken)
     {
         var added = layers.Select(_ => new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).ToArray();
@@ -85,25 +87,29 @@ public sealed class RegistryPulls(
         return Parallel.ForAsync(0, layers.Count, options, async (i, token) =>
         {
             var parentAdded = i == 0 ? Task.CompletedTask : added[i - 1].Task;
-            await AddLayerAsync(repository, layers[i], lease, parentAdded, token);
+            await AddLayerAsync(owner, repository, layers[i], lease, parentAdded, token);
             await parentAdded.WaitAsync(token); // nothing may be unpacked on top of a layer that has not been verified
             added[i].SetResult();
         });
     }
 
-    private async Task AddLayerAsync(Repository repository, Layer layer, ContainerdLease lease, Task parentAdded,
+    private async Task AddLayerAsync(string owner, Repository repository, Layer layer, ContainerdLease lease, Task parentAdded,
         CancellationToken cancellationToken)
     {
         var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
         var sources = await lease.HoldAsync(layer, cancellationToken);
         if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
-        var archive = LayerDownload.ReadAsync(repository, layer, cancellationToken);
+        var check = new LayerCheck();
+        var archive = LayerDownload.ReadAsync(repository, layer, check, cancellationToken);
         if (sources is null)
         {
-            await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
-            var size = await download.WriteAsync(archive, [], cancellationToken);
-            await parentAdded.WaitAsync(cancellationToken);
-            await lease.UnpackAsync(layer, size, cancellationToken);
+            await shares.CountAsync(owner, check, async () =>
+            {
+                await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+                var size = await download.WriteAsync(archive, [], cancellationToken);
+                await parentAdded.WaitAsync(cancellationToken);
+                await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
+            });
         }
         else
         {
@@ -114,15 +120,15 @@ public sealed class RegistryPulls(
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
     }
 
-    private async Task WhileThereIsRoomAsync(Func<CancellationToken, Task> work, CancellationToken cancellationToken)
+    private async Task WhileThereIsRoomAsync(string owner, Func<CancellationToken, Task> work, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        await RequireRoomAsync(cancellationToken);
+        await shares.RequireDiskAsync(owner, cancellationToken);
         var task = work(stop.Token);
         try
         {
             while (await Task.WhenAny(task, Task.Delay(DiskCheckInterval, time, CancellationToken.None)) != task)
-                await RequireRoomAsync(cancellationToken);
+                await shares.RequireDiskAsync(owner, cancellationToken);
             await task;
         }
         finally
@@ -130,12 +136,6 @@ public sealed class RegistryPulls(
             await stop.CancelAsync();
             await task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-    }
-
-    private async Task RequireRoomAsync(CancellationToken cancellationToken)
-    {
-        if (!await makeRoom(cancellationToken))
-            throw new IOException("no space left on device: the node's disk is close to its eviction threshold");
     }
 
     private static string Reason(Exception e) => e switch

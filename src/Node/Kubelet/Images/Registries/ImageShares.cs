@@ -1,0 +1,81 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Containerd.Snapshots.V1;
+using Grpc.Core;
+using Grpc.Net.Client;
+using MiniKube.Node.Kubelet.Cleanup;
+using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
+using Names = Containerd.Images.V1;
+
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>Limits what the images of a namespace take of the disk and of containerd's memory. A layer or name counts for the namespace
+/// that pulled it first. This is recorded in its labels, so it lasts exactly as long as the layer or name. Thread-safe.</summary>
+/// <param name="hasRoom">Whether the disk can take this much more without the eviction of pods.</param>
+public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func<DiskUsage, bool> hasRoom,
+    long maxMemory = ImageShares.MaxMemory)
+{
+    public const long MaxMemory = 32 << 20;
+
+    /// <summary>Estimated bytes of memory for a name or a layer.</summary>
+    public const int RecordCost = 8 * 1024;
+
+    private const string OwnerLabel = "mk.namespace", BytesLabel = "mk.bytes", FilesLabel = "mk.files";
+    private static readonly DiskUsage MaxReserve = new(8L << 30, 500_000);
+    private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
+    private readonly ConcurrentDictionary<LayerCheck, string> _downloads = new();
+
+    public static Dictionary<string, string> Labels(string owner, long bytes = 0, long files = 0) => new(StringComparer.Ordinal)
+    {
+        [OwnerLabel] = owner,
+        [BytesLabel] = bytes.ToString(CultureInfo.InvariantCulture),
+        [FilesLabel] = files.ToString(CultureInfo.InvariantCulture),
+    };
+
+    /// <summary>Counts a layer while it is downloaded and unpacked.</summary>
+    public async Task CountAsync(string owner, LayerCheck layer, Func<Task> add)
+    {
+        _downloads[layer] = owner;
+        try
+        {
+            await add();
+        }
+        finally
+        {
+            _downloads.TryRemove(layer, out _);
+        }
+    }
+
+    /// <summary>A namespace must leave half as much as it has, so the pulls of the largest one stop first.</summary>
+    public async Task RequireDiskAsync(string owner, CancellationToken cancellationToken)
+    {
+        if (hasRoom(MaxReserve)) return;
+        var used = _downloads.Where(d => d.Value == owner).Aggregate(default(DiskUsage), (sum, d) => sum + d.Key.Usage);
+        using var call = new Snapshots.SnapshotsClient(channel)
+            .List(new() { Snapshotter = Snapshotter, Filters = { Filter(owner) } }, Headers, cancellationToken: cancellationToken);
+        await foreach (var layer in call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(page => page.Info))
+            used += new DiskUsage(Number(layer.Labels[BytesLabel]), Number(layer.Labels[FilesLabel]));
+        var reserve = new DiskUsage(Math.Min(used.Bytes / 2, MaxReserve.Bytes), Math.Min(used.Files / 2, MaxReserve.Files));
+        if (!await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken))
+            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+    }
+
+    /// <summary>containerd keeps the names and the configuration of every image in memory, even if the image is not used.</summary>
+    public async Task RequireMemoryAsync(string owner, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var records = await new Names.Images.ImagesClient(channel)
+                .ListAsync(new() { Filters = { Filter(owner) } }, Headers, cancellationToken: cancellationToken);
+            var own = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
+                .ToDictionary(record => record.Name, record => RecordCost + Number(record.Labels[BytesLabel]), StringComparer.Ordinal);
+            if (own.Values.Sum() < maxMemory) return;
+            if (!await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken))
+                throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+        }
+    }
+
+    private static string Filter(string owner) => $"labels.\"{OwnerLabel}\"==\"{owner}\"";
+
+    private static long Number(string label) => long.Parse(label, CultureInfo.InvariantCulture);
+}
