@@ -25,6 +25,15 @@ public sealed class LayerCheckTests
     }
 
     [Fact]
+    public Task A_download_releases_its_thread_even_if_data_is_available() => Task.Factory.StartNew(async () =>
+    {
+        using var body = new MemoryStream(Sparse);
+        var opening = LayerDownload.DecompressAsync(body, default);
+        Assert.Equal(0, body.Position);
+        await using var archive = await opening;
+    }, default, TaskCreationOptions.None, new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler).Unwrap();
+
+    [Fact]
     public void The_text_from_which_a_snapshot_gets_its_name_is_not_a_layer() =>
         Refuses(Encoding.ASCII.GetBytes($"{Digests.Of("a")} {Digests.Of("b")}"));
 

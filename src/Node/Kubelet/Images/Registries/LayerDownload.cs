@@ -42,9 +42,9 @@ public static class LayerDownload
     }
 
     /// <summary>Goes by the first bytes, because media types are often wrong.</summary>
-    private static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
+    public static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
     {
-        var reader = PipeReader.Create(body, new StreamPipeReaderOptions(bufferSize: 64 * 1024));
+        var reader = PipeReader.Create(new YieldingStream(body), new StreamPipeReaderOptions(bufferSize: 64 * 1024));
         var start = (await reader.ReadAtLeastAsync(4, cancellationToken)).Buffer;
         var magic = start.Slice(0, Math.Min(4, start.Length)).ToArray();
         reader.AdvanceTo(start.Start);
@@ -53,5 +53,27 @@ public static class LayerDownload
         var zstd = new DecompressionStream(reader.AsStream(), leaveOpen: false);
         zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxWindowLog);
         return zstd;
+    }
+
+    /// <summary>A decompressor reads until it has output. With empty blocks, a fast registry could keep its thread for minutes.</summary>
+    private sealed class YieldingStream(Stream inner) : Stream
+    {
+        public override bool CanRead => true;
+        public override bool CanSeek => false;
+        public override bool CanWrite => false;
+        public override long Length => throw new NotSupportedException();
+        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            await Task.Yield();
+            return await inner.ReadAsync(buffer, cancellationToken);
+        }
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+        public override void SetLength(long value) => throw new NotSupportedException();
+        public override void Flush() => throw new NotSupportedException();
     }
 }
