@@ -25,7 +25,20 @@ public sealed class LayerCheckTests
     }
 
     [Fact]
-    public void A_file_in_the_oldest_format_is_accepted() => new LayerCheck().Add([(byte)'a', .. Header('\0', 512)[1..], .. Sparse]);
+    public void A_file_in_the_oldest_format_is_accepted() => new LayerCheck().Add([.. Header('\0', 512, "a"), .. Sparse]);
+
+    [Fact]
+    public Task A_download_releases_its_thread_even_if_data_is_available() => Task.Factory.StartNew(async () =>
+    {
+        using var body = new MemoryStream(Sparse);
+        var opening = LayerDownload.DecompressAsync(body, default);
+        Assert.Equal(0, body.Position);
+        await using var archive = await opening;
+    }, default, TaskCreationOptions.None, new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler).Unwrap();
+
+    [Fact]
+    public void The_text_from_which_a_snapshot_gets_its_name_is_not_a_layer() =>
+        Refuses("not a tar archive", Encoding.ASCII.GetBytes($"{Digests.Of("a")} {Digests.Of("b")}"));
 
     [Fact]
     public void A_header_cannot_hide_in_a_body_that_Go_does_not_skip()
@@ -43,6 +56,33 @@ public sealed class LayerCheckTests
         Refuses("more than", Header('0', 0), times: LayerCheck.MaxEntries + 1);
         Refuses("too large", [.. Records(string.Concat(Enumerable.Repeat("6 a=b\n", 10_000))), .. Header('5', 0)], times: 200);
         Refuses("exceeds", Header('x', 1 << 20));
+        Refuses("more than", Header('g', 0), times: 10);
+        var folders = string.Concat(Enumerable.Repeat("/d", 49));
+        Refuses("more than", [.. Header('0', 0, "a" + folders), .. Header('0', 0, "b" + folders)], times: (LayerCheck.MaxEntries / 100) + 1);
+    }
+
+    [Theory]
+    [InlineData(TarEntryFormat.Pax)]
+    [InlineData(TarEntryFormat.Gnu)]
+    [InlineData(TarEntryFormat.Ustar)]
+    public void A_path_cannot_be_very_deep_or_lead_through_a_link(TarEntryFormat format)
+    {
+        var link = new string('l', 99);
+        new LayerCheck().Add(Archive($"usr/{link}/file"));
+        Refuses("a link", Archive($"./{link}//file"));
+        Refuses("leads through", Archive($"usr/../{link}/file"));
+        Refuses("parts", Archive(string.Join('/', Enumerable.Repeat('d', LayerPaths.MaxDepth + 1))));
+
+        byte[] Archive(string path)
+        {
+            using var archive = new MemoryStream();
+            using var writer = new TarWriter(archive);
+            writer.WriteEntry(new UstarTarEntry(TarEntryType.SymbolicLink, link) { LinkName = "target" });
+            var file = new UstarTarEntry(TarEntryType.RegularFile, path);
+            writer.WriteEntry(
+                format switch { TarEntryFormat.Pax => new PaxTarEntry(file), TarEntryFormat.Gnu => new GnuTarEntry(file), _ => file });
+            return archive.ToArray();
+        }
     }
 
     private static void Refuses(string reason, byte[] entries, int times = 1)
@@ -58,10 +98,11 @@ public sealed class LayerCheckTests
     private static byte[] Records(string text) =>
         [.. Header('x', text.Length), .. Encoding.ASCII.GetBytes(text), .. new byte[-text.Length & 511]];
 
-    private static byte[] Header(char type, int size)
+    private static byte[] Header(char type, int size, string name = "")
     {
         var header = new byte[512];
         Encoding.ASCII.GetBytes(Convert.ToString(size, 8), header.AsSpan(124));
+        Encoding.ASCII.GetBytes(name, header);
         header[156] = (byte)type;
         return header;
     }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Containerd.Contents.V1;
 using Containerd.Diffs.V1;
 using Containerd.Images.V1;
@@ -18,8 +19,8 @@ public sealed class ContainerdLease : IAsyncDisposable
     private static readonly TimeSpan Lifetime = TimeSpan.FromHours(24);
     private static readonly TimeSpan DeleteTimeout = TimeSpan.FromSeconds(30);
 
-    /// <summary>The beginning of all names that this process creates.</summary>
-    private static readonly string OwnPrefix = $"pull-{Random.Shared.NextInt64():x}-";
+    /// <summary>The leases that this process uses.</summary>
+    private static readonly ConcurrentDictionary<string, bool> InUse = new(StringComparer.Ordinal);
 
     private readonly string _id = NewName();
     private readonly GrpcChannel _channel;
@@ -33,15 +34,24 @@ public sealed class ContainerdLease : IAsyncDisposable
         var lease = new ContainerdLease(channel);
         var request = new CreateRequest { Id = lease._id };
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
-        await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
-        return lease;
+        InUse[lease._id] = true;
+        try
+        {
+            await lease._leases.CreateAsync(request, lease.Options(cancellationToken));
+            return lease;
+        }
+        catch
+        {
+            InUse.TryRemove(lease._id, out _);
+            throw;
+        }
     }
 
-    /// <summary>Frees what an earlier kubelet was pulling when it was killed.</summary>
-    public async Task DeleteAbandonedAsync(CancellationToken cancellationToken)
+    /// <summary>Frees what pulls have left because the kubelet or containerd was restarted.</summary>
+    public async Task EndAbandonedAsync(CancellationToken cancellationToken)
     {
         var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
-        foreach (var lease in all.Leases.Where(l => !l.Id.StartsWith(OwnPrefix, StringComparison.Ordinal))) await DeleteAsync(lease.Id);
+        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -53,6 +63,8 @@ public sealed class ContainerdLease : IAsyncDisposable
         try
         {
             var snapshot = await _snapshots.StatAsync(new() { Snapshotter = Snapshotter, Key = layer.Snapshot }, options);
+            // A first layer can claim the name of any snapshot as its digest, and would get all layers below that one.
+            if (snapshot.Info.Parent != layer.Parent) throw new InvalidDataException($"{layer.DiffId} is not the digest of a layer");
             return snapshot.Info.Labels.GetValueOrDefault(SourcesLabel)?.Split(' ') ?? [];
         }
         catch (RpcException e) when (e.StatusCode == StatusCode.NotFound)
@@ -71,14 +83,14 @@ public sealed class ContainerdLease : IAsyncDisposable
         }, Options(cancellationToken));
 
     /// <param name="size">Of the layer's archive, which must have been written.</param>
-    public async Task UnpackAsync(Layer layer, long size, CancellationToken cancellationToken)
+    public async Task UnpackAsync(Layer layer, long size, Dictionary<string, string> labels, CancellationToken cancellationToken)
     {
         var (key, options) = (NewName(), Options(cancellationToken));
         var folder = await _snapshots.PrepareAsync(new() { Snapshotter = Snapshotter, Key = key, Parent = layer.Parent }, options);
         var archive = new ContentDescriptor { MediaType = ImageManifest.LayerType, Digest = layer.DiffId, Size = size };
         await new Diff.DiffClient(_channel).ApplyAsync(new() { Diff = archive, Mounts = { folder.Mounts } }, options);
-        await IgnoreExistingAsync(
-            _snapshots.CommitAsync(new() { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot }, options).ResponseAsync);
+        var commit = new CommitSnapshotRequest { Snapshotter = Snapshotter, Key = key, Name = layer.Snapshot, Labels = { labels } };
+        await IgnoreExistingAsync(_snapshots.CommitAsync(commit, options).ResponseAsync);
     }
 
     /// <summary>Writes the configuration and the manifest, which keeps the snapshots of its layers but not their archives.</summary>
@@ -117,17 +129,22 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
     }
 
-    public async ValueTask DisposeAsync() => await DeleteAsync(_id);
+    /// <summary>If containerd is down, the lease stays until the next pull, or until it expires.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await EndAsync(_id);
+        InUse.TryRemove(_id, out _);
+    }
 
-    /// <summary>If containerd is down, the lease stays until it expires.</summary>
-    private async Task DeleteAsync(string id)
+    /// <summary>Waits until the disk space is free. containerd would collect its garbage much later.</summary>
+    private async Task EndAsync(string id)
     {
         using var patience = new CancellationTokenSource(DeleteTimeout);
-        Task deletion = _leases.DeleteAsync(new() { Id = id }, Options(patience.Token)).ResponseAsync;
+        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = true }, Options(patience.Token)).ResponseAsync;
         await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static string NewName() => $"{OwnPrefix}{Guid.NewGuid():N}";
+    private static string NewName() => $"pull-{Guid.NewGuid():N}";
 
     private static IAsyncEnumerable<ReadOnlyMemory<byte>> Whole(ReadOnlyMemory<byte> content) => AsyncEnumerable.Repeat(content, 1);
 

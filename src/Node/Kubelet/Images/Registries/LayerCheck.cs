@@ -12,24 +12,30 @@ public sealed class LayerCheck
     public const long MaxBytes = 128L << 30;
     public const int MaxEntries = 500_000;
 
-    private const int BlockSize = 512, TypeOffset = 156;
+    private const int BlockSize = 512, DiskBlockSize = 4096, TypeOffset = 156, SizeOffset = 124, SizeLength = 12;
     private const int MaxExtensionBytes = 64 * 1024;
 
     /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
     private const int EntryCost = 256, RecordCost = 64, MaxCost = MaxEntries * EntryCost;
 
-    private static readonly Range NameField = ..100, SizeField = 124..136;
+    /// <summary>containerd treats a global header like a file. Only a few are allowed, so their paths need not be followed.</summary>
+    private const int GlobalHeaderCost = MaxCost / 8;
 
-    /// <summary>The PAX records that apply to the next entry.</summary>
-    private readonly List<byte> _records = [];
+    /// <summary>The PAX records and the GNU name that apply to the next entry.</summary>
+    private readonly List<byte> _records = [], _longName = [];
+
+    private readonly LayerPaths _paths = new();
 
     private long _cost;
+    private long _files;
     private long _bodyLeft;
-    private bool _isInRecords;
-    private bool _followsExtension;
+    private List<byte>? _extension;
     private bool _hasEnded;
 
     public long Size { get; private set; }
+
+    /// <summary>An estimate for the unpacked layer.</summary>
+    public DiskUsage Usage => new(Size + (_files * DiskBlockSize), _files);
 
     /// <param name="chunk">The next bytes of the archive. All chunks but the last must have a multiple of 512 bytes.</param>
     /// <exception cref="InvalidDataException">The layer must not be unpacked.</exception>
@@ -47,7 +53,7 @@ public sealed class LayerCheck
 
     private void ReadBody(ReadOnlySpan<byte> part)
     {
-        if (_isInRecords) _records.AddRange(part);
+        _extension?.AddRange(part);
         _bodyLeft -= part.Length;
     }
 
@@ -56,22 +62,29 @@ public sealed class LayerCheck
         // This also refuses the text whose digest is a chain ID. As a first layer, that text would stand for another image's snapshot.
         if (header.Length < BlockSize) throw Refusal("it is not a tar archive");
         var type = (TarEntryType)header[TypeOffset];
-        var isExtension = type is ExtendedAttributes or GlobalExtendedAttributes or LongPath or LongLink;
-        (_bodyLeft, _isInRecords) = (SizeIn(header[SizeField]), type == ExtendedAttributes);
-        if (!isExtension) BeginEntry(type, header[NameField]);
-        else _cost += _bodyLeft <= MaxExtensionBytes ? _bodyLeft : throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
-        _followsExtension = isExtension;
+        _bodyLeft = SizeIn(header.Slice(SizeOffset, SizeLength));
+        _extension = type switch { ExtendedAttributes => _records, LongPath => _longName, _ => null };
+        if (type is ExtendedAttributes or GlobalExtendedAttributes or LongPath or LongLink)
+        {
+            if (_bodyLeft > MaxExtensionBytes) throw Refusal($"an extended header exceeds {MaxExtensionBytes} bytes");
+            _cost += type == GlobalExtendedAttributes ? GlobalHeaderCost : _bodyLeft;
+        }
+        else BeginEntry(type, header);
         if (type is not (LongPath or LongLink)) _records.Clear();
+        if (type is not (ExtendedAttributes or LongLink)) _longName.Clear();
         if (_cost > MaxCost) throw Refusal($"it has more than {MaxEntries} files, or their names and attributes are too large");
     }
 
-    private void BeginEntry(TarEntryType type, ReadOnlySpan<byte> name)
+    private void BeginEntry(TarEntryType type, ReadOnlySpan<byte> header)
     {
-        var (count, size) = ReadRecords(_records.ToArray());
-        // In the oldest format, a folder is a file whose name ends with a slash. An extension can replace that name.
-        var mayBeFolder = type == TarEntryType.Directory
-            || (type == V7RegularFile && (_followsExtension || name is [0, ..] or [.., (byte)'/'] || name.IndexOf("/\0"u8) >= 0));
-        _cost += mayBeFolder ? (2 * EntryCost) + (count * RecordCost) : EntryCost;
+        var (count, size, path) = ReadRecords(_records.ToArray());
+        if (LayerPaths.TextIn(_longName.ToArray()) is { Length: > 0 } longName) path = longName;
+        if (path.Length == 0) path = LayerPaths.PathIn(header);
+        // In the oldest format, a folder is a file whose name ends with a slash.
+        var mayBeFolder = type == TarEntryType.Directory || (type == V7RegularFile && path is "" or [.., '/']);
+        var files = _paths.Add(path, isLink: type is HardLink or SymbolicLink);
+        _files += files;
+        _cost += (files * EntryCost) + (mayBeFolder ? EntryCost + (count * RecordCost) : 0);
         _bodyLeft = type switch
         {
             RegularFile or V7RegularFile => size ?? _bodyLeft,
@@ -82,9 +95,9 @@ public sealed class LayerCheck
     }
 
     /// <summary>Each record has the form <c>LENGTH KEY=VALUE\n</c>.</summary>
-    private static (int Count, long? Size) ReadRecords(ReadOnlySpan<byte> records)
+    private static (int Count, long? Size, string Path) ReadRecords(ReadOnlySpan<byte> records)
     {
-        var (count, size) = (0, (long?)null);
+        var (count, size, path) = (0, (long?)null, "");
         for (; !records.IsEmpty; count++)
         {
             var space = records.IndexOf((byte)' ');
@@ -93,9 +106,10 @@ public sealed class LayerCheck
             var record = records[(space + 1)..((int)length - 1)];
             if (record.StartsWith("GNU.sparse."u8)) throw Refusal("sparse files are not supported");
             if (record.StartsWith("size="u8)) size = NumberIn(record["size="u8.Length..]);
+            if (record.StartsWith("path="u8)) path = LayerPaths.TextIn(record["path="u8.Length..]);
             records = records[(int)length..];
         }
-        return (count, size);
+        return (count, size, path);
     }
 
     private static long NumberIn(ReadOnlySpan<byte> text) =>
@@ -111,5 +125,5 @@ public sealed class LayerCheck
         return size;
     }
 
-    private static InvalidDataException Refusal(string reason) => new("a layer cannot be unpacked: " + reason);
+    internal static InvalidDataException Refusal(string reason) => new("a layer cannot be unpacked: " + reason);
 }

@@ -19,7 +19,7 @@ public static class LayerDownload
     private static readonly TimeSpan ChunkTimeout = TimeSpan.FromMinutes(2);
 
     /// <summary>Returns the archive in chunks, each valid until the next. It is verified only when the sequence has ended.</summary>
-    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer,
+    public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer, LayerCheck check,
         [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var response = await repository.OpenAsync(layer, cancellationToken);
@@ -27,7 +27,7 @@ public static class LayerDownload
         patience.CancelAfter(ChunkTimeout);
         await using var archive = await DecompressAsync(await response.Content.ReadAsStreamAsync(cancellationToken), patience.Token);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        var (check, buffer) = (new LayerCheck(), new byte[ChunkBytes]);
+        var buffer = new byte[ChunkBytes];
         while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
         {
             check.Add(buffer.AsSpan(0, length));
@@ -42,12 +42,12 @@ public static class LayerDownload
     }
 
     public static async Task VerifyAsync(Repository repository, Layer layer, CancellationToken cancellationToken) =>
-        await ReadAsync(repository, layer, cancellationToken).CountAsync(cancellationToken);
+        await ReadAsync(repository, layer, new LayerCheck(), cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Goes by the first bytes, because media types are often wrong.</summary>
-    private static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
+    public static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
     {
-        var reader = PipeReader.Create(body, new StreamPipeReaderOptions(bufferSize: 64 * 1024));
+        var reader = PipeReader.Create(new YieldingStream(body), new StreamPipeReaderOptions(bufferSize: 64 * 1024));
         var start = (await reader.ReadAtLeastAsync(4, cancellationToken)).Buffer;
         var magic = start.Slice(0, Math.Min(4, start.Length)).ToArray();
         reader.AdvanceTo(start.Start);
@@ -56,5 +56,27 @@ public static class LayerDownload
         var zstd = new DecompressionStream(reader.AsStream(), leaveOpen: false);
         zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxWindowLog);
         return zstd;
+    }
+
+    /// <summary>A decompressor reads until it has output. With empty blocks, a fast registry could keep its thread for minutes.</summary>
+    private sealed class YieldingStream(Stream inner) : Stream
+    {
+        public override bool CanRead => true;
+        public override bool CanSeek => false;
+        public override bool CanWrite => false;
+        public override long Length => throw new NotSupportedException();
+        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            await Task.Yield();
+            return await inner.ReadAsync(buffer, cancellationToken);
+        }
+
+        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+        public override void SetLength(long value) => throw new NotSupportedException();
+        public override void Flush() => throw new NotSupportedException();
     }
 }
