@@ -22,6 +22,7 @@ public sealed class ProxyLoop
     private const string Rules = "rules";
     private const string Routes = "routes";
     private const string Check = "check";
+    private static readonly TimeSpan RouteRetry = TimeSpan.FromSeconds(3);
     private readonly ProxyOptions _options;
     private readonly string _nodeName;
     private readonly Uri _server;
@@ -160,7 +161,7 @@ public sealed class ProxyLoop
     {
         var table = _routes[family];
         var plan = RoutePlan.Between(RoutePlan.Wanted(_nodes.Lister.List(), _nodeName, family), await table.ListAsync(cancellationToken));
-        await table.ApplyAsync(plan, cancellationToken);
+        if (!await table.ApplyAsync(plan, cancellationToken)) _queue.AddAfter(Routes, RouteRetry);
     }
 
     /// <summary>Somebody may flush tables or routes behind our back (a firewall's reload): look for it now and then.</summary>

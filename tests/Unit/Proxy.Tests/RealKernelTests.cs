@@ -104,8 +104,11 @@ public sealed class RealKernelTests : IAsyncLifetime
         await table.ApplyAsync(RoutePlan.Between([wanted[0]], await table.ListAsync(CancellationToken.None)), CancellationToken.None);
         Assert.Equal([wanted[0]], await table.ListAsync(CancellationToken.None));
         Assert.Contains("192.0.2.0/24", await _node.RequireAsync("ip", ["route"], null, CancellationToken.None), StringComparison.Ordinal);
-        await table.ApplyAsync(new RoutePlan([new Route("10.244.7.0/24", "203.0.113.9"), wanted[1]], []), CancellationToken.None);
+        var refused = new Route("10.244.7.0/24", "203.0.113.9");
+        Assert.False(await table.ApplyAsync(new RoutePlan([refused, wanted[1]], []), CancellationToken.None));
         Assert.Equal(wanted, await table.ListAsync(CancellationToken.None));
+        await Assert.ThrowsAsync<CommandException>(() => table.ApplyAsync(new RoutePlan([], [refused, .. wanted]), CancellationToken.None));
+        Assert.Empty(await table.ListAsync(CancellationToken.None));
     }
 
     /// <summary>One Service of each sort, so that every form of rule passes through the kernel and back.</summary>

@@ -23,21 +23,28 @@ public sealed class RouteTable(ICommandRunner commands, IpFamily family, ILogger
     }
 
     /// <summary>Carries the plan out. A node can report any address, so a route that the kernel refuses is only logged, once.</summary>
-    /// <exception cref="CommandException">A route cannot be removed.</exception>
-    public async Task ApplyAsync(RoutePlan plan, CancellationToken cancellationToken)
+    /// <returns>False if a route was refused.</returns>
+    /// <exception cref="CommandException">A route cannot be removed. The rest of the plan has been carried out.</exception>
+    public async Task<bool> ApplyAsync(RoutePlan plan, CancellationToken cancellationToken)
     {
         _refused.IntersectWith(plan.Replace);
+        var isComplete = true;
         foreach (var route in plan.Replace)
         {
             var result = await commands.RunAsync(
                 "ip", [_family, "route", "replace", route.Destination, "via", route.Gateway, "proto", Protocol], null, cancellationToken);
+            isComplete &= result.ExitCode == 0;
             if (result.ExitCode == 0) log.RouteSet(route.Destination, route.Gateway);
             else if (_refused.Add(route)) log.RouteRefused(route.Destination, route.Gateway, result.Error.Trim());
         }
+        string? failure = null;
         foreach (var route in plan.Delete)
         {
-            await commands.RequireAsync("ip", [_family, "route", "del", route.Destination, "proto", Protocol], null, cancellationToken);
-            log.RouteRemoved(route.Destination);
+            var result = await commands.RunAsync(
+                "ip", [_family, "route", "del", route.Destination, "proto", Protocol], null, cancellationToken);
+            if (result.ExitCode == 0) log.RouteRemoved(route.Destination);
+            else failure ??= $"cannot remove the route to {route.Destination}: {result.Error.Trim()}";
         }
+        return failure is null ? isComplete : throw new CommandException(failure);
     }
 }
