@@ -143,42 +143,6 @@ public sealed class HostilePodTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task All_volumes_of_a_pod_share_one_limit_and_what_exceeds_it_is_not_written()
-    {
-        var paths = new KubeletPaths(Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString()), "");
-        var facts = new PodFacts([], [], new Dictionary<string, Quantity>());
-        var plugin = new LargeVolumes();
-        var pod = Pod().With(s => s with { Volumes = [new Volume { Name = "a" }, new Volume { Name = "b" }] });
-        await TestVolumes.Manager(paths, plugin).SetUpAsync(pod, facts, CancellationToken.None);
-        Assert.Equal([VolumeManager.MaxContentBytes, VolumeManager.MaxContentBytes - LargeVolumes.Size], plugin.Limits);
-
-        var secret = new Volume { Name = "s", Secret = new SecretVolumeSource { SecretName = "s" } };
-        var sources = new ProjectedSources(new OneSecret(new byte[10]), null!);
-        var content = new ProjectedType(paths, sources, new AtomicWriter(TimeProvider.System));
-        var context = new VolumeContext(pod, new ResolvedVolume(secret), facts) { MaxContentBytes = 9 };
-        await Assert.ThrowsAsync<VolumeException>(() => content.PublishAsync(context, CancellationToken.None));
-        Assert.False(Directory.Exists(paths.Memory));
-        FolderRemoval.Remove(paths.Root);
-    }
-
-    private sealed class LargeVolumes : IVolumeType
-    {
-        public const long Size = 1000;
-
-        public List<long> Limits { get; } = [];
-
-        public string Name => "large";
-
-        public bool Handles(ResolvedVolume volume) => true;
-
-        public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
-        {
-            Limits.Add(context.MaxContentBytes);
-            return Task.FromResult(new MountedVolume("/", ContentBytes: Size));
-        }
-    }
-
-    [Fact]
     public async Task Variables_that_are_set_again_and_again_are_refused()
     {
         var again = new EnvFromSource { SecretRef = new SecretEnvSource { Name = "s" } };

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 using MiniKube.Node.Kubelet.Resources;
 
@@ -6,6 +7,9 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>The downward API: values of a pod's own fields and resources.</summary>
 public static class FieldPaths
 {
+    /// <summary>A pod can refer to all of its labels or annotations thousands of times.</summary>
+    private static readonly ConditionalWeakTable<IReadOnlyDictionary<string, string>, string> Maps = [];
+
     /// <summary>The value, or null when the path names no field that is offered.</summary>
     /// <param name="hostAddresses">The node's addresses, the main one first.</param>
     /// <param name="podAddresses">The pod's addresses so far.</param>
@@ -26,8 +30,8 @@ public static class FieldPaths
             "metadata.name" => pod.Name,
             "metadata.namespace" => pod.Namespace,
             "metadata.uid" => pod.Uid,
-            "metadata.labels" => Map(pod.Labels),
-            "metadata.annotations" => Map(pod.Annotations),
+            "metadata.labels" => Maps.GetValue(pod.Labels, Map),
+            "metadata.annotations" => Maps.GetValue(pod.Annotations, Map),
             "spec.nodeName" => pod.Spec?.NodeName ?? "",
             "spec.serviceAccountName" => pod.Spec?.ServiceAccountName ?? "",
             "status.hostIP" => hostAddresses.FirstOrDefault() ?? "",

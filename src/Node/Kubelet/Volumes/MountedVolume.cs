@@ -4,8 +4,7 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// <param name="HostPath">What containers bind.</param>
 /// <param name="ReadOnly">Containers may never write to it.</param>
 /// <param name="RefreshAt">When it must be published again without any event; null for never.</param>
-/// <param name="ContentBytes">What the kubelet has written into it.</param>
-public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateTimeOffset? RefreshAt = null, long ContentBytes = 0)
+public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateTimeOffset? RefreshAt = null)
 {
     /// <summary>Whether its content comes from the API, so that it is published again whenever the pod is looked at.</summary>
     public bool FollowsApi { get; init; }

@@ -13,12 +13,6 @@ public sealed record PodVolumes(IReadOnlyDictionary<string, MountedVolume> ByNam
 public sealed class VolumeManager(
     IReadOnlyList<IVolumeType> types, ClaimResolver claims, VolumeRecords records, KubeletPaths paths, TimeProvider time)
 {
-    /// <summary>
-    /// What the kubelet writes for one pod at most. An object holds 1 MiB, but a pod can show it thousands of times, and much of it lies in
-    /// memory.
-    /// </summary>
-    public const long MaxContentBytes = 128 * 1024 * 1024;
-
     private readonly VolumeLifecycle _lifecycle = new(types, records);
 
     /// <exception cref="VolumeException">A volume cannot be set up; the message names it, in the words of a FailedMount event.</exception>
@@ -26,17 +20,11 @@ public sealed class VolumeManager(
     {
         var mounted = new Dictionary<string, MountedVolume>(StringComparer.Ordinal);
         DateTimeOffset? refresh = null;
-        var written = 0L;
         foreach (var volume in pod.Spec?.Volumes ?? [])
         {
-            var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts)
-            {
-                MaxContentBytes = MaxContentBytes - written,
-                Now = time.GetUtcNow(),
-            };
+            var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
             var result = await _lifecycle.SetUpAsync(context, cancellationToken);
             mounted[volume.Name] = result;
-            written += result.ContentBytes;
             if (result.RefreshAt is { } at && (refresh is null || at < refresh)) refresh = at;
         }
         return new PodVolumes(mounted, refresh);

@@ -10,9 +10,6 @@ public sealed record VolumeContext(Pod Pod, ResolvedVolume Source, PodFacts Fact
     /// <summary>The group that gets to use the volume, or null.</summary>
     public long? FsGroup => Pod.Spec?.SecurityContext?.FsGroup;
 
-    /// <summary>The maximum size of the volume's content in bytes. All volumes of a pod share one limit.</summary>
-    public long MaxContentBytes { get; init; } = VolumeManager.MaxContentBytes;
-
     public DateTimeOffset Now { get; init; }
 
     /// <summary>Whether the pod may have the volume already: this or an earlier kubelet has begun to set it up before.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Globalization;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
@@ -65,8 +66,9 @@ public sealed class AtomicWriter(TimeProvider time)
         try
         {
             using var file = FolderCalls.OpenWithoutWaiting(path, FileAccess.Read);
-            var found = new byte[content.Length + 1];
-            return found.AsSpan(0, file.ReadAtLeast(found, found.Length, throwOnEndOfStream: false)).SequenceEqual(content);
+            using var buffer = MemoryPool<byte>.Shared.Rent(content.Length + 1);
+            var found = buffer.Memory.Span;
+            return found[..file.ReadAtLeast(found, found.Length, throwOnEndOfStream: false)].SequenceEqual(content);
         }
         catch (IOException)
         {

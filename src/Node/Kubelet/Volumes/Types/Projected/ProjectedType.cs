@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 
@@ -7,6 +8,13 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 /// single source.</summary>
 public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer) : IVolumeType
 {
+    /// <summary>An object holds 1 MiB, but a pod can show it thousands of times, and many of these files are in memory.</summary>
+    private const long MaxPodBytes = 128 * 1024 * 1024;
+
+    private const string Subject = "the content of the pod's volumes";
+
+    public PodBudget Budget { get; init; } = new(Subject, guaranteed: 2 * 1024 * 1024, MaxPodBytes, perNamespace: 2 * MaxPodBytes);
+
     public string Name => "kubernetes.io/projected";
 
     public bool Handles(ResolvedVolume volume) => Projection(volume.Volume) is not null;
@@ -14,7 +22,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
     public async Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var folder = Folder(context.Pod.Uid, context.Source.Volume);
-        var content = new Content(context.MaxContentBytes);
+        var content = new Content();
         var mounted = new MountedVolume(folder, ReadOnly: true) { FollowsApi = true };
         try
         {
@@ -27,17 +35,19 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             // What is on disk was right when it was last seen: a pod must be able to restart without the API server.
             return mounted;
         }
+        if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem) throw new VolumeException(problem);
         writer.Write(folder, content.Files, context.FsGroup);
-        return mounted with { RefreshAt = content.RefreshAt, ContentBytes = content.Bytes };
+        return mounted with { RefreshAt = content.RefreshAt };
     }
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
         VolumeFolders.Remove(Folder(record.PodUid, record.Source.Volume));
+        Budget.Release(record.PodUid);
         return Task.CompletedTask;
     }
 
-    private sealed class Content(long maxBytes)
+    private sealed class Content
     {
         /// <summary>What a file or folder takes, even if it is empty.</summary>
         private const long EntryBytes = 4096;
@@ -56,8 +66,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             foreach (var (path, file) in more)
             {
                 Bytes += file.Content.Length + (EntryBytes * (1 + path.Count(c => c == '/')));
-                if (Bytes > maxBytes)
-                    throw new VolumeException($"the content of the pod's volumes is larger than {VolumeManager.MaxContentBytes} bytes");
+                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes");
                 Files[path] = file;
             }
         }

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
@@ -7,7 +8,14 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 /// <param name="Owner">The uid that owns it, or null for the kubelet's own.</param>
 public sealed record VolumeFile(byte[] Content, int Mode, long? Owner = null)
 {
-    public static VolumeFile Text(string content, int mode) => new(Encoding.UTF8.GetBytes(content), mode);
+    private const int LongestUnshared = 1024;
+    private static readonly ConditionalWeakTable<string, byte[]> Encoded = [];
+
+    public static VolumeFile Text(string content, int mode) => new(Encode(content), mode);
+
+    /// <summary>All files with the same long string share one array, which must not be changed.</summary>
+    public static byte[] Encode(string text) =>
+        text.Length > LongestUnshared ? Encoded.GetValue(text, Encoding.UTF8.GetBytes) : Encoding.UTF8.GetBytes(text);
 }
 
 /// <summary>Chooses the files that a configMap, secret or downward API puts into a volume. Pure.</summary>
@@ -20,7 +28,7 @@ public static class VolumeFiles
         ConfigMap map, IReadOnlyList<KeyToPath>? items, int? defaultMode, bool optional) => Select(
             (map.Data?.Keys ?? []).Concat(map.BinaryData?.Keys ?? []),
             key => map.BinaryData?.GetValueOrDefault(key)
-                ?? (map.Data?.GetValueOrDefault(key) is { } text ? Encoding.UTF8.GetBytes(text) : null),
+                ?? (map.Data?.GetValueOrDefault(key) is { } text ? VolumeFile.Encode(text) : null),
             items, defaultMode, optional, "configmap references non-existent config key: ");
 
     /// <exception cref="VolumeException">A named key does not exist.</exception>

@@ -1,0 +1,39 @@
+namespace MiniKube.Node.Kubelet.Resources;
+
+/// <summary>Limits the bytes that the node keeps for pods outside of their cgroups. Thread-safe.</summary>
+/// <param name="what">The subject of error messages.</param>
+/// <param name="guaranteed">What each pod can have. Only the bytes beyond it count for the namespace.</param>
+public sealed class PodBudget(string what, long guaranteed, long perPod, long perNamespace)
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, Account> _pods = new(StringComparer.Ordinal);
+
+    /// <summary>Raises the size of one item of a pod. It never shrinks, because its previous version may remain on the node.</summary>
+    /// <returns>Null, or the reason why the item keeps its previous size.</returns>
+    public string? Reserve(Pod pod, string item, long bytes)
+    {
+        lock (_gate)
+        {
+            var own = _pods.GetValueOrDefault(pod.Uid) ?? new Account(pod.Namespace, 0, []);
+            if (bytes <= own.Items.GetValueOrDefault(item)) return null;
+            var total = own.Total - own.Items.GetValueOrDefault(item) + bytes;
+            if (total > perPod) return $"{what} is larger than {perPod} bytes";
+            var others = _pods.Values.Where(a => a.Namespace == pod.Namespace).Sum(a => Excess(a.Total)) - Excess(own.Total);
+            if (others + Excess(total) > perNamespace)
+                return $"{what} is larger than {guaranteed} bytes, and exceeds the namespace's limit of {perNamespace} bytes on this node";
+            own.Items[item] = bytes;
+            _pods[pod.Uid] = own with { Total = total };
+            return null;
+        }
+    }
+
+    /// <returns>The bytes that the pod had.</returns>
+    public long Release(string podUid)
+    {
+        lock (_gate) return _pods.Remove(podUid, out var account) ? account.Total : 0;
+    }
+
+    private long Excess(long bytes) => Math.Max(0, bytes - guaranteed);
+
+    private sealed record Account(string Namespace, long Total, Dictionary<string, long> Items);
+}

@@ -1,0 +1,48 @@
+using static MiniKube.Kubelet.Tests.Samples;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class ProjectedLimitTests
+{
+    private static readonly PodFacts Facts = new([], [], new Dictionary<string, Quantity>());
+
+    [Fact]
+    public void Files_with_the_same_source_share_their_content()
+    {
+        var pod = Showing("p", a: 10_000, b: 0);
+        var map = new ConfigMap { Data = pod.Annotations };
+        byte[] Downward() => ProjectedSources.Downward(pod, [Item("metadata.annotations")], null, Facts).Single().Value.Content;
+        Assert.Same(Downward(), Downward());
+        Assert.Same(VolumeFiles.From(map, null, null, false)["a"].Content, VolumeFiles.From(map, null, null, false)["a"].Content);
+    }
+
+    [Fact]
+    public async Task What_is_written_counts_for_the_pod_and_its_namespace_until_it_is_removed()
+    {
+        var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
+        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, null!, new AtomicWriter(TimeProvider.System))
+        {
+            Budget = new PodBudget("it", guaranteed: 0, perPod: 100_000, perNamespace: 130_000),
+        });
+        await volumes.SetUpAsync(Showing("p", a: 0, b: 60_000), Facts, default);
+
+        await Assert.ThrowsAsync<VolumeException>(() => volumes.SetUpAsync(Showing("p", a: 60_000, b: 60_000), Facts, default));
+        Assert.Empty(await File.ReadAllTextAsync(Path.Combine(paths.Volume("p", "kubernetes.io/downward-api", "a"), "file")));
+        await Assert.ThrowsAsync<VolumeException>(() => volumes.SetUpAsync(Showing("q", a: 60_000, b: 0), Facts, default));
+
+        await volumes.TearDownAsync("p", default);
+        await volumes.SetUpAsync(Showing("q", a: 60_000, b: 0), Facts, default);
+        FolderRemoval.Remove(paths.Root);
+    }
+
+    private static DownwardAPIVolumeFile Item(string field) => new() { Path = "file", FieldRef = new() { FieldPath = field } };
+
+    /// <summary>A pod with two volumes, which show annotations of these lengths.</summary>
+    private static Pod Showing(string uid, int a, int b)
+    {
+        static Volume Of(string name) => new() { Name = name, DownwardAPI = new() { Items = [Item($"metadata.annotations['{name}']")] } };
+        var annotations = new Dictionary<string, string> { ["a"] = new('x', a), ["b"] = new('x', b) };
+        var pod = Pod().With(s => s with { Volumes = [Of("a"), Of("b")] });
+        return pod with { Metadata = pod.Metadata! with { Uid = uid, Annotations = annotations } };
+    }
+}
