@@ -31,6 +31,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     private readonly TokenSource _tokens;
     private readonly HttpProber _http = new();
     private readonly ImagePuller _images;
+    private readonly ConfigBudget _configs;
     private readonly CsiDrivers _drivers = new();
     private readonly VolumeManager _volumes;
     private readonly StatusManager _status;
@@ -50,6 +51,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => _checkpoint.Save(pod with { Status = status }));
         _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time, KubeletParts.PullsPerNamespace,
             new ImageAccess(parts.Paths.ImageAccess));
+        _configs = new ConfigBudget(parts.Node.MemoryBytes);
         _volumes = Volumes();
         _services = Services();
         _agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, _volumes.InUse,
@@ -130,13 +132,14 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
         var probes = new ProbeResults();
-        var probers = new Probers(_http, new TcpProber(), new ExecProber(runtime), new GrpcProber(time));
+        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), _parts.Time);
+        var commands = new ContainerdCommands(_parts.Channel, runtime, starts, _parts.Paths.PodInMemory, time);
+        var probers = new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
         var ids = new RuntimeIdIndex();
-        var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), _parts.Time);
         var starter = new ContainerStarter(
             runtime, _images, new ImageCheck(new ContainerdSnapshots(_parts.Channel, time), _parts.Paths),
-            new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()),
+            new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,
             new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _parts.Log);
         return new PodServices
         {
@@ -145,6 +148,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Volumes = _volumes,
             Starter = starter,
             Starts = starts,
+            Configs = _configs,
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
             UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
             Killer = new ContainerKiller(runtime, hooks, events, time),
@@ -169,6 +173,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         _images.ForgetPod(uid);
         _tokens.ForgetPod(uid);
+        _configs.ForgetPod(uid);
     }
 
     private void WatchNode(PodCidrLoop cidr)

@@ -22,6 +22,15 @@ public sealed class EnvironmentLimitTests
     }
 
     [Fact]
+    public void Ephemeral_containers_do_not_lower_the_limit_of_the_others()
+    {
+        var pod = Pod(Container("main"))
+            .With(s => s with { EphemeralContainers = [.. Enumerable.Range(0, 9).Select(i => new EphemeralContainer { Name = $"e{i}" })] });
+        Assert.Equal(EnvironmentBuilder.MaxSize, EnvironmentBuilder.SizeLimit(pod, Container("main")));
+        Assert.True(EnvironmentBuilder.SizeLimit(pod, Container("e1")) < EnvironmentBuilder.MaxSize);
+    }
+
+    [Fact]
     public void The_variables_of_Services_are_not_created_beyond_the_limit()
     {
         var service = new Service

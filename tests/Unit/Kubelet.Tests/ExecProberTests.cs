@@ -12,7 +12,7 @@ public sealed class ExecProberTests
         var runtime = new FakeRuntime(new TestTime()) { ExecResponse = { Stdout = ByteString.CopyFrom(new byte[size]) } };
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var probe = new ExecProber(runtime).RunAsync("c", ["yes"], TimeSpan.Zero, default);
+        var probe = new ExecProber(runtime).RunAsync(new Pod(), "c", ["yes"], TimeSpan.Zero, default);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, size);
         Assert.Equal(ExecProber.MaxOutput, (await probe).Output.Length);

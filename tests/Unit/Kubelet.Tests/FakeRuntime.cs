@@ -3,7 +3,7 @@ using Google.Protobuf.WellKnownTypes;
 namespace MiniKube.Kubelet.Tests;
 
 /// <summary>A runtime in memory: containers run until they are told otherwise.</summary>
-internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImageService
+internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, IContainerRuntime, IImageService
 {
     private readonly Lock _gate = new();
     private readonly List<Cri.PodSandboxStatus> _sandboxes = [];
@@ -218,6 +218,9 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerRuntime, IImage
         CancellationToken cancellationToken) =>
             Do($"exec {NameOf(id)} {string.Join(' ', command)}",
                 () => ExecError is { } error ? throw new RuntimeException("Unknown", error) : ExecResponse);
+
+    public Task<Cri.ExecSyncResponse> RunAsync(Pod pod, string containerId, IReadOnlyList<string> command, TimeSpan timeout,
+        CancellationToken cancellationToken) => ExecSyncAsync(containerId, command, timeout, cancellationToken);
 
     public Task<Uri> ExecAsync(Cri.ExecRequest request, CancellationToken cancellationToken) => throw new NotSupportedException();
 

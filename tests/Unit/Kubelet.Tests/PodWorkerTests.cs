@@ -213,7 +213,7 @@ public sealed class PodWorkerTests : IAsyncDisposable
     public async Task A_probe_whose_command_is_missing_fails_with_runc_and_crun(string error, ProbeVerdict verdict)
     {
         _world.Runtime.ExecError = error;
-        Assert.Equal(verdict, (await new ExecProber(_world.Runtime).RunAsync("id", ["check"], TimeSpan.FromSeconds(1), default)).Verdict);
+        Assert.Equal(verdict, (await new ExecProber(_world.Runtime).RunAsync(Pod(), "id", ["check"], TimeSpan.Zero, default)).Verdict);
     }
 
     [Fact]

@@ -21,6 +21,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public FakeRuntime Runtime { get; }
 
+    public ConfigBudget Configs { get; } = new(nodeMemoryBytes: 0);
+
     public ImagePuller Images => field ??= NewPuller();
 
     /// <summary>What is found under any name.</summary>
@@ -222,9 +224,10 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
-            Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this,
+            Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids, NullLogger.Instance),
             Starts = starts,
+            Configs = Configs,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = new ContainerKiller(Runtime, hooks, this, Time),

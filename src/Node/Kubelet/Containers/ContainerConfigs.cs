@@ -76,8 +76,8 @@ public static class ContainerConfigs
             config.Linux.SecurityContext.NamespaceOptions.Pid = Cri.NamespaceMode.Target;
             config.Linux.SecurityContext.NamespaceOptions.TargetId = target;
         }
-        config.Command.AddRange(Expand(container.Command, env, EnvironmentBuilder.SizeLimit(pod)));
-        config.Args.AddRange(Expand(container.Args, env, EnvironmentBuilder.SizeLimit(pod)));
+        config.Command.AddRange(Expand(container.Command, env, EnvironmentBuilder.SizeLimit(pod, container)));
+        config.Args.AddRange(Expand(container.Args, env, EnvironmentBuilder.SizeLimit(pod, container)));
         config.Envs.AddRange(inputs.Environment.Select(p => new Cri.KeyValue { Key = p.Key, Value = ByteString.CopyFromUtf8(p.Value) }));
         config.Mounts.AddRange(inputs.Mounts.Select(mount => MapIds(Checked(mount), inputs.Users)));
         config.Devices.AddRange(inputs.Devices);

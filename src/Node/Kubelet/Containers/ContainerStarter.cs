@@ -34,7 +34,7 @@ public interface IServiceSource
 /// <summary>Starts one container: image, environment, mounts, create, start, postStart hook.</summary>
 public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
-    EnvironmentCheckpoint checkpoint, StartQueue queue,
+    ConfigBudget budget, EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids, ILogger log)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
@@ -75,7 +75,7 @@ public sealed class ContainerStarter(
             mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
             var message = TerminationFile(context.Pod, container, restartCount, mounts);
             Directory.CreateDirectory(Path.Combine(context.Sandbox.LogDirectory, container.Name));
-            return ContainerConfigs.Build(new ContainerInputs
+            return Admit(new ContainerInputs
             {
                 Pod = context.Pod,
                 Container = container,
@@ -101,6 +101,14 @@ public sealed class ContainerStarter(
         }
     }
 
+    private Cri.ContainerConfig Admit(ContainerInputs inputs)
+    {
+        var config = ContainerConfigs.Build(inputs);
+        budget.Reserve(inputs.Pod, config);
+        checkpoint.Save(inputs.Pod.Uid, inputs.Container.Name, inputs.Environment);
+        return config;
+    }
+
     private async Task<IReadOnlyList<KeyValuePair<string, string>>> EnvironmentAsync(StartContext context, Container container,
         CancellationToken cancellationToken)
     {
@@ -108,11 +116,8 @@ public sealed class ContainerStarter(
         try
         {
             var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false,
-                EnvironmentBuilder.SizeLimit(pod));
-            var environment = await environments.BuildAsync(pod, container, node.Facts(pod, context.PodAddresses), links,
-                cancellationToken);
-            checkpoint.Save(pod.Uid, container.Name, environment);
-            return environment;
+                EnvironmentBuilder.SizeLimit(pod, container));
+            return await environments.BuildAsync(pod, container, node.Facts(pod, context.PodAddresses), links, cancellationToken);
         }
         catch (ObjectUnavailableException)
         {

@@ -17,17 +17,19 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     /// <summary>Linux gives a process no more, three quarters of 8 MiB, for its arguments and environment.</summary>
     public const int MaxSize = 6 * 1024 * 1024;
 
-    /// <summary>The total limit for a pod's environments. The runtime's copies do not count toward the pod's memory limit.</summary>
+    /// <summary>Limits the work of building a pod's environments, which <see cref="ConfigBudget"/> may then refuse.</summary>
     private const int MaxPodSize = 4 * MaxSize;
 
     /// <summary>What a variable takes in addition to its name and value.</summary>
     private const int VariableOverhead = 64;
 
-    /// <summary>The maximum size of the environment of each container of the pod, and of its command and its arguments.</summary>
-    public static int SizeLimit(Pod pod)
+    /// <summary>The maximum size of the environment of a container, and of its command and its arguments. Adding ephemeral containers
+    /// does not lower it for the others, which could then not restart.</summary>
+    public static int SizeLimit(Pod pod, Container container)
     {
+        var ephemeral = pod.Spec?.EphemeralContainers ?? [];
         var containers = (pod.Spec?.Containers?.Count ?? 0) + (pod.Spec?.InitContainers?.Count ?? 0)
-            + (pod.Spec?.EphemeralContainers?.Count ?? 0);
+            + (ephemeral.Any(c => c.Name == container.Name) ? ephemeral.Count : 0);
         return Math.Min(MaxSize, MaxPodSize / Math.Max(1, containers));
     }
 
@@ -38,7 +40,7 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     public async Task<IReadOnlyList<KeyValuePair<string, string>>> BuildAsync(
         Pod pod, Container container, PodFacts facts, IReadOnlyDictionary<string, string> services, CancellationToken cancellationToken)
     {
-        var result = new OrderedEnvironment(SizeLimit(pod));
+        var result = new OrderedEnvironment(SizeLimit(pod, container));
         foreach (var source in container.EnvFrom ?? []) await AddAllAsync(result, pod, source, cancellationToken);
         foreach (var variable in container.Env ?? [])
         {

@@ -26,7 +26,7 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
     {
         if (hook.Exec is { } exec)
         {
-            var outcome = await probers.Exec.RunAsync(target.ContainerId, exec.Command ?? [], timeout, cancellationToken);
+            var outcome = await probers.Exec.RunAsync(target.Pod, target.ContainerId, exec.Command ?? [], timeout, cancellationToken);
             return outcome.Verdict == ProbeVerdict.Success
                 ? null
                 : $"command '{string.Join(' ', exec.Command ?? [])}' failed: {outcome.Output}";

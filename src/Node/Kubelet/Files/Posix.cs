@@ -47,6 +47,10 @@ internal static partial class Posix
     /// <summary>Takes the mount off the tree at once, even when something still uses it. A missing mount is not an error.</summary>
     public static void Unmount(string path) => _ = Umount2(CheckPath(path), DetachLazily | DoNotFollow);
 
+    /// <summary>Creates a named pipe that only its owner can use.</summary>
+    public static void MakePipe(string path) =>
+        Check(MkFifo(CheckPath(path), UnixFileMode.UserRead | UnixFileMode.UserWrite), "mkfifo", path);
+
     /// <summary>Sends SIGKILL. A process that has ended is not an error.</summary>
     public static void Kill(int pid) => _ = KillCall(pid, 9);
 
@@ -69,6 +73,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int LChown(string path, uint owner, uint group);
+
+    [LibraryImport("libc", EntryPoint = "mkfifo", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int MkFifo(string path, UnixFileMode mode);
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int KillCall(int pid, int signal);

@@ -4,20 +4,20 @@ using MiniKube.Node.Kubelet.Runtime;
 namespace MiniKube.Node.Kubelet.Probes;
 
 /// <summary>Probes by a command in the container: exit code 0 is well.</summary>
-public sealed class ExecProber(IContainerRuntime runtime) : IProber
+public sealed class ExecProber(IContainerCommands commands) : IProber
 {
-    public const int MaxOutput = 10 * 1024;
+    public const int MaxOutput = IContainerCommands.MaxOutput;
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        RunAsync(target.ContainerId, probe.Exec?.Command ?? [], timeout, cancellationToken);
+        RunAsync(target.Pod, target.ContainerId, probe.Exec?.Command ?? [], timeout, cancellationToken);
 
     /// <summary>Also serves lifecycle hooks.</summary>
-    public async Task<ProbeOutcome> RunAsync(string containerId, IReadOnlyList<string> command, TimeSpan timeout,
+    public async Task<ProbeOutcome> RunAsync(Pod pod, string containerId, IReadOnlyList<string> command, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         try
         {
-            var response = await runtime.ExecSyncAsync(containerId, command, timeout, cancellationToken);
+            var response = await commands.RunAsync(pod, containerId, command, timeout, cancellationToken);
             var output = Beginning(response.Stdout.Span) + Beginning(response.Stderr.Span);
             if (output.Length > MaxOutput) output = output[..MaxOutput];
             return response.ExitCode == 0 ? ProbeOutcome.Success(output) : ProbeOutcome.Failure(output);

@@ -120,7 +120,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     private CallOptions Options(CancellationToken cancellationToken, TimeSpan? timeout = null) =>
         new(deadline: (time.GetUtcNow() + (timeout ?? CallTimeout)).UtcDateTime, cancellationToken: cancellationToken);
 
-    private static async Task<T> Call<T>(AsyncUnaryCall<T> call, CancellationToken cancellationToken)
+    internal static async Task<T> Call<T>(AsyncUnaryCall<T> call, CancellationToken cancellationToken)
     {
         using (call)
         {

@@ -1,0 +1,66 @@
+using Google.Protobuf;
+using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Runtime;
+
+namespace MiniKube.Node.Kubelet.Containers;
+
+/// <summary>Limits the configurations of containers. The runtime keeps several copies of each in its own memory, even after the pod has
+/// ended. Containers that an earlier kubelet has created count as small. Thread-safe.</summary>
+public sealed class ConfigBudget
+{
+    private const long Guaranteed = 512 * 1024;
+    private const long PerPod = 8 * 1024 * 1024;
+    private const int NodeMemoryDivisor = 512;
+
+    /// <summary>What a sandbox or container of an ended pod takes in addition to its configuration.</summary>
+    private const long RecordBytes = 8 * 1024;
+
+    private readonly Lock _gate = new();
+    private readonly List<(string Uid, string Namespace, long Bytes, Action Remove)> _ended = [];
+    private readonly long _perNamespace;
+    private readonly PodBudget _running;
+
+    public ConfigBudget(long nodeMemoryBytes)
+    {
+        _perNamespace = Math.Max(4 * PerPod, nodeMemoryBytes / NodeMemoryDivisor);
+        _running = new PodBudget("the configuration of the pod's containers (environments, arguments and mounts)", Guaranteed, PerPod,
+            _perNamespace);
+    }
+
+    /// <exception cref="ContainerConfigException">The pod or its namespace has no room for the container.</exception>
+    public void Reserve(Pod pod, Cri.ContainerConfig config)
+    {
+        if (_running.Reserve(pod, config.Metadata.Name, SizeOf(config)) is { } problem) throw new ContainerConfigException(problem);
+    }
+
+    /// <summary>Ended pods have a limit of their own, so that they never keep others from starting. The oldest make room.</summary>
+    /// <param name="remove">Called when the containers of this pod have to be removed. It must not block.</param>
+    public void End(Pod pod, PodRuntimeState state, Action remove)
+    {
+        var bytes = _running.Release(pod.Uid) + (RecordBytes * (state.Sandboxes.Count + state.Containers.Count));
+        lock (_gate)
+        {
+            _ended.Add((pod.Uid, pod.Namespace, bytes, remove));
+            var left = _perNamespace;
+            foreach (var old in _ended.Where(p => p.Namespace == pod.Namespace).Reverse().SkipWhile(p => (left -= p.Bytes) >= 0).ToArray())
+            {
+                _ended.Remove(old);
+                old.Remove();
+            }
+        }
+    }
+
+    public void ForgetPod(string podUid)
+    {
+        lock (_gate) _ended.RemoveAll(p => p.Uid == podUid);
+    }
+
+    /// <summary>Roughly the size in JSON, in which the runtime escapes some characters.</summary>
+    private static long SizeOf(Cri.ContainerConfig config)
+    {
+        const int escaped = 6;
+        var size = 0L;
+        foreach (var b in config.ToByteArray()) size += (char)b is < ' ' or '<' or '>' or '&' ? escaped : 1;
+        return size;
+    }
+}

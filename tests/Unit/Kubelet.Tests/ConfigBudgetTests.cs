@@ -1,0 +1,54 @@
+using static MiniKube.Kubelet.Tests.Samples;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class ConfigBudgetTests : IAsyncDisposable
+{
+    private static readonly Cri.ContainerConfig Large = new() { Metadata = new() { Name = "main" }, Args = { new string('x', 8_000_000) } };
+    private readonly WorkerWorld _world = new();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
+
+    [Fact]
+    public void A_full_namespace_affects_neither_small_pods_nor_restarts_nor_other_namespaces()
+    {
+        var budget = new PodBudget("it", guaranteed: 1, perPod: 10, perNamespace: 9);
+        Assert.Null(budget.Reserve(Named("a"), "main", 10));
+        Assert.NotNull(budget.Reserve(Named("b"), "main", 2));
+        Assert.Null(budget.Reserve(Named("b"), "main", 1));
+        Assert.Null(budget.Reserve(Named("a"), "main", 10));
+        Assert.Null(budget.Reserve(new Pod { Metadata = new() { Namespace = "other", Uid = "c" } }, "main", 10));
+        budget.Release("a");
+        Assert.Null(budget.Reserve(Named("b"), "main", 10));
+    }
+
+    [Fact]
+    public async Task The_containers_of_a_pod_share_a_limit_that_counts_escapes()
+    {
+        string[] args = [new('<', 1_000_000)];
+        _world.Start(Pod(Container("a") with { Args = args }, Container("b") with { Args = args }));
+        var status = await _world.SeeAsync(s => s.ContainerStatuses?[0].State?.Running is not null);
+        Assert.Equal("CreateContainerConfigError", status.ContainerStatuses![1].State?.Waiting?.Reason);
+    }
+
+    [Fact]
+    public async Task The_oldest_ended_pod_loses_its_containers_but_keeps_its_status()
+    {
+        _world.Start(Pod(Container("main")).With(s => s with { RestartPolicy = "Never" }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+        _world.HearExit(_world.Runtime.Exit("main", 0));
+        var status = await _world.SeeAsync(s => s.Phase == "Succeeded");
+        for (var i = 0; i < 20 && !_world.Runtime.IsEmpty; i++)
+        {
+            _world.Configs.Reserve(Named($"{i}"), Large);
+            _world.Configs.End(Named($"{i}"), PodRuntimeState.Empty, () => { });
+            var listed = _world.Runtime.Listed;
+            _world.Worker.Wake();
+            await listed;
+        }
+        Assert.True(_world.Runtime.IsEmpty);
+        Assert.Equal(status.ContainerStatuses![0].State, _world.Latest(Pod().Uid)!.ContainerStatuses![0].State);
+    }
+
+    private static Pod Named(string uid) => Pod() with { Metadata = Pod().Metadata! with { Uid = uid } };
+}
