@@ -14,7 +14,11 @@ public sealed class GrpcProber(TimeProvider time) : IProber
     {
         var action = probe.Grpc!;
         var host = target.PodAddress.Contains(':') ? $"[{target.PodAddress}]" : target.PodAddress;
-        var settings = new ChannelSettings { ConnectTimeout = timeout < LongestConnect ? timeout : LongestConnect };
+        var settings = new ChannelSettings
+        {
+            ConnectTimeout = timeout < LongestConnect ? timeout : LongestConnect,
+            MaxReceiveMessageSize = HttpProber.MaxBodyBytes,
+        };
         using var channel = GrpcChannels.Open($"http://{host}:{action.Port}", settings);
         try
         {
