@@ -15,11 +15,18 @@ public sealed class ObjectWatches<T>(
     /// must leave the kubelet some of the watches that a user may have, and one namespace must leave some to the others.</summary>
     private const int MaxPerNode = ApiLimits.UserStreams * 45 / 100;
     private const int MaxPerNamespace = MaxPerNode * 2 / 3;
+
+    /// <summary>Objects up to this size are kept even if their namespace has reached its limit.</summary>
+    private const long SmallBytes = 32 * 1024;
+
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Watch> _watches = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
+
+    /// <summary>The limit for the total size of the objects of one namespace.</summary>
+    public long MaxNamespaceBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <inheritdoc cref="IReferencedObjects.ConfigMapAsync"/>
     public async Task<T?> GetAsync(Pod pod, string name, CancellationToken cancellationToken)
@@ -36,7 +43,11 @@ public sealed class ObjectWatches<T>(
                 e);
         }
 
-        lock (_gate) return watch.Current;
+        lock (_gate)
+        {
+            return !watch.IsRefused ? watch.Current : throw new ObjectUnavailableException(
+                $"failed to read {kind} \"{name}\": the {kind}s of the namespace on this node exceed {MaxNamespaceBytes} bytes");
+        }
     }
 
     public void ForgetPod(string podUid)
@@ -46,8 +57,7 @@ public sealed class ObjectWatches<T>(
             foreach (var (key, watch) in _watches.ToArray())
             {
                 if (!watch.Users.Remove(podUid) || watch.Users.Count > 0) continue;
-                watch.Cancel.Cancel();
-                watch.Cancel.Dispose();
+                watch.Stop();
                 _watches.Remove(key);
             }
         }
@@ -66,9 +76,14 @@ public sealed class ObjectWatches<T>(
             var key = $"{pod.Namespace}/{name}";
             if (!_watches.ContainsKey(key) && WhyFull(pod.Namespace) is { } why)
                 throw new ObjectUnavailableException($"failed to read {kind} \"{name}\": {why}");
-            if (!_watches.TryGetValue(key, out var watch))
+            if (!_watches.TryGetValue(key, out var watch) || (watch.IsRefused && Fits(watch)))
             {
-                watch = _watches[key] = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token));
+                watch?.Stop();
+                watch = _watches[key] = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
+                {
+                    Namespace = pod.Namespace,
+                    Users = watch?.Users ?? [],
+                };
                 var scope = new ReflectorScope(pod.Namespace, $"metadata.name={name}");
                 var reflector = new Reflector<T>(client.Resource<T>(), scope, watch, time, NullLogger.Instance);
                 var stop = watch.Cancel.Token;
@@ -83,10 +98,20 @@ public sealed class ObjectWatches<T>(
     private string? WhyFull(string ns)
     {
         if (_watches.Count >= MaxPerNode) return $"the pods of this node already refer to {MaxPerNode} {kind}s";
-        var prefix = ns + "/";
-        return _watches.Keys.Count(k => k.StartsWith(prefix, StringComparison.Ordinal)) >= MaxPerNamespace
+        return _watches.Values.Count(w => w.Namespace == ns) >= MaxPerNamespace
             ? $"the pods of the namespace on this node already refer to {MaxPerNamespace} {kind}s"
             : null;
+    }
+
+    private bool Fits(Watch watch) => watch.Bytes <= SmallBytes
+        || _watches.Values.Where(w => w == watch || (w.Namespace == watch.Namespace && !w.IsRefused))
+            .Sum(w => w.Bytes) <= MaxNamespaceBytes;
+
+    /// <summary>The size in JSON, plus 16 bytes for each quotation mark, because short strings take much more in memory.</summary>
+    private static long SizeOf(T? value)
+    {
+        var json = value is null ? [] : ApiJson.Serialize(value);
+        return json.Length + (16L * json.AsSpan().Count((byte)'"'));
     }
 
     private sealed class Watch(ObjectWatches<T> owner, string key, CancellationTokenSource cancel) : IReflectorSink<T>
@@ -95,7 +120,14 @@ public sealed class ObjectWatches<T>(
 
         public CancellationTokenSource Cancel => cancel;
 
-        public HashSet<string> Users { get; } = new(StringComparer.Ordinal);
+        public required string Namespace { get; init; }
+
+        public required HashSet<string> Users { get; init; }
+
+        public long Bytes { get; private set; }
+
+        /// <summary>The object exists, but its namespace had no room for it.</summary>
+        public bool IsRefused { get; private set; }
 
         /// <summary>Completes when it is known whether the object exists.</summary>
         public Task Synced => _synced.Task;
@@ -105,6 +137,12 @@ public sealed class ObjectWatches<T>(
 
         /// <summary>Why the object could not be read last.</summary>
         public string Problem { get; private set; } = "";
+
+        public void Stop()
+        {
+            cancel.Cancel();
+            cancel.Dispose();
+        }
 
         public void Replace(IReadOnlyList<T> items, IReadOnlyCollection<string> unreadable)
         {
@@ -123,10 +161,13 @@ public sealed class ObjectWatches<T>(
         private void Set(T? value)
         {
             string[] users;
+            var bytes = SizeOf(value);
             lock (owner._gate)
             {
                 var same = Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
-                Current = value;
+                Bytes = bytes;
+                IsRefused = !owner.Fits(this);
+                Current = IsRefused ? null : value;
                 users = same || !_synced.Task.IsCompleted ? [] : [.. Users];
             }
 
