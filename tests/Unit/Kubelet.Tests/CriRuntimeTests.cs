@@ -9,6 +9,16 @@ namespace MiniKube.Kubelet.Tests;
 public sealed class CriRuntimeTests
 {
     [Fact]
+    public async Task Running_pods_are_listed_even_if_the_lists_of_the_node_are_too_large()
+    {
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new CrowdedRuntime() });
+        var runtime = new CriRuntime(channel, TimeProvider.System);
+        Assert.Single(await runtime.ListPodSandboxesAsync(null, default));
+        Assert.Single(await runtime.ListContainersAsync(null, default));
+        Assert.Single(await runtime.ListContainerStatsAsync(default));
+    }
+
+    [Fact]
     public async Task Images_are_listed_even_if_the_list_is_too_large()
     {
         using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HugeImageRuntime() });
@@ -22,6 +32,24 @@ public sealed class CriRuntimeTests
         using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HangingRuntime() });
         var stats = await new CriRuntime(channel, TimeProvider.System).ListContainerStatsAsync(default);
         Assert.Equal("good", Assert.Single(stats).Attributes.Id);
+    }
+
+    /// <summary>Every list with an empty filter is too large.</summary>
+    private sealed class CrowdedRuntime : HttpMessageHandler
+    {
+        private const int UnfilteredLength = 7;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var labels = new Dictionary<string, string> { [RuntimeLabels.PodUid] = "p" };
+            var isFiltered = (await request.Content!.ReadAsByteArrayAsync(cancellationToken)).Length > UnfilteredLength;
+            return Response(isFiltered ? StatusCode.OK : StatusCode.ResourceExhausted, request.RequestUri!.Segments[^1] switch
+            {
+                "ListPodSandbox" => new Cri.ListPodSandboxResponse { Items = { new Cri.PodSandbox { Id = "s", Labels = { labels } } } },
+                "ListContainers" => new Cri.ListContainersResponse { Containers = { new Cri.Container { Labels = { labels } } } },
+                _ => new Cri.ListContainerStatsResponse { Stats = { new Cri.ContainerStats() } },
+            });
+        }
     }
 
     /// <summary>Has two sandboxes. Every call for statistics that include the second one exceeds its deadline.</summary>

@@ -44,7 +44,7 @@ public sealed partial class CriRuntime
     }
 
     /// <param name="sandboxId">Empty for all.</param>
-    /// <returns>Null if the runtime did not answer in time.</returns>
+    /// <returns>Null if the runtime did not answer in time, or its response is too large.</returns>
     private async Task<IReadOnlyList<Cri.ContainerStats>?> StatsAsync(string sandboxId, CancellationToken cancellationToken)
     {
         var request = new Cri.ListContainerStatsRequest { Filter = new Cri.ContainerStatsFilter { PodSandboxId = sandboxId } };
@@ -53,7 +53,7 @@ public sealed partial class CriRuntime
             var options = Options(cancellationToken, StatsTimeout);
             return (await Call(_runtime.ListContainerStatsAsync(request, options), cancellationToken)).Stats;
         }
-        catch (RuntimeException e) when (e.Code == "DeadlineExceeded")
+        catch (RuntimeException e) when (e.Code == "DeadlineExceeded" || e.IsTooLarge)
         {
             return null;
         }

@@ -53,9 +53,20 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     {
         var filter = new Cri.PodSandboxFilter();
         if (podUid is not null) filter.LabelSelector[RuntimeLabels.PodUid] = podUid;
-        var response =
-            await Call(_runtime.ListPodSandboxAsync(new Cri.ListPodSandboxRequest { Filter = filter }, Options(cancellationToken)),
-                cancellationToken);
+        try
+        {
+            return await ListAsync(filter, cancellationToken);
+        }
+        catch (RuntimeException e) when (e.IsTooLarge && podUid is null)
+        {
+            filter.State = new Cri.PodSandboxStateValue { State = Cri.PodSandboxState.SandboxReady };
+            return await ListAsync(filter, cancellationToken);
+        }
+    }
+
+    private async Task<IReadOnlyList<Cri.PodSandbox>> ListAsync(Cri.PodSandboxFilter filter, CancellationToken cancellationToken)
+    {
+        var response = await Call(_runtime.ListPodSandboxAsync(new() { Filter = filter }, Options(cancellationToken)), cancellationToken);
         return [.. response.Items.Where(s => s.Labels.ContainsKey(RuntimeLabels.PodUid)).OrderByDescending(s => s.CreatedAt)];
     }
 
@@ -99,9 +110,22 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     {
         var filter = new Cri.ContainerFilter();
         if (podUid is not null) filter.LabelSelector[RuntimeLabels.PodUid] = podUid;
-        var response =
-            await Call(_runtime.ListContainersAsync(new Cri.ListContainersRequest { Filter = filter }, Options(cancellationToken)),
-                cancellationToken);
+        try
+        {
+            return await ListAsync(filter, cancellationToken);
+        }
+        catch (RuntimeException e) when (e.IsTooLarge && podUid is null)
+        {
+            List<Cri.Container> all = [];
+            foreach (var sandbox in await ListPodSandboxesAsync(null, cancellationToken))
+                all.AddRange(await ListAsync(new Cri.ContainerFilter { PodSandboxId = sandbox.Id }, cancellationToken));
+            return all;
+        }
+    }
+
+    private async Task<IReadOnlyList<Cri.Container>> ListAsync(Cri.ContainerFilter filter, CancellationToken cancellationToken)
+    {
+        var response = await Call(_runtime.ListContainersAsync(new() { Filter = filter }, Options(cancellationToken)), cancellationToken);
         return [.. response.Containers.Where(c => c.Labels.ContainsKey(RuntimeLabels.PodUid)).OrderByDescending(c => c.CreatedAt)];
     }
 

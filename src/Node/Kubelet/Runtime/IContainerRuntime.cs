@@ -19,7 +19,8 @@ public interface IContainerRuntime
 
     Task RemovePodSandboxAsync(string id, CancellationToken cancellationToken);
 
-    /// <param name="podUid">Only this pod's sandboxes; null for all that a kubelet made.</param>
+    /// <param name="podUid">Only this pod's sandboxes; null for all that a kubelet made. If those do not fit into one response, the
+    /// stopped ones are omitted.</param>
     Task<IReadOnlyList<Cri.PodSandbox>> ListPodSandboxesAsync(string? podUid, CancellationToken cancellationToken);
 
     /// <returns>Null when the sandbox is gone.</returns>
