@@ -7,6 +7,15 @@ public sealed class ProjectedLimitTests
     private static readonly PodFacts Facts = new([], [], new Dictionary<string, Quantity>());
 
     [Fact]
+    public async Task No_further_volumes_are_written_for_a_pod_that_has_to_end()
+    {
+        var paths = new KubeletPaths(Directory.CreateTempSubdirectory().FullName, "");
+        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, null!, new AtomicWriter(TimeProvider.System)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => volumes.SetUpAsync(Showing("p", 0, 0), Facts, new(canceled: true)));
+        FolderRemoval.Remove(paths.Root);
+    }
+
+    [Fact]
     public void Files_with_the_same_source_share_their_content()
     {
         var pod = Showing("p", a: 10_000, b: 0);

@@ -22,6 +22,8 @@ public sealed class VolumeManager(
         DateTimeOffset? refresh = null;
         foreach (var volume in pod.Spec?.Volumes ?? [])
         {
+            await Task.Yield(); // most volumes never wait, so pods with many of them would occupy all threads
+            cancellationToken.ThrowIfCancellationRequested();
             var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
             var result = await _lifecycle.SetUpAsync(context, cancellationToken);
             mounted[volume.Name] = result;
@@ -104,6 +106,7 @@ public sealed class VolumeManager(
     {
         try
         {
+            await Task.Yield();
             await _lifecycle.TearDownAsync(record, cancellationToken);
             return [];
         }

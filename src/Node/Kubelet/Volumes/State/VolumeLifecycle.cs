@@ -30,10 +30,10 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             Type = type.Name,
             Device = device,
         };
-        if (known is null && records.List().Select(other => Conflict(record, other)).FirstOrDefault(c => c is not null) is { } conflict)
+        if (known is null && Related(record).Select(other => Conflict(record, other)).FirstOrDefault(c => c is not null) is { } conflict)
             throw Failure("MountVolume.SetUp", record, new VolumeException(conflict));
         if (record.Mounted?.IsStale(context.Now) == true) record = record with { Phase = VolumePhase.Stale };
-        while (VolumePlanner.Next(records.List(), record, wanted: true) is { } step)
+        while (VolumePlanner.Next(Related(record), record, wanted: true) is { } step)
         {
             records.Put(record with { Phase = VolumePhase.InDoubt });
             record = await ForwardAsync(type, step, record, context, cancellationToken);
@@ -50,7 +50,7 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             ?? throw new VolumeException($"no volume plugin matched for volume \"{left.Source.SpecName}\" of type {left.Type}");
         using var alone = await _locks.EnterAsync(left.Device, cancellationToken);
         while (records.Find(left.PodUid, left.Name) is { } record
-            && VolumePlanner.Next(records.List(), record, wanted: false) is { } step)
+            && VolumePlanner.Next(Related(record), record, wanted: false) is { } step)
         {
             records.Put(record with { Phase = VolumePhase.InDoubt });
             await BackAsync(type, step, record, cancellationToken);
@@ -58,6 +58,10 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
             else records.Remove(record);
         }
     }
+
+    /// <summary>The records that can affect this one. Most volumes have none, and a node can have 100,000.</summary>
+    private IReadOnlyList<VolumeRecord> Related(VolumeRecord record) =>
+        record.Device is not null || record.Source.IsForOnePod || record.Type == CsiType.TypeName ? records.List() : [];
 
     private static string? Conflict(VolumeRecord record, VolumeRecord other)
     {
