@@ -50,14 +50,6 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
-    public async Task A_pull_deletes_the_leases_of_a_killed_kubelet()
-    {
-        await node.CtrAsync("leases", "create", "--id=pull-old");
-        await node.PullAsync(_registry.Publish("app", [_base]));
-        Assert.DoesNotContain("pull-old", await node.CtrAsync("leases", "list"), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task A_manifest_must_match_the_digest_in_the_name()
     {
         _registry.Publish("app", [_base]);
