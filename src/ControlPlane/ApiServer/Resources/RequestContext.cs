@@ -69,7 +69,7 @@ public sealed class RequestContext
     /// <summary>Null unless the request is audited.</summary>
     public AuditedRequest? Audit { get; init; }
 
-    /// <summary>Counts the size of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
+    /// <summary>Counts the weight of an object towards the user's limit for request bodies, or throws 429. Call it before waiting for a
     /// webhook, because an earlier webhook may have enlarged the object. Null if there is no limit.</summary>
     public Action<long>? Hold { get; set; }
 

@@ -56,7 +56,7 @@ public static class ObjectCodec
     /// <summary>The bytes to store: the stored version, without resourceVersion.</summary>
     public static byte[] Encode(ResourceDescriptor resource, JsonObject obj)
     {
-        if (resource.StoredAs is { } form)
+        if (resource.StoredAs is { Converter: null } form)
             obj = form.ToStored((JsonObject)obj.DeepClone());
         using var text = JsonBuffer.Rent();
         WriteWithoutVersion(text.Writer, obj, "metadata");

@@ -114,7 +114,7 @@ public static class VersionConversion
     public static async ValueTask<ApiObject> ConvertAsync(ApiObject obj, ResourceDescriptor from, ResourceDescriptor to,
         CancellationToken cancellationToken)
     {
-        var document = (JsonObject)obj.Document.DeepClone();
+        JsonObject document = obj.Copy().Edit();
         if (from.StoredAs is { } source)
             document = source.ToStored(document);
         if (to.StoredAs?.Converter is { } converter)

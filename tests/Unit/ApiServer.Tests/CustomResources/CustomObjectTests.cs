@@ -215,7 +215,7 @@ public sealed partial class CustomObjectTests
         long held = 0;
         c.Hold = bytes => held = bytes;
         DocumentRules.Receive(c, Thing("\"status\":1"), null);
-        Assert.InRange(held, 1000, 1200);
+        Assert.InRange(held, 4000, 4800);
     }
 
     [Fact]

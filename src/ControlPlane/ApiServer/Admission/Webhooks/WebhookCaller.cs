@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -24,7 +25,8 @@ internal sealed class WebhookCaller(ILogger log)
         var webhook = call.Webhook;
         if (call.Request.DryRun && webhook.HasSideEffects)
             throw ApiErrors.BadRequest($"admission webhook \"{webhook.Name}\" does not support dry run");
-        call.Request.Context.Hold?.Invoke(Math.Max(call.Request.Object?.Json.Length ?? 0, call.Request.OldObject?.Json.Length ?? 0));
+        call.Request.Context.Hold?.Invoke(
+            Math.Max(ObjectWeight.Of(call.Request.Object?.Json), ObjectWeight.Of(call.Request.OldObject?.Json)));
         var uid = Guid.NewGuid().ToString("D");
         var version = webhook.ReviewVersion ?? AdmissionReviews.Versions[0];
         var review = AdmissionReviews.Write(call.Request, call.Resource, version, uid);

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -13,10 +14,10 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 internal static class WebhookPatch
 {
     /// <summary>How large the patch can make the object. Escaped letters can hide the operation <c>copy</c>.</summary>
-    public static long MostBytes(ApiObject? obj, ReadOnlySpan<byte> patch) =>
+    public static long MostWeight(ApiObject? obj, ReadOnlySpan<byte> patch) =>
         patch.IndexOf("\"copy\""u8) >= 0 || patch.IndexOf(@"\u006"u8) >= 0 || patch.IndexOf(@"\u007"u8) >= 0
-            ? ApiLimits.ObjectBytes
-            : (obj?.Json.Length ?? 0) + patch.Length;
+            ? ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0)
+            : ObjectWeight.Of([.. obj?.Json ?? [], .. patch]);
 
     /// <returns>Whether the object has changed.</returns>
     /// <exception cref="StatusException">400, 413 or 422: the patch is not valid; 500: there is nothing that it may change.</exception>

@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Objects;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
@@ -19,17 +18,24 @@ internal static class ConversionReviews
 
     private const string Kind = nameof(ConversionReview);
 
-    public static byte[] Write(IEnumerable<JsonObject> objects, string apiVersion, string version, string uid) => ObjectCodec.ToBytes(new()
+    public static byte[] Write(IEnumerable<JsonObject> objects, string apiVersion, string version, string uid)
     {
-        ["kind"] = Kind,
-        ["apiVersion"] = $"apiextensions.k8s.io/{version}",
-        ["request"] = new JsonObject
-        {
-            ["uid"] = uid,
-            ["desiredAPIVersion"] = apiVersion,
-            ["objects"] = new JsonArray([.. objects.Select(o => o.DeepClone())]),
-        },
-    });
+        using var text = JsonBuffer.Rent();
+        Utf8JsonWriter writer = text.Writer;
+        writer.WriteStartObject();
+        writer.WriteString("kind", Kind);
+        writer.WriteString("apiVersion", $"apiextensions.k8s.io/{version}");
+        writer.WriteStartObject("request");
+        writer.WriteString("uid", uid);
+        writer.WriteString("desiredAPIVersion", apiVersion);
+        writer.WriteStartArray("objects");
+        foreach (JsonObject obj in objects)
+            obj.WriteTo(writer);
+        writer.WriteEndArray();
+        writer.WriteEndObject();
+        writer.WriteEndObject();
+        return text.Written.ToArray();
+    }
 
     /// <exception cref="WebhookException">The response is not an answer to this request, or reports a failure.</exception>
     public static IReadOnlyList<JsonElement> Read(ReadOnlySpan<byte> json, string version, string uid)

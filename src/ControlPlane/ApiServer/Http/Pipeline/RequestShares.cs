@@ -125,9 +125,9 @@ public sealed class RequestShares
             }
         }
 
-        /// <summary>Counts a custom object, or one that goes to a webhook, in place of the body. It is copied about four times.</summary>
+        /// <summary>Counts the weight of a custom object, or of one that goes to a webhook, in place of the body.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void Hold(long bytes) => Receive(Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3) - _bodyBytes, 0));
+        public void Hold(long weight) => Receive(Math.Max(weight - _bodyBytes, 0));
 
         /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
         /// same time; the others wait.</summary>

@@ -8,6 +8,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 
@@ -49,6 +50,7 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsForwarded(info.Subresource))
             share.EnterForwarded();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
+        DocumentRules.Hold(context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
         Task handled = dispatcher.DispatchAsync(request, query);

@@ -32,7 +32,8 @@ public static class DocumentRules
     public static void Receive(RequestContext c, ApiObject obj, ApiObject? old, string when = "")
     {
         JsonExtent extent = Default(c.Resource, obj, old);
-        Hold(c, extent.Bytes);
+        if (c.Resource.IsCustom)
+            c.Hold?.Invoke(ObjectWeight.Of(extent.Bytes, extent.Values));
         RemoveRepeatedOwners(c, obj, when);
     }
 
@@ -85,13 +86,12 @@ public static class DocumentRules
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
     }
 
-    /// <summary>Counts a custom object towards the memory of its user. It may wait for a conversion webhook, and defaults can make it much
-    /// larger than the body or the stored value that the request got its seats for.</summary>
+    /// <summary>Counts a custom object towards the memory of its user. Call it before the text is parsed or converted.</summary>
     /// <exception cref="StatusException">429.</exception>
-    public static void Hold(RequestContext c, long bytes)
+    public static void Hold(RequestContext c, ReadOnlySpan<byte> json)
     {
         if (c.Resource.IsCustom)
-            c.Hold?.Invoke(bytes);
+            c.Hold?.Invoke(ObjectWeight.Of(json));
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,

@@ -87,7 +87,7 @@ public sealed partial class ObjectRegistry
         {
             if (c.DryRun)
             {
-                if (await GetAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is null)
+                if (await ReadAsync(c.Resource, metadata.Namespace, metadata.Name, cancellationToken) is null)
                     return;
             }
             else if (await PutAsync(c, obj, 0, cancellationToken))

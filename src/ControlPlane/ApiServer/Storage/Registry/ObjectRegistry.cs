@@ -23,11 +23,22 @@ public sealed partial class ObjectRegistry(
     public FieldTracking Fields { get; } = new(time);
 
     /// <summary>The object as the store has it now, or null.</summary>
-    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken)
+    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
+        await ReadAsync(resource, ns, name, cancellationToken) is var (plain, revision)
+            ? await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken)
+            : null;
+
+    /// <summary>As <see cref="GetAsync"/>, but the object is counted before it is converted.</summary>
+    private async Task<ApiObject?> GetForWriteAsync(RequestContext c, string ns, string name, CancellationToken cancellationToken)
     {
+        ResourceDescriptor resource = c.Resource;
         if (await ReadAsync(resource, ns, name, cancellationToken) is not var (plain, revision))
             return null;
-        ApiObject obj = await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
+        DocumentRules.Hold(c, plain.Value.Span);
+        StoredObject? cached = resource.IsCustom ? caches.For(resource).Snapshot().Find(ns, name) : null;
+        ApiObject obj = cached?.ResourceVersion == revision
+            ? (await resource.ToServedAsync(cached, cancellationToken)).ToObject()
+            : await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
         obj.NeedsRewrite = (caches.Encryption.Covers(resource) && plain.Key != caches.Encryption.CurrentKey(resource))
             || (resource.StoredAs?.Version is { } version && JsonMember.Text(plain.Value.Span, "apiVersion"u8) != version);
         return obj;
@@ -122,10 +133,10 @@ public sealed partial class ObjectRegistry(
     {
         KindCache cache = caches.For(c.Resource);
         bool isStores = c.DryRun || !cache.IsLoaded || !caches.Feed.IsConnected;
-        ApiObject? old = isStores ? await GetAsync(c.Resource, ns, name, cancellationToken) : await CachedAsync();
+        ApiObject? old = isStores ? await GetForWriteAsync(c, ns, name, cancellationToken) : await CachedAsync();
         while (true)
         {
-            DocumentRules.Hold(c, old?.Json.Length ?? 0);
+            DocumentRules.Hold(c, old?.Json);
             T? unwritten = null;
             ExceptionDispatchInfo? refusal = null;
             try
@@ -140,7 +151,7 @@ public sealed partial class ObjectRegistry(
                 refusal = ExceptionDispatchInfo.Capture(e); // perhaps only because the cache was behind
             }
             cancellationToken.ThrowIfCancellationRequested();
-            ApiObject? stored = await GetAsync(c.Resource, ns, name, cancellationToken);
+            ApiObject? stored = await GetForWriteAsync(c, ns, name, cancellationToken);
             if (!isStores && stored?.Metadata.Revision == old?.Metadata.Revision)
             {
                 refusal?.Throw();

@@ -1,0 +1,18 @@
+using MiniKube.Machinery.Api;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>How much of <see cref="ApiLimits.UserBodyBytes"/> an object takes while a write works on it. It is copied about four times.
+/// Each value of each copy is an object on the heap, and all requests pause while the garbage collector visits them, so a user can work on
+/// only one object with very many values at a time.</summary>
+internal static class ObjectWeight
+{
+    private const int BytesPerValue = 48;
+
+    public static long Of(long bytes, long values) =>
+        Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3), Math.Min(BytesPerValue * values, ApiLimits.UserBodyBytes * 2 / 3));
+
+    /// <summary>Estimates the number of values without parsing the text.</summary>
+    public static long Of(ReadOnlySpan<byte> json) =>
+        Of(json.Length, json.Count((byte)',') + json.Count((byte)'{') + json.Count((byte)'['));
+}

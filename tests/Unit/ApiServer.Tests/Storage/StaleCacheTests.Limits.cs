@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+public sealed partial class StaleCacheTests
+{
+    private int _conversions;
+
+    [Fact]
+    public async Task A_user_works_on_one_object_with_very_many_values_at_a_time()
+    {
+        ResourceDescriptor custom = await AddCustomAsync();
+        await SetAsync("cached", new string(',', 190_000));
+        var shares = new RequestShares();
+
+        await DeleteDryAsync(custom, shares);
+
+        Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => DeleteDryAsync(custom, shares))).Code);
+        Assert.Equal(1, _conversions);
+    }
+
+    [Fact]
+    public async Task Dry_runs_do_not_convert_a_stored_object_again()
+    {
+        ResourceDescriptor custom = await AddCustomAsync();
+
+        await DeleteDryAsync(custom, new());
+        await DeleteDryAsync(custom, new());
+        await Assert.ThrowsAsync<StatusException>(
+            () => _storage.Registry.CreateAsync(Context(custom).AsDryRun(), Named("cached"), NoAdmission.Instance, default));
+
+        Assert.Equal(1, _conversions);
+    }
+
+    private static ApiObject Named(string name) => new(Requests.Json($$"""{"metadata":{"name":"{{name}}"} }"""));
+
+    private Task<DeleteResult> DeleteDryAsync(ResourceDescriptor resource, RequestShares shares)
+    {
+        RequestContext c = Context(resource).AsDryRun();
+        c.Hold = shares.Open(c.User).Hold;
+        return _storage.Registry.DeleteAsync(c, "default", "cached", new(), NoAdmission.Instance, default);
+    }
+
+    private async Task<ResourceDescriptor> AddCustomAsync()
+    {
+        ResourceDescriptor custom = StoredObjects.ConfigMaps with
+        {
+            Type = StoredObjects.ConfigMaps.Type with { Version = "v2", LazySchema = new(StoredObjects.ConfigMaps.Schema) },
+            StoredAs = new StoredForm("configmaps", obj => obj, Count),
+        };
+        _storage.Caches.Add([custom]);
+        await _storage.Caches.LoadAsync(_storage.Caches.For(custom), default);
+        return custom;
+
+        JsonObject Count(JsonObject obj)
+        {
+            _conversions++;
+            return obj;
+        }
+    }
+
+    private RequestContext Context(ResourceDescriptor resource, TimeProvider? time = null) => new()
+    {
+        User = Requests.User("alice"),
+        Verb = "update",
+        Resource = resource,
+        Namespace = "default",
+        Time = time ?? TimeProvider.System,
+        Objects = new InMemoryObjects(),
+        Writer = new InMemoryObjects(),
+        Services = _app.Services,
+    };
+}
