@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -36,6 +37,26 @@ public sealed partial class StaleCacheTests
             () => _storage.Registry.CreateAsync(Context(custom).AsDryRun(), Named("cached"), NoAdmission.Instance, default));
 
         Assert.Equal(1, _conversions);
+    }
+
+    [Fact]
+    public async Task An_update_that_is_always_overtaken_ends_after_a_minute()
+    {
+        var (time, attempts) = (new FakeTimeProvider(), 0);
+        var request = new UpdateRequest { Namespace = "default", Name = "cached", Change = OvertakeAsync };
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => _storage.Registry.UpdateAsync(Context(StoredObjects.ConfigMaps, time), request, NoAdmission.Instance, default));
+
+        Assert.Equal(504, refusal.Code);
+
+        async ValueTask<ApiObject> OvertakeAsync(ApiObject? old)
+        {
+            Assert.InRange(++attempts, 1, 3);
+            time.Advance(TimeSpan.FromSeconds(20));
+            await SetAsync("cached", $"{attempts}");
+            return Named("cached");
+        }
     }
 
     private static ApiObject Named(string name) => new(Requests.Json($$"""{"metadata":{"name":"{{name}}"} }"""));

@@ -20,6 +20,8 @@ public sealed partial class ObjectRegistry(
     /// <summary>Writes with a lease wait for each other, so without a quorum the wait for a lease must end.</summary>
     private static readonly TimeSpan LeaseLimit = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
+
     public FieldTracking Fields { get; } = new(time);
 
     /// <summary>The object as the store has it now, or null.</summary>
@@ -134,7 +136,7 @@ public sealed partial class ObjectRegistry(
         KindCache cache = caches.For(c.Resource);
         bool isStores = c.DryRun || !cache.IsLoaded || !caches.Feed.IsConnected;
         ApiObject? old = isStores ? await GetForWriteAsync(c, ns, name, cancellationToken) : await CachedAsync();
-        while (true)
+        for (long begun = c.Time.GetTimestamp(); c.Time.GetElapsedTime(begun) < RetryLimit;)
         {
             DocumentRules.Hold(c, old?.Json);
             T? unwritten = null;
@@ -160,6 +162,7 @@ public sealed partial class ObjectRegistry(
             }
             (old, isStores) = (stored, true);
         }
+        throw ApiErrors.Timeout("request did not complete within requested timeout: the object keeps changing");
 
         async ValueTask<ApiObject?> CachedAsync() => cache.Snapshot().Find(ns, name) is { } found
             ? (await c.Resource.ToServedAsync(found, cancellationToken)).ToObject()
