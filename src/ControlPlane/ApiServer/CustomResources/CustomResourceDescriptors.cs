@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Autoscaling;
@@ -36,12 +37,12 @@ internal static class CustomResourceDescriptors
         ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others)
         {
             ResourceType type = types[$"{spec.Group}/{version.Name}"];
-            return Of(definition.Metadata!.Name!, type, version, FormOf(type, types, storedVersion, converter), others);
+            return Of(definition.Metadata!, type, version, FormOf(type, types, storedVersion, converter), others);
         }
     }
 
     private static ResourceDescriptor Of(
-        string definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
+        ObjectMeta definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
         IReadOnlyList<ResourceDescriptor> unserved)
     {
         return new ResourceDescriptor

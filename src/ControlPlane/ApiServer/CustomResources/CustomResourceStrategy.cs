@@ -7,15 +7,16 @@ using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
 /// <summary>Custom resources follow their schema. No object is created once the definition is being deleted.</summary>
-/// <param name="definition">The name of the definition.</param>
+/// <param name="definition">The metadata of the definition.</param>
 /// <param name="type">Its schema has the validation rules.</param>
 /// <param name="fields">What field selectors can use.</param>
 public sealed class CustomResourceStrategy(
-    string definition, ResourceType type, IReadOnlyDictionary<string, Func<JsonObject, string>> fields) : ResourceStrategy
+    ObjectMeta definition, ResourceType type, IReadOnlyDictionary<string, Func<JsonObject, string>> fields) : ResourceStrategy
 {
     private const string Status = "status";
 
@@ -35,10 +36,16 @@ public sealed class CustomResourceStrategy(
 
     public override async ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken)
     {
-        StoredObject? found = await c.Objects.FindAsync(CustomResourceDefinitionResource.Descriptor, "", definition, cancellationToken);
-        return found is null || KnownDefinition.Of(found) is { Object.Metadata.DeletionTimestamp: not null }
-            ? throw ApiErrors.MethodNotAllowed("create not allowed while custom resource definition is terminating")
-            : null;
+        await ConfirmCreateAsync(c, cancellationToken);
+        return null;
+    }
+
+    public override async ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken)
+    {
+        StoredObject? found =
+            await c.Objects.FindAsync(CustomResourceDefinitionResource.Descriptor, "", definition.Name!, cancellationToken);
+        if (found is null || KnownDefinition.Of(found)?.Object.Metadata is not { DeletionTimestamp: null } now || now.Uid != definition.Uid)
+            throw ApiErrors.MethodNotAllowed("create not allowed while custom resource definition is terminating");
     }
 
     public override void PrepareForCreate(RequestContext c, ApiObject obj)

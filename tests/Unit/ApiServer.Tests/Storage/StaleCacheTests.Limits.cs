@@ -59,6 +59,23 @@ public sealed partial class StaleCacheTests
         }
     }
 
+    [Fact]
+    public async Task A_kind_can_refuse_a_new_object_after_admission()
+    {
+        RequestContext c = Context(StoredObjects.ConfigMaps with { Strategy = new Removed() });
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => _storage.Registry.CreateAsync(c, Named("new"), NoAdmission.Instance, default));
+
+        Assert.Equal(405, refusal.Code);
+    }
+
+    private sealed class Removed : ResourceStrategy
+    {
+        public override ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) =>
+            throw ApiErrors.MethodNotAllowed();
+    }
+
     private static ApiObject Named(string name) => new(Requests.Json($$"""{"metadata":{"name":"{{name}}"} }"""));
 
     private Task<DeleteResult> DeleteDryAsync(ResourceDescriptor resource, RequestShares shares)

@@ -83,6 +83,8 @@ public sealed partial class ObjectRegistry(
         ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
+        if (expected == 0)
+            await resource.Strategy.ConfirmCreateAsync(c, cancellationToken);
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
