@@ -31,13 +31,14 @@ public sealed partial class ObjectRegistry(
             : null;
 
     /// <summary>As <see cref="GetAsync"/>, but the object is counted before it is converted.</summary>
-    private async Task<ApiObject?> GetForWriteAsync(RequestContext c, string ns, string name, CancellationToken cancellationToken)
+    private async Task<ApiObject?> GetForWriteAsync(RequestContext c, KindCache cache, string ns, string name,
+        CancellationToken cancellationToken)
     {
         ResourceDescriptor resource = c.Resource;
         if (await ReadAsync(resource, ns, name, cancellationToken) is not var (plain, revision))
             return null;
         DocumentRules.Hold(c, plain.Value.Span);
-        StoredObject? cached = resource.IsCustom ? caches.For(resource).Snapshot().Find(ns, name) : null;
+        StoredObject? cached = resource.IsCustom && cache.IsLoaded ? cache.Snapshot().Find(ns, name) : null;
         ApiObject obj = cached?.ResourceVersion == revision
             ? (await resource.ToServedAsync(cached, cancellationToken)).ToObject()
             : await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
@@ -137,7 +138,7 @@ public sealed partial class ObjectRegistry(
     {
         KindCache cache = caches.For(c.Resource);
         bool isStores = c.DryRun || !cache.IsLoaded || !caches.Feed.IsConnected;
-        ApiObject? old = isStores ? await GetForWriteAsync(c, ns, name, cancellationToken) : await CachedAsync();
+        ApiObject? old = isStores ? await GetForWriteAsync(c, cache, ns, name, cancellationToken) : await CachedAsync();
         for (long begun = c.Time.GetTimestamp(); c.Time.GetElapsedTime(begun) < RetryLimit;)
         {
             DocumentRules.Hold(c, old?.Json);
@@ -155,7 +156,7 @@ public sealed partial class ObjectRegistry(
                 refusal = ExceptionDispatchInfo.Capture(e); // perhaps only because the cache was behind
             }
             cancellationToken.ThrowIfCancellationRequested();
-            ApiObject? stored = await GetForWriteAsync(c, ns, name, cancellationToken);
+            ApiObject? stored = await GetForWriteAsync(c, cache, ns, name, cancellationToken);
             if (!isStores && stored?.Metadata.Revision == old?.Metadata.Revision)
             {
                 refusal?.Throw();
