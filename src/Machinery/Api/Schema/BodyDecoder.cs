@@ -62,6 +62,7 @@ public static class BodyDecoder
             throw ApiErrors.BadRequest(
                 $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
+        if (Peek(json) is ("", _) or (_, "")) throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
         if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
         return config;
     }

@@ -178,7 +178,9 @@ public class FieldManagerTests
     [Theory]
     [InlineData("spec: {size: 1}", FieldValidation.Ignore, "(/web; apps/v1, Kind=Deployment): .spec.size: field not declared in schema")]
     [InlineData("spec:\n  replicas: 1\n  replicas: 2", FieldValidation.Strict, "line 4: key \"replicas\" already set in map")]
-    public void A_configuration_with_unknown_or_repeated_fields_is_refused(string spec, FieldValidation validation, string message)
+    [InlineData("apiVersion: apps/v1\nkind: null", FieldValidation.Ignore, "apiVersion and kind must be set")]
+    [InlineData("kind: Deployment", FieldValidation.Ignore, "apiVersion and kind must be set")]
+    public void A_configuration_with_unknown_repeated_or_missing_fields_is_refused(string spec, FieldValidation validation, string message)
     {
         var yaml = System.Text.Encoding.UTF8.GetBytes($"metadata: {{name: web}}\n{spec}");
         Assert.EndsWith(message, Assert.Throws<StatusException>(() => BodyDecoder.DecodeApplied(yaml, Deployments, validation)).Message,
