@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
@@ -11,6 +12,8 @@ internal static class ObjectWeight
 
     public static long Of(long bytes, long values) =>
         Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3), Math.Min(BytesPerValue * values, ApiLimits.UserBodyBytes * 2 / 3));
+
+    public static long Of(JsonExtent extent) => Of(extent.Bytes, extent.Values);
 
     /// <summary>Estimates the number of values without parsing the text.</summary>
     public static long Of(ReadOnlySpan<byte> json) =>

@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
@@ -73,11 +75,11 @@ public static class VersionConversion
     /// <exception cref="StatusException">413: it could not be read in another version, and would break the lists of all namespaces.
     /// </exception>
     public static async ValueTask<JsonObject> ToStoredAsync(this ResourceDescriptor resource, JsonObject document, TimeProvider time,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, Action<long>? hold = null)
     {
         if (resource.StoredAs is not { Converter: { } converter } form)
             return document;
-        JsonObject stored = (await converter.ConvertAsync([document], converter.StoredVersion, cancellationToken))[0];
+        JsonObject stored = await ConvertAsync(converter, document, converter.StoredVersion, hold, cancellationToken);
         byte[] json = ObjectCodec.Read(resource, ObjectCodec.ToBytes(stored), long.MaxValue).Json;
         if (json.Length > SmallBytes)
             await Parallel.ForEachAsync(form.ServedVersions.Where(version => version != converter.StoredVersion),
@@ -108,25 +110,37 @@ public static class VersionConversion
 
     /// <summary>Whether a conversion has failed at a limit that Kubernetes does not have. Users can cause that with a large object.
     /// </summary>
-    public static bool ExceededLimit(StatusException failure) => failure.InnerException is WebhookException { IsTooLarge: true };
+    public static bool ExceededLimit(StatusException failure) =>
+        failure is { Code: 429 } or { InnerException: WebhookException { IsTooLarge: true } };
 
     /// <summary>The same object in another version of its resource.</summary>
     public static async ValueTask<ApiObject> ConvertAsync(ApiObject obj, ResourceDescriptor from, ResourceDescriptor to,
-        CancellationToken cancellationToken)
+        CancellationToken cancellationToken, Action<long>? hold = null)
     {
         JsonObject document = obj.Copy().Edit();
         if (from.StoredAs is { } source)
             document = source.ToStored(document);
         if (to.StoredAs?.Converter is { } converter)
-            document = (await converter.ConvertAsync([document], to.GroupVersion, cancellationToken))[0];
-        return new ApiObject(to.StoredAs?.FromStored(document) ?? document);
+            document = await ConvertAsync(converter, document, to.GroupVersion, hold, cancellationToken);
+        document = to.StoredAs?.FromStored(document) ?? document;
+        hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(document)));
+        return new ApiObject(document);
     }
 
     /// <summary>What apply needs for the fields that are owned in other versions; null if all versions have the same fields.</summary>
-    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, CancellationToken cancellationToken) =>
+    public static OtherVersions? OtherVersions(this ResourceDescriptor resource, Action<long>? hold, CancellationToken cancellationToken) =>
         resource.StoredAs is { Converter: { } converter } form
-            ? new(form.SchemaOf, async (obj, version) => (await converter.ConvertAsync([obj], version, cancellationToken))[0])
+            ? new(form.SchemaOf, async (obj, version) => await ConvertAsync(converter, obj, version, hold, cancellationToken))
             : null;
+
+    /// <param name="hold">As <see cref="RequestContext.Hold"/>: a webhook can make a small object very large.</param>
+    private static async Task<JsonObject> ConvertAsync(IVersionConverter converter, JsonObject document, string version, Action<long>? hold,
+        CancellationToken cancellationToken)
+    {
+        JsonObject converted = (await converter.ConvertAsync([document], version, cancellationToken))[0];
+        hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(converted)));
+        return converted;
+    }
 
     private static bool IsServed(ResourceDescriptor resource, StoredObject obj) =>
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;

@@ -96,6 +96,19 @@ public sealed class MutatingPolicyTests
     }
 
     [Fact]
+    public async Task A_converted_object_that_exceeds_the_share_of_its_user_does_not_skip_the_policy()
+    {
+        var write = Requests.Write(_objects, "configmaps", """{"metadata":{"name":"a"}}""");
+        write.Context.Hold = _ => throw ApiErrors.TooManyRequests();
+        var other = write.Resource with { StoredAs = new StoredForm("", obj => obj, obj => obj) };
+        var spec = new MutatingAdmissionPolicySpec { FailurePolicy = "Ignore" };
+        var policy = new BoundPolicy(
+            "p", spec, new CompiledPolicy(spec, isStored: true), "b", new MutatingAdmissionPolicyBindingSpec(), other, null, [], null);
+
+        Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(async () => await policy.ConvertAsync(write, default))).Code);
+    }
+
+    [Fact]
     public async Task The_object_is_not_converted_for_each_parameter()
     {
         var write = Requests.Write(_objects, "configmaps", """{"metadata":{"name":"a"}}""");

@@ -21,6 +21,14 @@ public sealed class LargeWriteTests
         Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => WriteAsync(version, "grows"))).Code);
     }
 
+    [Fact]
+    public async Task What_a_webhook_returns_counts_towards_the_memory_of_the_user()
+    {
+        var form = new StoredForm("things", obj => obj, obj => obj) { Converter = new Converter(new()) };
+        await Assert.ThrowsAsync<StatusException>(async () => await (ConfigMapResource.Descriptor with { StoredAs = form })
+            .ToStoredAsync(Requests.Json("""{"metadata":{}}"""), TimeProvider.System, default, _ => throw ApiErrors.TooManyRequests()));
+    }
+
     private static async Task WriteAsync(params string[] versions)
     {
         var time = new FakeTimeProvider();

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Selectors;
@@ -40,11 +41,12 @@ internal static class RequestMatch
         {
             Context = a.Context,
             Operation = a.Operation,
-            Object = a.Object is null ? null : await VersionConversion.ConvertAsync(a.Object, a.Resource, resource, cancellationToken),
-            OldObject = a.OldObject is null
-                ? null
-                : await VersionConversion.ConvertAsync(a.OldObject, a.Resource, resource, cancellationToken),
+            Object = await ConvertAsync(a.Object),
+            OldObject = await ConvertAsync(a.OldObject),
         };
+
+        async ValueTask<ApiObject?> ConvertAsync(ApiObject? obj) =>
+            obj is null ? null : await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
     }
 
     /// <summary>Whether the object matches, before or after the change.</summary>

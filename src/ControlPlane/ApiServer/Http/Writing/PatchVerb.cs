@@ -77,7 +77,7 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private static async ValueTask<ApiObject> AppliedAsync(ApiRequest request, ApiObject? old, JsonObject config, FieldWrite write,
         bool force, string wanted)
     {
-        var merged = new ApiObject(old is not null && request.Resource.OtherVersions(request.Aborted) is { } versions
+        var merged = new ApiObject(old is not null && request.Resource.OtherVersions(request.Context.Hold, request.Aborted) is { } versions
             ? await FieldManager.ApplyAsync(old.Document, config, write, force, versions)
             : FieldManager.Apply(old?.Document, config, write, force));
         if (old is not null && wanted.Length == 0)

@@ -33,7 +33,7 @@ public static class DocumentRules
     {
         JsonExtent extent = Default(c.Resource, obj, old);
         if (c.Resource.IsCustom)
-            c.Hold?.Invoke(ObjectWeight.Of(extent.Bytes, extent.Values));
+            c.Hold?.Invoke(ObjectWeight.Of(extent));
         RemoveRepeatedOwners(c, obj, when);
     }
 

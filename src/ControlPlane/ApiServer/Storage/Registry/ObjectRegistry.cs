@@ -83,7 +83,7 @@ public sealed partial class ObjectRegistry(
         cancellationToken.ThrowIfCancellationRequested();
         ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
-        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
+        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
         if (expected == 0)
             await resource.Strategy.ConfirmCreateAsync(c, cancellationToken);
         space.Take(c.User, bytes.Length);
