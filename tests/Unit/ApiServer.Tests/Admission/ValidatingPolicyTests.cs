@@ -95,6 +95,17 @@ public sealed class ValidatingPolicyTests
     }
 
     [Fact]
+    public async Task Large_parameters_count_towards_the_memory_of_the_user()
+    {
+        _objects.With("", "configmaps", $$"""{"metadata":{"name":"a","namespace":"default"},"data":{"a":"{{new string('a', 40000)}}"} }""");
+        Policy(""" "failurePolicy":"Ignore","paramKind":{"apiVersion":"v1","kind":"ConfigMap"},"validations":[{"expression":"true"}] """);
+        Bind("""{"policyName":"p","paramRef":{"name":"a"},"validationActions":["Deny"]}""");
+        var write = Write(1);
+        write.Context.Hold = _ => throw ApiErrors.TooManyRequests();
+        Assert.Equal(429, await RefusalAsync(write));
+    }
+
+    [Fact]
     public async Task Selected_parameters_are_not_kept_parsed()
     {
         var found = await new PolicyParams(_objects, () => Served).FindAsync(

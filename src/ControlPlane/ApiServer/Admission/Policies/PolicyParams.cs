@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
@@ -10,6 +11,8 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// <summary>The objects that a binding gives to its policy as <c>params</c>.</summary>
 internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> served)
 {
+    private const int SmallBytes = 32 * 1024;
+
     /// <summary>The policy is evaluated once for each; a single null means without parameters.</summary>
     /// <exception cref="PolicyConfigurationException">The binding does not fit the kind, or demands parameters that do not
     /// exist.</exception>
@@ -24,8 +27,9 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
         var found = new List<JsonObject?>();
         if (!string.IsNullOrEmpty(reference.Name))
         {
-            if (await objects.FindAsync(resource, space, reference.Name, cancellationToken) is { } cached) found.Add(Parse(cached));
-            else if (await objects.GetFreshAsync(resource, space, reference.Name, cancellationToken) is { } fresh)
+            if (await objects.FindAsync(resource, space, reference.Name, cancellationToken) is { } cached)
+                return new[] { cached }.Select(Parse);
+            if (await objects.GetFreshAsync(resource, space, reference.Name, cancellationToken) is { } fresh)
                 found.Add(fresh.Document);
         }
         else
@@ -41,7 +45,16 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             ? found
             : throw new PolicyConfigurationException("no params found for policy binding with `Deny` parameterNotFoundAction");
 
-        JsonObject Parse(StoredObject stored) => ExpensiveExpressions.Run(a.Context, stored.Json.Length, stored.Parse);
+        JsonObject Parse(StoredObject stored) =>
+            ExpensiveExpressions.Run(a.Context, stored.Json.Length, () => ParseAndHold(a.Context, stored));
+    }
+
+    /// <summary>Each request has its own copy while its expressions wait for their turns, and users may own the parameters.</summary>
+    private static JsonObject ParseAndHold(RequestContext c, StoredObject stored)
+    {
+        var document = stored.Parse();
+        if (stored.Json.Length > SmallBytes) c.Hold?.Invoke(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values));
+        return document;
     }
 
     public static ResourceDescriptor? ResourceOf(ParamKind kind, ResourceMap resources) =>
