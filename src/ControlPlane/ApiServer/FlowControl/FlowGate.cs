@@ -67,15 +67,16 @@ public sealed class AdmittedRequest : IDisposable
     private static readonly TimeSpan SeatsWhileWaiting = TimeSpan.FromSeconds(1);
 
     private readonly Seat? _seat;
-    private readonly bool _isLarge;
     private FlowSeries? _series;
 
     internal AdmittedRequest(Seat? seat, FlowSeries series, bool isLarge = false)
     {
-        (_seat, _series, _isLarge) = (seat, series, isLarge);
+        (_seat, _series, IsLarge) = (seat, series, isLarge);
         if (isLarge)
             SpareThreads.Add(1);
     }
+
+    public bool IsLarge { get; }
 
     /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
     /// responds would occupy all seats of its clients, such as the controller manager.</summary>
@@ -92,7 +93,7 @@ public sealed class AdmittedRequest : IDisposable
         if (Interlocked.Exchange(ref _series, null) is not { } series)
             return;
         _seat?.Dispose();
-        if (_isLarge)
+        if (IsLarge)
             SpareThreads.Add(-1);
         series.Executing.Add(-1);
     }

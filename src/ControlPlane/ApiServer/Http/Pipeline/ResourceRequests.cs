@@ -21,6 +21,8 @@ public sealed class ResourceRequests(
 {
     private const string ControllerManager = "system:kube-controller-manager";
 
+    private readonly LargeWrites _largeWrites = new((Environment.ProcessorCount + 1) / 2, reach.Time);
+
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
     {
@@ -50,11 +52,18 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsForwarded(info.Subresource))
             share.EnterForwarded();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
-        DocumentRules.Hold(context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
-        Task handled = dispatcher.DispatchAsync(request, query);
+        Task handled = write && admitted is { IsLarge: true } && !RequestShares.IsComponent(user)
+            ? _largeWrites.RunAsync(context, () => DispatchAsync(request, query))
+            : DispatchAsync(request, query);
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
+    }
+
+    private Task DispatchAsync(ApiRequest request, WriteQuery? query)
+    {
+        DocumentRules.Hold(request.Context, request.Body);
+        return dispatcher.DispatchAsync(request, query);
     }
 
     internal static string? ShareOf(RequestContext c) =>
