@@ -8,12 +8,16 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// only one object with very many values at a time.</summary>
 internal static class ObjectWeight
 {
+    private const int Copies = 4;
     private const int BytesPerValue = 48;
 
     public static long Of(long bytes, long values) =>
-        Math.Max(Math.Min(4 * bytes, ApiLimits.UserBodyBytes / 3), Math.Min(BytesPerValue * values, ApiLimits.UserBodyBytes * 2 / 3));
+        Math.Max(Math.Min(Copies * bytes, ApiLimits.UserBodyBytes / 3), Math.Min(BytesPerValue * values, ApiLimits.UserBodyBytes * 2 / 3));
 
     public static long Of(JsonExtent extent) => Of(extent.Bytes, extent.Values);
+
+    /// <summary>The size of a usual object that weighs as much as this one.</summary>
+    public static int SizeOf(ReadOnlySpan<byte> json) => (int)(Of(json) / Copies);
 
     /// <summary>Estimates the number of values without parsing the text.</summary>
     public static long Of(ReadOnlySpan<byte> json) =>

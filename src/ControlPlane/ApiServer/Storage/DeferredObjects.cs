@@ -16,7 +16,7 @@ internal static class DeferredObjects
     /// <summary>The caches of all versions get the same value, which is decrypted and scanned once.</summary>
     private static readonly ConditionalWeakTable<KeyValue, Scanned> Shared = new();
 
-    private sealed record Scanned(Plaintext Plain, IReadOnlyDictionary<string, string> Labels);
+    private sealed record Scanned(Plaintext Plain, IReadOnlyDictionary<string, string> Labels, int WeightedSize);
 
     /// <param name="tail">The key after the resource's folder.</param>
     public static StoredObject Of(ResourceDescriptor resource, string tail, KeyValue kv, StoreEncryption encryption, ILogger log)
@@ -24,11 +24,15 @@ internal static class DeferredObjects
         if (!Shared.TryGetValue(kv, out Scanned? scanned))
         {
             Plaintext plain = encryption.Decrypt(resource, kv);
-            Shared.TryAdd(kv, scanned = new Scanned(plain, ObjectCodec.Labels(plain.Value.Span)));
+            Shared.TryAdd(kv, scanned = new Scanned(plain, ObjectCodec.Labels(plain.Value.Span), ObjectWeight.SizeOf(plain.Value.Span)));
         }
         var (value, revision) = (scanned.Plain.Value, kv.ModRevision);
         bool wasRead = false; // only an object that has grown much is read again
-        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, ReadInTurn) { EncryptionKey = scanned.Plain.Key };
+        return new(tail, resource.Namespaced, revision, scanned.Labels, value.Length, ReadInTurn)
+        {
+            EncryptionKey = scanned.Plain.Key,
+            WeightedSize = scanned.WeightedSize,
+        };
 
         (byte[] Json, string[] Fields) ReadInTurn() => value.Length > LargeBytes || Interlocked.Exchange(ref wasRead, true)
             ? LongWork.Decoding.InTurn(tail[..Math.Max(0, tail.IndexOf('/'))], () => Read(resource, tail, value.Span, revision, log))

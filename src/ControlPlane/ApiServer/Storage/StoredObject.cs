@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api;
 
@@ -49,6 +50,9 @@ public sealed class StoredObject : ITypedObject
 
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
+
+    /// <summary>As <see cref="Size"/>, but larger if the object has unusually many values.</summary>
+    internal int WeightedSize { get => IsDeferred ? field : ObjectWeight.SizeOf(Json); init; }
 
     internal bool IsDeferred => _deferred is not null;
 

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -24,6 +26,17 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => DeleteDryAsync(custom, shares))).Code);
         Assert.Equal(1, _conversions);
+    }
+
+    [Fact]
+    public async Task A_small_object_with_many_values_needs_the_seats_of_a_large_one()
+    {
+        await SetAsync("cached", new string(',', 5000));
+        RequestContext c = Context(await AddCustomAsync());
+        var (costs, request) = (new RequestCosts(_storage.Caches), new DefaultHttpContext().Request);
+
+        Assert.Equal(4, costs.SeatsOf(request, c, [.. Enumerable.Repeat((byte)',', 5000)]));
+        Assert.Equal(4, costs.SeatsOf(request, c.For("patch", "default", "cached"), []));
     }
 
     [Fact]
