@@ -22,6 +22,7 @@ public sealed class NameTests
                "Object{metadata: Object.metadata{name: 'team-' + object.metadata.?name.orValue('unnamed')}}"}}]}}
             """);
         await PostAsync($"{Admission}/mutatingadmissionpolicybindings", """{"metadata":{"name":"b"},"spec":{"policyName":"p"}}""");
+        await server.GetAsync($"{Admission}/mutatingadmissionpolicybindings/b"); // waits until the caches are current
 
         Assert.Equal("team-a", await CreateAsync("""{"name":"a","labels":{"rename":""}}"""));
         Assert.Equal("team-unnamed", await CreateAsync("""{"generateName":"a-","labels":{"rename":""}}"""));
