@@ -20,14 +20,28 @@ public sealed partial class ObjectRegistry(
     /// <summary>Writes with a lease wait for each other, so without a quorum the wait for a lease must end.</summary>
     private static readonly TimeSpan LeaseLimit = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan RetryLimit = TimeSpan.FromMinutes(1);
+
     public FieldTracking Fields { get; } = new(time);
 
     /// <summary>The object as the store has it now, or null.</summary>
-    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken)
+    public async Task<ApiObject?> GetAsync(ResourceDescriptor resource, string ns, string name, CancellationToken cancellationToken) =>
+        await ReadAsync(resource, ns, name, cancellationToken) is var (plain, revision)
+            ? await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken)
+            : null;
+
+    /// <summary>As <see cref="GetAsync"/>, but the object is counted before it is converted.</summary>
+    private async Task<ApiObject?> GetForWriteAsync(RequestContext c, KindCache cache, string ns, string name,
+        CancellationToken cancellationToken)
     {
+        ResourceDescriptor resource = c.Resource;
         if (await ReadAsync(resource, ns, name, cancellationToken) is not var (plain, revision))
             return null;
-        ApiObject obj = await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
+        DocumentRules.Hold(c, plain.Value.Span);
+        StoredObject? cached = resource.IsCustom && cache.IsLoaded ? cache.Snapshot().Find(ns, name) : null;
+        ApiObject obj = cached?.ResourceVersion == revision
+            ? (await resource.ToServedAsync(cached, cancellationToken)).ToObject()
+            : await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
         obj.NeedsRewrite = (caches.Encryption.Covers(resource) && plain.Key != caches.Encryption.CurrentKey(resource))
             || (resource.StoredAs?.Version is { } version && JsonMember.Text(plain.Value.Span, "apiVersion"u8) != version);
         return obj;
@@ -69,7 +83,9 @@ public sealed partial class ObjectRegistry(
         cancellationToken.ThrowIfCancellationRequested();
         ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
-        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken));
+        byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
+        if (expected == 0)
+            await resource.Strategy.ConfirmCreateAsync(c, cancellationToken);
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
@@ -122,10 +138,10 @@ public sealed partial class ObjectRegistry(
     {
         KindCache cache = caches.For(c.Resource);
         bool isStores = c.DryRun || !cache.IsLoaded || !caches.Feed.IsConnected;
-        ApiObject? old = isStores ? await GetAsync(c.Resource, ns, name, cancellationToken) : await CachedAsync();
-        while (true)
+        ApiObject? old = isStores ? await GetForWriteAsync(c, cache, ns, name, cancellationToken) : await CachedAsync();
+        for (long begun = c.Time.GetTimestamp(); c.Time.GetElapsedTime(begun) < RetryLimit;)
         {
-            DocumentRules.Hold(c, old?.Json.Length ?? 0);
+            DocumentRules.Hold(c, old?.Json);
             T? unwritten = null;
             ExceptionDispatchInfo? refusal = null;
             try
@@ -140,7 +156,7 @@ public sealed partial class ObjectRegistry(
                 refusal = ExceptionDispatchInfo.Capture(e); // perhaps only because the cache was behind
             }
             cancellationToken.ThrowIfCancellationRequested();
-            ApiObject? stored = await GetAsync(c.Resource, ns, name, cancellationToken);
+            ApiObject? stored = await GetForWriteAsync(c, cache, ns, name, cancellationToken);
             if (!isStores && stored?.Metadata.Revision == old?.Metadata.Revision)
             {
                 refusal?.Throw();
@@ -149,6 +165,7 @@ public sealed partial class ObjectRegistry(
             }
             (old, isStores) = (stored, true);
         }
+        throw ApiErrors.Timeout("request did not complete within requested timeout: the object keeps changing");
 
         async ValueTask<ApiObject?> CachedAsync() => cache.Snapshot().Find(ns, name) is { } found
             ? (await c.Resource.ToServedAsync(found, cancellationToken)).ToObject()
