@@ -66,7 +66,7 @@ public sealed class MutatingWebhooks(
     private static async ValueTask<bool> ApplyAsync(WebhookCall call, byte[] patch, AdmissionAttributes a,
         CancellationToken cancellationToken)
     {
-        a.Context.Hold?.Invoke(WebhookPatch.MostWeight(call.Request.Object, patch));
+        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch));
         try
         {
             return await WebhookPatch.ApplyAsync(call, patch, a, cancellationToken);

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>The large writes of a user in a namespace take turns. What aliases or copies make of a body is known only when it has been
-/// built, and building more objects at a time than there are processors only takes memory and delays other users.</summary>
+/// <summary>The large writes of a user in a namespace take turns. The size of a body with aliases or copies is unknown until it has been
+/// expanded. Expanding more bodies at a time than there are processors would only waste memory and delay other users.</summary>
 internal sealed class LargeWrites(int atOnce, TimeProvider time)
 {
     /// <summary>A write that waits for a webhook or for its client must not hold up the others for long.</summary>

@@ -16,10 +16,11 @@ internal static class ObjectWeight
 
     public static long Of(JsonExtent extent) => Of(extent.Bytes, extent.Values);
 
-    /// <summary>The size of a usual object that weighs as much as this one.</summary>
+    /// <summary>The size of a typical object with the same weight.</summary>
     public static int SizeOf(ReadOnlySpan<byte> json) => (int)(Of(json) / Copies);
 
+    public static long Of(ReadOnlySpan<byte> json) => Of(json.Length, ValuesIn(json));
+
     /// <summary>Estimates the number of values without parsing the text.</summary>
-    public static long Of(ReadOnlySpan<byte> json) =>
-        Of(json.Length, json.Count((byte)',') + json.Count((byte)'{') + json.Count((byte)'['));
+    public static int ValuesIn(ReadOnlySpan<byte> json) => json.Count((byte)',') + json.Count((byte)'{') + json.Count((byte)'[');
 }

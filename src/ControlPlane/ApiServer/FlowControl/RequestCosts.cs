@@ -27,8 +27,10 @@ public sealed class RequestCosts(CacheSet caches)
         bool lists = c.Verb is "list" or "deletecollection"
             || (c.Verb == "watch" && ListQuery.Text(request.Query, "resourceVersion") is "" or "0");
         if (!lists)
-            return SeatsOfObject(
-                Math.Max(ObjectWeight.SizeOf(body), c.Name.Length == 0 ? 0 : caches.For(c.Resource).SizeOf(c.Namespace, c.Name)));
+        {
+            StoredObject? stored = c.Name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, c.Name);
+            return SeatsOfObject(Math.Max(ObjectWeight.SizeOf(body), stored?.WeightedSize ?? 0));
+        }
         if (c.Verb == "deletecollection")
             return MostSeats; // it works on several objects at a time
         int count = caches.For(c.Resource).Count;

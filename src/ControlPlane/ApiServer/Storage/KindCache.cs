@@ -47,8 +47,8 @@ public sealed partial class KindCache
 
     public int Count => _contents?.Items.Count ?? 0;
 
-    /// <summary>The <see cref="StoredObject.WeightedSize"/> of an object; 0 if it is not in the cache.</summary>
-    public int SizeOf(string ns, string name) => _contents?.Items.Find(StoredObject.KeyOf(ns, name))?.WeightedSize ?? 0;
+    /// <summary>Returns an object if the cache has it. Unlike <see cref="Snapshot"/>, this also works while the cache loads.</summary>
+    public StoredObject? Peek(string ns, string name) => _contents?.Items.Find(StoredObject.KeyOf(ns, name));
 
     /// <summary>The number of stored values that were omitted because they could not be decoded.</summary>
     public long DecodeErrors => Interlocked.Read(ref _decodeErrors);

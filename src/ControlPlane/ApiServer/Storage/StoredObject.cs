@@ -52,7 +52,7 @@ public sealed class StoredObject : ITypedObject
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
     /// <summary>As <see cref="Size"/>, but larger if the object has unusually many values.</summary>
-    internal int WeightedSize { get => IsDeferred ? field : ObjectWeight.SizeOf(Json); init; }
+    internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 
     internal bool IsDeferred => _deferred is not null;
 

@@ -127,7 +127,12 @@ public sealed class RequestShares
 
         /// <summary>Counts the weight of a custom object, or of one that goes to a webhook, in place of the body.</summary>
         /// <exception cref="StatusException">429.</exception>
-        public void Hold(long weight) => Receive(Math.Max(weight - _bodyBytes, 0));
+        public void Hold(long weight)
+        {
+            // The deletion of a collection works on several objects at a time.
+            lock (_shares._gate)
+                Receive(Math.Max(weight - _bodyBytes, 0));
+        }
 
         /// <summary>Does work that keeps a copy of a large object until the client has read it. Only a few of one user do that at the
         /// same time; the others wait.</summary>

@@ -38,7 +38,7 @@ public sealed partial class ObjectRegistry(
         if (await ReadAsync(resource, ns, name, cancellationToken) is not var (plain, revision))
             return null;
         DocumentRules.Hold(c, plain.Value.Span);
-        StoredObject? cached = resource.IsCustom && cache.IsLoaded ? cache.Snapshot().Find(ns, name) : null;
+        StoredObject? cached = resource.IsCustom ? cache.Peek(ns, name) : null;
         ApiObject obj = cached?.ResourceVersion == revision
             ? (await resource.ToServedAsync(cached, cancellationToken)).ToObject()
             : await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
