@@ -17,7 +17,9 @@ internal static class ObjectWeight
     public static long Of(JsonExtent extent) => Of(extent.Bytes, extent.Values);
 
     /// <summary>The size of a typical object with the same weight.</summary>
-    public static int SizeOf(ReadOnlySpan<byte> json) => (int)(Of(json) / Copies);
+    public static int SizeOf(ReadOnlySpan<byte> json) => SizeOf(json.Length, ValuesIn(json));
+
+    public static int SizeOf(long bytes, long values) => (int)(Of(bytes, values) / Copies);
 
     public static long Of(ReadOnlySpan<byte> json) => Of(json.Length, ValuesIn(json));
 

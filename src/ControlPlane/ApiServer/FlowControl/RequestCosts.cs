@@ -29,7 +29,7 @@ public sealed class RequestCosts(CacheSet caches)
         if (!lists)
         {
             StoredObject? stored = c.Name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, c.Name);
-            return SeatsOfObject(Math.Max(ObjectWeight.SizeOf(body), stored?.WeightedSize ?? 0));
+            return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, body), stored?.WeightedSize ?? 0));
         }
         if (c.Verb == "deletecollection")
             return MostSeats; // it works on several objects at a time
@@ -37,6 +37,12 @@ public sealed class RequestCosts(CacheSet caches)
         if (int.TryParse(ListQuery.Text(request.Query, "limit"), out int limit) && limit > 0 && limit < count)
             count = limit;
         return Math.Clamp((count + ObjectsPerSeat - 1) / ObjectsPerSeat, 1, MostSeats);
+    }
+
+    private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
+    {
+        long values = Math.Max(ObjectWeight.ValuesIn(body), body.Count((byte)'\n')); // YAML separates values by lines
+        return ObjectWeight.SizeOf(body.Length, values > 0 && resource.IsCustom ? values * resource.Schema.DefaultGrowth : values);
     }
 
     /// <summary>However small a request is, it may parse and copy the whole object, which then takes fifty times its size.</summary>

@@ -25,6 +25,19 @@ public sealed class Defaulter
         return run._filled;
     }
 
+    /// <summary>The largest number of values that defaults can add for one value below a list or map.</summary>
+    /// <param name="schema">Must be structural, because the schema of a built-in kind can be recursive.</param>
+    internal static long GrowthOf(SchemaNode schema, bool isRepeated = false)
+    {
+        if (!schema.HasDefaults) return 0;
+        if (schema.Element is { } element) return Math.Max(ValuesOf(element.Default, element), GrowthOf(element, isRepeated: true));
+        var own = isRepeated ? schema.DefaultedFields.Sum(field => ValuesOf(field.Default, field.Node)) : 0;
+        return schema.DefaultedFields.Select(field => GrowthOf(field.Node, isRepeated)).Append(own).Max();
+    }
+
+    private static long ValuesOf(JsonNode? value, SchemaNode schema) =>
+        value is null ? 0 : JsonExtent.Of(value).Values + schema.DefaultedFields.Sum(field => ValuesOf(field.Default, field.Node));
+
     private void Fill(JsonNode? node, SchemaNode schema)
     {
         switch (node)

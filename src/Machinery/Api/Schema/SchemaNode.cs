@@ -120,6 +120,9 @@ public sealed class SchemaNode
     /// <summary>Whether defaulting can find anything to do at or below a value of this type.</summary>
     public bool HasDefaults => _content?.HasDefaults == true;
 
+    /// <summary>An estimate of the largest factor by which the defaults of a structural schema multiply the values of an object.</summary>
+    public long DefaultGrowth => field > 0 ? field : field = 1 + Defaulter.GrowthOf(this);
+
     /// <summary>Object, map or list: it has something below it.</summary>
     public bool IsContainer => Type is SchemaType.Object or SchemaType.Map or SchemaType.List;
 

@@ -83,6 +83,12 @@ public sealed class StructuralValueTests
         Assert.Equal(expected.Replace('\'', '"'), obj["f"]!.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("{'type':'object','properties':{'a':{'default':1},'b':{'default':2}}}", 1)]
+    [InlineData("{'type':'array','items':{'type':'object','properties':{'a':{'default':1},'b':{'default':2}}}}", 3)]
+    [InlineData("{'type':'array','items':{'type':'object','default':{},'properties':{'a':{'default':1}}}}", 3)]
+    public void Only_repeated_defaults_multiply_an_object(string schema, int factor) => Assert.Equal(factor, Kind(schema).DefaultGrowth);
+
     private static SchemaNode Kind(string schema) => OpenApiSchemaReader.ReadKind(
         JsonElement.Parse($"{{'properties':{{'f':{schema}}}}}".Replace('\'', '"')), new ApiKindAttribute("example.com", "v1", "A"), "");
 
