@@ -29,8 +29,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
 
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
 
-    /// <summary>Changes nothing. Node ports are allocated before validation, so requests that the quota is going to refuse could hold all
-    /// of them in the meantime.</summary>
+    /// <summary>Checks the quota early, without modifying the object. Node ports are allocated before validation, so requests that
+    /// exceed the quota could otherwise hold all of them temporarily.</summary>
     public ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken) =>
         attributes.Is("", "services") && attributes.Object?.As<Service>().Spec?.Type is "NodePort" or "LoadBalancer"
             ? ValidateAsync(new AdmissionAttributes
@@ -54,7 +54,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             .Where(q => q.Spec?.Hard is { Count: > 0 } && QuotaScopes.Covers(q.Spec, content))
             .ToList();
         if (quotas.Count == 0) return;
-        if (IsMirror(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
+        if (!QuotaUsage.IsCharged(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
             throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");
         var now = attributes.Context.Time.GetUtcNow();
         var kind = attributes.Resource.Type.GroupResource;
@@ -96,8 +96,6 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize")
             || (a.Is("", "pods") && HasDeadline(a.Object) && !HasDeadline(a.OldObject));
 
-    private static bool IsMirror(IKubeObject? obj) => obj is Pod pod && pod.Annotations.ContainsKey(MirrorPod.Annotation);
-
     private static bool HasDeadline(ApiObject? pod) => pod?.As<Pod>().Spec?.ActiveDeadlineSeconds is not null;
 
     /// <param name="present">The objects of the same kind. They are read once for all quotas, and only if one of them counts.</param>
@@ -118,7 +116,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         if (over.Count > 0)
             throw attributes.Forbidden(
                 $"exceeded quota: {quota.Name}, requested: {Print(over, wanted)}, used: {Print(over, used)}, limited: {Print(over, hard)}");
-        if (!attributes.DryRun)
+        if (!attributes.DryRun && QuotaUsage.IsCharged(Content(attributes.Resource, attributes.Object!)))
             await RecordAsync(attributes, quota, touched.ToDictionary(r => r, r => used.GetValueOrDefault(r, Quantity.Zero) + wanted[r]),
                 cancellationToken);
     }
@@ -137,9 +135,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
                 .ToDictionary(name => name, _ => Quantity.FromValue(count), StringComparer.Ordinal);
         }
 
-        // Every node can create mirror pods in all namespaces, so they do not keep other pods from being created.
-        var countsMirrors = IsMirror(Content(resource, attributes.Object!));
-        var contents = members.Select(o => Content(resource, o)).Where(c => countsMirrors || !IsMirror(c));
+        var countsAll = !QuotaUsage.IsCharged(Content(resource, attributes.Object!));
+        var contents = members.Select(o => Content(resource, o)).Where(c => countsAll || QuotaUsage.IsCharged(c));
         foreach (var content in contents.Where(c => QuotaScopes.Covers(spec, c)))
         {
             foreach (var (name, quantity) in QuotaUsage.Of(resource.Type.GroupResource, content, now))

@@ -13,6 +13,10 @@ public static class QuotaUsage
     private static readonly string[] CountedByName = ["configmaps", "persistentvolumeclaims", "replicationcontrollers", "resourcequotas",
         "secrets", "services"];
 
+    /// <summary>Whether an object counts toward the usage in a quota's status. Mirror pods do not, because any node can create them in
+    /// any namespace. They count only when another mirror pod is admitted.</summary>
+    public static bool IsCharged(IKubeObject? obj) => obj is not Pod pod || !pod.Annotations.ContainsKey(MirrorPod.Annotation);
+
     /// <summary>What every object of a resource uses, whatever its content.</summary>
     public static Dictionary<string, Quantity> OfAny(GroupResource resource)
     {

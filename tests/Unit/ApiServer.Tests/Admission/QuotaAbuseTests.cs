@@ -33,6 +33,16 @@ public sealed class QuotaAbuseTests
         await Assert.ThrowsAsync<StatusException>(async () => await plugin.ValidateAsync(Create("pods", mirror), default));
     }
 
+    [Fact]
+    public async Task Mirror_pods_are_not_recorded_in_the_status()
+    {
+        var request = Create("pods", """{"metadata":{"name":"m","annotations":{"kubernetes.io/config.mirror":"x"}},"spec":{}}""");
+        await new ResourceQuotaPlugin(_objects).ValidateAsync(request, default);
+
+        var quota = await _objects.GetFreshAsync(_objects.Resource("", "resourcequotas"), "default", "q", default);
+        Assert.Null(quota!.Document["status"]);
+    }
+
     private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") => new()
     {
         Context = Requests.Context(_objects, "", resource, user: Requests.User(user, "system:nodes")),

@@ -65,7 +65,7 @@ public sealed class ResourceQuotaController : KeyedController
 
         void Add(string resource, IEnumerable<IKubeObject> objects)
         {
-            foreach (var obj in objects.Where(o => QuotaScopes.Covers(quota.Spec!, o)))
+            foreach (var obj in objects.Where(o => QuotaUsage.IsCharged(o) && QuotaScopes.Covers(quota.Spec!, o)))
             {
                 foreach (var (name, quantity) in QuotaUsage.Of(new GroupResource("", resource), obj, Now))
                     used[name] = used.TryGetValue(name, out var sum) ? sum + quantity : quantity;
