@@ -10,8 +10,8 @@ using MiniKube.Machinery.Api.Errors;
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>
-/// Keeps one client from filling the store, which would then refuse the writes of all. When space gets short, those who add most are
-/// refused first. Like the limits on requests, this applies to each server separately. Administrators are not limited.
+/// Prevents one client from filling the store, which would block writes for everyone. When space runs low, the users who add the most are
+/// rejected first. Like the limits on requests, this applies to each server separately. Administrators are exempt.
 /// </summary>
 public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider time)
 {
@@ -21,15 +21,15 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     /// <summary>Enough for a Lease. Such writes are left to the store, because the quota in a flag may be too low.</summary>
     private const int SmallWrite = 2048;
 
-    /// <summary>Enough for the first status of a usual pod.</summary>
+    /// <summary>Enough for the first status of a typical pod.</summary>
     private const int SmallGrowth = 4096;
 
-    /// <summary>Every user can add this fraction of the quota to each namespace, whatever others have added.</summary>
-    private const int LeastPart = 8192;
+    /// <summary>Every user can add this fraction of the quota to each namespace, regardless of what others have added.</summary>
+    private const int MinimumShareDivisor = 8192;
 
     /// <summary>The store is measured early when this server has written this fraction of the free space, or the minimum.</summary>
     private const int PartBetweenMeasurements = 32;
-    private const int LeastBetweenMeasurements = 64 << 10;
+    private const int MinimumBetweenMeasurements = 64 << 10;
     private const double MiB = 1 << 20;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
@@ -40,8 +40,12 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     private volatile GrowthLedger _ledger = new(time);
     private long _bytesUntilDue;
 
+    /// <summary>The last known size of each folder. Null until a measurement finds all caches loaded.</summary>
+    private Dictionary<string, long>? _folderSizes;
+
     /// <param name="Objects">The size of all objects, without their history.</param>
-    private sealed record Usage(StoreSize Size, long Objects)
+    /// <param name="IsEstimate">Whether any cache was not loaded.</param>
+    private sealed record Usage(StoreSize Size, long Objects, bool IsEstimate)
     {
         public bool IsShort => Objects >= Size.Quota / 2;
     }
@@ -63,17 +67,22 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
         }
     }
 
-    /// <summary>Once objects take half of the quota, users share the room up to three quarters. See <see cref="GrowthLedger"/>.</summary>
-    /// <exception cref="StatusException">403.</exception>
+    /// <summary>Limits each user to a share of the space once objects use half of the quota. See <see cref="GrowthLedger"/>.</summary>
+    /// <exception cref="StatusException">403, or 429 while the usage is an estimate.</exception>
     public void CheckGrowth(RequestContext c, ApiObject obj, ApiObject? old)
     {
-        if (_usage is not (var size, var objects) { IsShort: true } || c.DryRun || c.User.InGroup(UserInfo.Masters))
+        if (_usage is not (var size, var objects, var isEstimate) { IsShort: true } || c.DryRun || c.User.InGroup(UserInfo.Masters))
             return;
         int growth = obj.Json.Length - (old?.Json.Length ?? 0);
-        var account = new GrowthAccount(RequestShares.KeyOf(c.User), obj.Metadata.Namespace, old is not null && growth <= SmallGrowth);
-        if (growth <= 0 || _ledger.TryAdd(account, (caches.For(c.Resource).Folder, obj.Metadata.Name, obj.Json.Length), growth,
-            (Room: (size.Quota / 4 * 3) - objects, Least: size.Quota / LeastPart)))
+        GrowthKind kind = KindOf(c.Resource, isSmallUpdate: old is not null && growth <= SmallGrowth);
+        if (growth <= 0 || (kind == GrowthKind.SmallUpdate && RequestShares.IsControlPlane(c.User)))
             return;
+        var account = new GrowthAccount(RequestShares.KeyOf(c.User), obj.Metadata.Namespace, kind);
+        if (_ledger.TryAdd(account, (caches.For(c.Resource).Folder, obj.Metadata.Name, obj.Json.Length), growth,
+            (Room: (size.Quota / 4 * 3) - objects, Minimum: size.Quota / MinimumShareDivisor)))
+            return;
+        if (isEstimate)
+            throw ApiErrors.TooManyRequests("the store may be short of space, and its objects are still being counted", Interval.Seconds);
         throw ApiErrors.Forbidden(DocumentRules.Name(c.Resource), obj.Metadata.Name,
             $"the store is short of space: objects take {objects / MiB:0} MiB of its {size.Quota / MiB:0} MiB, "
             + $"and user \"{c.User.Name}\" cannot add {growth} more bytes here until objects are deleted");
@@ -95,14 +104,23 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
 
     internal void Update(StoreSize size)
     {
-        Volatile.Write(ref _bytesUntilDue, Math.Max(size.Free / PartBetweenMeasurements, LeastBetweenMeasurements));
+        Volatile.Write(ref _bytesUntilDue, Math.Max(size.Free / PartBetweenMeasurements, MinimumBetweenMeasurements));
         Usage? usage = size.Free <= size.Quota / 2 ? Count(size) : null;
         _usage = size.IsFull ? null : usage;
+        if (usage is null)
+            _folderSizes = null;
         if (usage is not { IsShort: true })
             _ledger = new GrowthLedger(time);
     }
 
-    /// <summary>While a cache is not loaded, everything in the store is assumed to be objects.</summary>
+    private static GrowthKind KindOf(ResourceDescriptor resource, bool isSmallUpdate) => resource switch
+    {
+        { Group: "" or "events.k8s.io", Resource: "events" } => GrowthKind.Event,
+        _ => isSmallUpdate ? GrowthKind.SmallUpdate : GrowthKind.General,
+    };
+
+    /// <summary>A folder whose cache is not loaded keeps its last known size, and a new one counts as empty. Until the first complete
+    /// count, the size of the whole store is used instead.</summary>
     private Usage Count(StoreSize size)
     {
         var folders = caches.All.GroupBy(c => c.Folder)
@@ -110,8 +128,11 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
         _ledger.Settle((folder, ns, name) => folders.TryGetValue(folder, out SortedObjects? objects) && objects is null
             ? int.MaxValue
             : objects?.Find(StoredObject.KeyOf(ns, name))?.Size ?? 0);
-        return new Usage(size, folders.ContainsValue(null)
-            ? size.Used
-            : folders.Sum(folder => folder.Value!.Range().Sum(o => (long)folder.Key.Length + o.Key.Length + o.Size)));
+        bool isEstimate = folders.ContainsValue(null);
+        if (isEstimate && _folderSizes is null)
+            return new Usage(size, size.Used, isEstimate);
+        _folderSizes = folders.ToDictionary(f => f.Key,
+            f => f.Value?.Range().Sum(o => (long)f.Key.Length + o.Key.Length + o.Size) ?? _folderSizes?.GetValueOrDefault(f.Key) ?? 0);
+        return new Usage(size, _folderSizes.Values.Sum(), isEstimate);
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 
@@ -10,7 +11,7 @@ public sealed partial class StaleCacheTests
     [Fact]
     public async Task The_user_who_fills_the_store_can_make_small_changes_and_delete_but_not_grow()
     {
-        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000)); // most caches are not loaded, so all of this counts
+        await FillStoreAsync();
 
         var refusal = await Assert.ThrowsAsync<StatusException>(async () =>
         {
@@ -46,7 +47,8 @@ public sealed partial class StaleCacheTests
     {
         var time = new FakeTimeProvider();
         var ledger = new GrowthLedger(time);
-        bool Add(string name, int size) => ledger.TryAdd(new("u", "ns", false), ("folder", name, size), size, (Room: -1, Least: 100));
+        bool Add(string name, int size) =>
+            ledger.TryAdd(new("u", "ns", GrowthKind.General), ("folder", name, size), size, (Room: -1, Minimum: 100));
         Assert.True(Add("kept", 50) && Add("kept", 1) && Add("deleted", 50));
 
         ledger.Settle((_, _, _) => 0);
@@ -79,5 +81,87 @@ public sealed partial class StaleCacheTests
     {
         _storage.Space.Update(new StoreSize(3_000_000_000, 0));
         Assert.Equal("long", Value(await SetAsync("cached", "long")));
+    }
+
+    [Theory]
+    [InlineData(10_000_000, 403, 429)]
+    [InlineData(100_000_000, 200, 200)]
+    public async Task An_unloaded_cache_keeps_its_last_known_size(long quota, int loaded, int unloaded)
+    {
+        var size = new StoreSize(quota / 10 * 8, quota);
+        _storage.Space.Update(size);
+        Assert.Equal(429, Write(Requests.User("ann"), "pods", "p", 100_000));
+        await FillStoreAsync();
+        _storage.Space.Update(size);
+        Assert.Equal(loaded, Write(Requests.User("ann"), "pods", "p", 100_000));
+
+        Cache.Invalidate(200);
+        _storage.Space.Update(size);
+        Assert.Equal(unloaded, Write(Requests.User("ann"), "pods", "p", 100_000));
+    }
+
+    [Theory]
+    [InlineData("system:kube-scheduler", "", false, 200)]
+    [InlineData("system:serviceaccount:kube-system:job-controller", "system:serviceaccounts:kube-system", false, 200)]
+    [InlineData("system:serviceaccount:kube-system:add-on", "system:serviceaccounts:kube-system", true, 429)]
+    [InlineData("system:kube-proxy", "", false, 429)]
+    [InlineData("system:node:a", "system:nodes", false, 429)]
+    public void Only_small_updates_by_the_control_plane_are_exempt(string name, string group, bool isOnNode, int code)
+    {
+        var extra = new Dictionary<string, IReadOnlyList<string>>();
+        if (isOnNode) extra["authentication.kubernetes.io/node-name"] = ["a"];
+        UserInfo user = Requests.User(name, group) with { Extra = extra };
+        _storage.Space.Update(new StoreSize(8_000_000, 10_000_000));
+
+        Assert.Equal(code, Write(user, "pods", "small", 2000, isUpdate: true));
+        Assert.Equal(429, Write(user, "pods", "large", 5000, isUpdate: true));
+        Assert.Equal(429, Write(user, "pods", "new", 2000));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Events_do_not_block_other_writes(bool isUpdate)
+    {
+        _storage.Space.Update(new StoreSize(8_000_000, 10_000_000));
+        Assert.Equal(200, Write(Requests.User("ann"), "events", "a", 1000, isUpdate));
+        Assert.Equal(429, Write(Requests.User("ann"), "events", "b", 1000, isUpdate));
+        Assert.Equal(200, Write(Requests.User("ann"), "pods", "c", 1000, isUpdate));
+    }
+
+    [Fact]
+    public void Only_net_growth_is_charged()
+    {
+        var time = new FakeTimeProvider();
+        var ledger = new GrowthLedger(time);
+        bool Grow(string name, int growth, int share) =>
+            ledger.TryAdd(new("u", "ns", GrowthKind.General), ("folder", name, 1000 + growth), growth, (Room: -1, Minimum: share));
+        Assert.True(Grow("a", 100, share: 100));
+        Assert.True(Grow("a", 100, share: 10)); // a retry is free, even over the share
+
+        time.Advance(TimeSpan.FromMinutes(1));
+        ledger.Settle((_, _, _) => 1030);
+
+        Assert.False(Grow("b", 71, share: 100));
+        Assert.True(Grow("b", 70, share: 100));
+    }
+
+    /// <summary>Loads all caches, and fills 6 MB of a 10 MB quota.</summary>
+    private async Task FillStoreAsync()
+    {
+        foreach (KindCache cache in _storage.Caches.All) await cache.EnsureLoadedAsync(default);
+        string json = $$"""{"metadata":{},"data":{"x":"{{new string('x', 6_000_000)}}"} }""";
+        Cache.Receive([Change(Mvccpb.Event.Types.EventType.Put, "large", 100, json)]);
+        _storage.Space.Update(new StoreSize(6_000_000, 10_000_000));
+    }
+
+    /// <returns>The status code.</returns>
+    private int Write(UserInfo user, string resource, string name, int bytes, bool isUpdate = false)
+    {
+        Exception? error = Record.Exception(() => _storage.Space.CheckGrowth(
+            Requests.Context(new InMemoryObjects(), "", resource, user: user),
+            new(Requests.Json($$"""{"metadata":{"name":"{{name}}"},"x":"{{new string('x', bytes)}}"}""")),
+            isUpdate ? new(Requests.Json("{}")) : null));
+        return error is null ? 200 : Assert.IsType<StatusException>(error).Code;
     }
 }

@@ -75,6 +75,10 @@ public sealed class RequestShares
         user.Name.StartsWith("system:kube-", StringComparison.Ordinal) || user.InGroup(NodeIdentity.Group)
             || user.InGroup("system:serviceaccounts:kube-system");
 
+    /// <summary>Whether the user is the scheduler or a controller. Tokens that a node can obtain for its pods do not qualify.</summary>
+    public static bool IsControlPlane(UserInfo user) => user.Name is "system:kube-scheduler" or "system:kube-controller-manager"
+        || (user.InGroup("system:serviceaccounts:kube-system") && !user.Extra.ContainsKey(NodeOfToken));
+
     /// <summary>The usage of one request. Not thread-safe.</summary>
     public sealed class Share : IDisposable
     {
