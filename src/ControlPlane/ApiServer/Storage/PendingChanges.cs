@@ -2,13 +2,13 @@ using Mvccpb;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>The changes that arrive while a cache is being loaded. Only the last one of each key is kept, so their values take no more
+/// <summary>The changes that arrive while a cache is being loaded. Only the latest for each key is kept, so their values take no more
 /// memory than the cache will.</summary>
 internal sealed class PendingChanges
 {
     private readonly Dictionary<string, Event> _last = new(StringComparer.Ordinal);
 
-    /// <summary>No change after this revision has replaced another, so watches can continue from it.</summary>
+    /// <summary>All changes after this revision have been kept, so watches can resume from it.</summary>
     public long CompleteAfter { get; private set; }
 
     public IEnumerable<Event> InOrder => _last.Values.OrderBy(c => c.Kv.ModRevision);

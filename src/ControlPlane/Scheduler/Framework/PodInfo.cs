@@ -87,8 +87,8 @@ public sealed class PodInfo : IKubeObject
     /// <summary>The persistent volume claims of the pod.</summary>
     public IReadOnlyList<PodClaim> Claims { get; }
 
-    /// <summary>Whether the pod has affinity or anti-affinity to other pods. That of a mirror pod is ignored, because a node could keep
-    /// pods off all other nodes with it.</summary>
+    /// <summary>Whether the pod has affinity or anti-affinity to other pods. Always false for mirror pods, because a node could
+    /// otherwise use one to block scheduling on all other nodes.</summary>
     public bool HasAffinity { get; }
 
     public bool Uses(PersistentVolumeClaim claim)

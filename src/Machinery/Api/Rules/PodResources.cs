@@ -74,11 +74,12 @@ public static class PodResources
 
     /// <summary>
     /// While a container is being resized, the larger of what it has and what it requests counts. A request that the node can never satisfy
-    /// does not count, unless it has changed since the node said so.
+    /// does not count, unless it has changed since the node reported it as infeasible.
     /// </summary>
     private static ResourceList RequestsOf(Pod pod, Container container)
     {
         var requests = RequestsOf(container);
+        // A pod at generation 1 has never been resized. Ignore its status, so that a node cannot inflate the pod's quota usage.
         if (pod.Metadata?.Generation == 1 || StatusOf(pod, container) is not { } status) return requests;
         var has = Combine(Reported(status.Resources?.Requests, requests), Reported(status.AllocatedResources, requests), Max);
         var isInfeasible = status.AllocatedResources is not null && pod.Condition("PodResizePending") is { Reason: "Infeasible" } pending

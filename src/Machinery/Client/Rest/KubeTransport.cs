@@ -9,7 +9,7 @@ internal sealed class KubeTransport : IDisposable
 {
     private const int MaxTries = 8;
 
-    /// <summary>A server closes the whole connection if a header exceeds 32 KiB, and users choose the names that are looked up.</summary>
+    /// <summary>URLs can contain user-supplied names, and the server closes the connection if a header exceeds 32 KiB.</summary>
     private const int LongestUrl = 32_000;
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(10);
     private readonly KubeClientOptions _options;

@@ -48,7 +48,7 @@ public sealed class ApprovingController : KeyedController
         return await nodeExists(request.CommonName[CertificateSigners.NodeUserPrefix.Length..]) ? null : "nodeclient";
     }
 
-    /// <summary>Users take turns, so that one node cannot keep the others from renewing their certificates.</summary>
+    /// <summary>Requests are queued per user, so that one node cannot block certificate renewal for other nodes.</summary>
     protected override string NamespaceOf(string key) => _requests.Get(key)?.Spec?.Username ?? "";
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)

@@ -30,7 +30,7 @@ public sealed class SigningController : KeyedController
     public static SigningController? Create(ControllerContext context, SigningOptions options) =>
         options.Authorities.Count == 0 ? null : new SigningController(context, options);
 
-    /// <summary>Users take turns, so that one node cannot keep the others from renewing their certificates.</summary>
+    /// <summary>Requests are queued per user, so that one node cannot block certificate renewal for other nodes.</summary>
     protected override string NamespaceOf(string key) => _requests.Get(key)?.Spec?.Username ?? "";
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)

@@ -22,7 +22,7 @@ public static class ServicePods
     /// <summary>Whether the Service has a selector. The endpoints of other Services are managed by users.</summary>
     public static bool IsManaged(Service service) => service.Spec is { Selector.Count: > 0, Type: not "ExternalName" };
 
-    /// <summary>The ports of a Service with their numbers in this pod, except those whose name the pod does not have.</summary>
+    /// <summary>Resolves the target ports of a Service for a pod. Skips named ports that the pod does not define.</summary>
     public static IEnumerable<(ServicePort Port, int Number)> TargetPorts(Pod pod, Service service)
     {
         ILookup<(string?, string), ContainerPort>? named = null;

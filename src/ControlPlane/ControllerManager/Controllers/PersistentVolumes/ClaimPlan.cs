@@ -54,7 +54,7 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
             return Lose(claim, "ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
         if (volumes.Get(null, name) is not { } volume)
             return Lose(claim, "ClaimLost", "Bound claim has lost its PersistentVolume. Data on the volume is lost!");
-        // Users can write the annotation of a bound claim, but not its status.
+        // Check the phase, because users can forge the annotation that marks a claim as bound.
         if (volume.Spec?.ClaimRef is null && claim.Status?.Phase != "Bound") return BindTo(claim, name);
         return volume.Spec?.ClaimRef is null || volume.IsReservedFor(claim)
             ? BindingPlan.Bind(claim, volume)

@@ -14,7 +14,7 @@ public static class ObjectMetaValidator
     /// <summary>The garbage collector has to look up each owner.</summary>
     private const int OwnersMax = 100;
 
-    /// <summary>For each field of an owner. The garbage collector remembers missing owners after their dependents are gone.</summary>
+    /// <summary>The maximum length of a field in an owner reference. Bounds the garbage collector's cache of missing owners.</summary>
     private const int OwnerFieldMax = 2048;
 
     private const string Immutable = "field is immutable";
