@@ -50,5 +50,17 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
         Assert.Equal(status.ContainerStatuses![0].State, _world.Latest(Pod().Uid)!.ContainerStatuses![0].State);
     }
 
+    [Fact]
+    public void A_pod_that_ends_twice_is_counted_once()
+    {
+        var removed = new List<string>();
+        foreach (var uid in "aaaaabcde".Select(c => $"{c}"))
+        {
+            _world.Configs.Reserve(Named(uid), Large);
+            _world.Configs.End(Named(uid), PodRuntimeState.Empty, () => removed.Add(uid));
+        }
+        Assert.Equal("a", Assert.Single(removed));
+    }
+
     private static Pod Named(string uid) => Pod() with { Metadata = Pod().Metadata! with { Uid = uid } };
 }

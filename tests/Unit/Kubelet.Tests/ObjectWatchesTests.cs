@@ -11,15 +11,7 @@ public sealed class ObjectWatchesTests
     [Fact]
     public async Task A_large_object_waits_until_its_namespace_has_room()
     {
-        var list = $$"""
-            { "metadata": { "resourceVersion": "1" },
-              "items": [{ "metadata": { "name": "m" }, "data": { "k": "{{new string('x', 60_000)}}" } }] }
-            """;
-        var builder = WebApplication.CreateSlimBuilder();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
-        await using var app = builder.Build();
-        app.Run(http => http.Response.WriteAsync(http.Request.Query.ContainsKey("watch") ? "" : list));
-        await app.StartAsync();
+        await using var app = await ServeAsync(Task.FromResult(""));
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
         await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { })
         {
@@ -29,9 +21,43 @@ public sealed class ObjectWatchesTests
             watches.GetAsync(new Pod { Metadata = new() { Namespace = ns, Uid = name } }, name, default).WaitAsync(TimeSpan.FromMinutes(1));
 
         Assert.NotNull(await GetAsync("shop", "a"));
-        await Assert.ThrowsAsync<ObjectUnavailableException>(() => GetAsync("shop", "b"));
+        Assert.True((await Assert.ThrowsAsync<ObjectUnavailableException>(() => GetAsync("shop", "b"))).IsOverLimit);
         Assert.NotNull(await GetAsync("other", "c"));
         watches.ForgetPod("a");
         Assert.NotNull(await GetAsync("shop", "b"));
+    }
+
+    [Fact]
+    public async Task Pods_are_notified_when_a_refused_object_is_deleted()
+    {
+        var events = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var notified = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var app = await ServeAsync(events.Task);
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance,
+            _ => notified.TrySetResult())
+        {
+            MaxNamespaceBytes = 0,
+        };
+        await Assert.ThrowsAsync<ObjectUnavailableException>(() => watches.GetAsync(Samples.Pod(), "m", default));
+
+        events.SetResult("""{ "type": "DELETED", "object": { "metadata": { "name": "m", "resourceVersion": "2" } } }""" + "\n");
+
+        await notified.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        Assert.Null(await watches.GetAsync(Samples.Pod(), "m", default));
+    }
+
+    private static async Task<WebApplication> ServeAsync(Task<string> events)
+    {
+        var list = $$"""
+            { "metadata": { "resourceVersion": "1" },
+              "items": [{ "metadata": { "name": "m" }, "data": { "k": "{{new string('x', 60_000)}}" } }] }
+            """;
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        var app = builder.Build();
+        app.Run(async http => await http.Response.WriteAsync(http.Request.Query.ContainsKey("watch") ? await events : list));
+        await app.StartAsync();
+        return app;
     }
 }

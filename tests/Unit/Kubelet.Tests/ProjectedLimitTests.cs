@@ -35,13 +35,48 @@ public sealed class ProjectedLimitTests
         });
         await volumes.SetUpAsync(Showing("p", a: 0, b: 60_000), Facts, default);
 
-        await Assert.ThrowsAsync<VolumeException>(() => volumes.SetUpAsync(Showing("p", a: 60_000, b: 60_000), Facts, default));
+        var refreshed = await volumes.SetUpAsync(Showing("p", a: 60_000, b: 1), Facts, default);
+        Assert.NotNull(refreshed.ByName["a"].Warning);
+        Assert.Equal("x", await File.ReadAllTextAsync(Path.Combine(refreshed.ByName["b"].HostPath, "file")));
         Assert.Empty(await File.ReadAllTextAsync(Path.Combine(paths.Volume("p", "kubernetes.io/downward-api", "a"), "file")));
         await Assert.ThrowsAsync<VolumeException>(() => volumes.SetUpAsync(Showing("q", a: 60_000, b: 0), Facts, default));
 
         await volumes.TearDownAsync("p", default);
         await volumes.SetUpAsync(Showing("q", a: 60_000, b: 0), Facts, default);
         FolderRemoval.Remove(paths.Root);
+    }
+
+    [Fact]
+    public async Task A_volume_with_a_refused_object_keeps_its_files_and_renews_its_token()
+    {
+        var (paths, api) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new RefusingSources());
+        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(api, api), new AtomicWriter(TimeProvider.System)));
+        VolumeProjection[] sources = [new() { ConfigMap = new() { Name = "m" } }, new() { ServiceAccountToken = new() { Path = "t" } }];
+        var pod = Pod().With(s => s with { Volumes = [new() { Name = "v", Projected = new() { Sources = sources } }] });
+        await volumes.SetUpAsync(pod, Facts, default);
+
+        var volume = (await volumes.SetUpAsync(pod, Facts, default)).ByName["v"];
+
+        Assert.Equal("too large", volume.Warning);
+        Assert.NotNull(volume.RefreshAt);
+        Assert.Equal("v", await File.ReadAllTextAsync(Path.Combine(volume.HostPath, "k")));
+        Assert.Equal("token 2", await File.ReadAllTextAsync(Path.Combine(volume.HostPath, "t")));
+        FolderRemoval.Remove(paths.Root);
+    }
+
+    /// <summary>Returns a ConfigMap once, and then refuses it.</summary>
+    private sealed class RefusingSources : IReferencedObjects, ITokenSource
+    {
+        private int _reads;
+
+        public Task<ConfigMap?> ConfigMapAsync(Pod pod, string name, CancellationToken cancellationToken) => ++_reads == 1
+            ? Task.FromResult<ConfigMap?>(new() { Data = new Dictionary<string, string> { ["k"] = "v" } })
+            : throw new ObjectUnavailableException("too large") { IsOverLimit = true };
+
+        public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult<Secret?>(null);
+
+        public Task<BoundToken> GetAsync(Pod pod, string? audience, long expirationSeconds, CancellationToken cancellationToken) =>
+            Task.FromResult(new BoundToken($"token {_reads}", default, default));
     }
 
     private static DownwardAPIVolumeFile Item(string field) => new() { Path = "file", FieldRef = new() { FieldPath = field } };

@@ -19,8 +19,11 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
 
     /// <summary>Makes room for a pull. Keeps imported images, because they cannot be pulled again.</summary>
     /// <returns>Whether there is room now.</returns>
-    public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken) =>
-        hasRoom() || (await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken) && hasRoom());
+    public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken)
+    {
+        if (!hasRoom()) await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken);
+        return hasRoom();
+    }
 
     /// <returns>Whether one of these images was unused, and has been removed.</returns>
     public Task<bool> RemovePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>

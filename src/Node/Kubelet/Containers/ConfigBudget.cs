@@ -40,6 +40,7 @@ public sealed class ConfigBudget
         var bytes = _running.Release(pod.Uid) + (RecordBytes * (state.Sandboxes.Count + state.Containers.Count));
         lock (_gate)
         {
+            if (_ended.Exists(p => p.Uid == pod.Uid)) return;
             _ended.Add((pod.Uid, pod.Namespace, bytes, remove));
             var left = _perNamespace;
             foreach (var old in _ended.Where(p => p.Namespace == pod.Namespace).Reverse().SkipWhile(p => (left -= p.Bytes) >= 0).ToArray())

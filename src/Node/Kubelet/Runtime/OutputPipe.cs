@@ -16,9 +16,18 @@ internal sealed class OutputPipe : IDisposable
     public OutputPipe(string path)
     {
         Posix.MakePipe(Path = path);
-        _reader = FolderCalls.OpenWithoutWaiting(path, FileAccess.Read);
-        // Without a writer, the output would seem to have ended before the runtime opens the pipe.
-        _writer = FolderCalls.OpenWithoutWaiting(path, FileAccess.Write);
+        try
+        {
+            _reader = FolderCalls.OpenWithoutWaiting(path, FileAccess.Read);
+            // Without a writer, the output would seem to have ended before the runtime opens the pipe.
+            _writer = FolderCalls.OpenWithoutWaiting(path, FileAccess.Write);
+        }
+        catch
+        {
+            _reader?.Dispose();
+            File.Delete(path);
+            throw;
+        }
     }
 
     public string Path { get; }

@@ -13,4 +13,8 @@ public interface IReferencedObjects
 }
 
 /// <summary>An object could not be read for now; worth another try.</summary>
-public sealed class ObjectUnavailableException(string message, Exception? inner = null) : Exception(message, inner);
+public sealed class ObjectUnavailableException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>Whether the pod, its namespace or the node has reached a limit.</summary>
+    public bool IsOverLimit { get; init; }
+}

@@ -9,5 +9,8 @@ public sealed record MountedVolume(string HostPath, bool ReadOnly = false, DateT
     /// <summary>Whether its content comes from the API, so that it is published again whenever the pod is looked at.</summary>
     public bool FollowsApi { get; init; }
 
+    /// <summary>Why the volume could not be updated, or null. It is still usable with its previous content.</summary>
+    public string? Warning { get; init; }
+
     public bool IsStale(DateTimeOffset now) => FollowsApi || RefreshAt <= now;
 }

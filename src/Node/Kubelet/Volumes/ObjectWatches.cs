@@ -45,8 +45,8 @@ public sealed class ObjectWatches<T>(
 
         lock (_gate)
         {
-            return !watch.IsRefused ? watch.Current : throw new ObjectUnavailableException(
-                $"failed to read {kind} \"{name}\": the {kind}s of the namespace on this node exceed {MaxNamespaceBytes} bytes");
+            return !watch.IsRefused ? watch.Current
+                : throw OverLimit(name, $"the {kind}s that the namespace uses on this node exceed {MaxNamespaceBytes} bytes");
         }
     }
 
@@ -74,8 +74,7 @@ public sealed class ObjectWatches<T>(
         lock (_gate)
         {
             var key = $"{pod.Namespace}/{name}";
-            if (!_watches.ContainsKey(key) && WhyFull(pod.Namespace) is { } why)
-                throw new ObjectUnavailableException($"failed to read {kind} \"{name}\": {why}");
+            if (!_watches.ContainsKey(key) && WhyFull(pod.Namespace) is { } why) throw OverLimit(name, why);
             if (!_watches.TryGetValue(key, out var watch) || (watch.IsRefused && Fits(watch)))
             {
                 watch?.Stop();
@@ -94,6 +93,9 @@ public sealed class ObjectWatches<T>(
             return watch;
         }
     }
+
+    private ObjectUnavailableException OverLimit(string name, string reason) =>
+        new($"failed to read {kind} \"{name}\": {reason}") { IsOverLimit = true };
 
     private string? WhyFull(string ns)
     {
@@ -164,7 +166,7 @@ public sealed class ObjectWatches<T>(
             var bytes = SizeOf(value);
             lock (owner._gate)
             {
-                var same = Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
+                var same = !IsRefused && Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
                 Bytes = bytes;
                 IsRefused = !owner.Fits(this);
                 Current = IsRefused ? null : value;

@@ -26,12 +26,16 @@ public sealed class ContainerdLease : IAsyncDisposable
     private readonly GrpcChannel _channel;
     private readonly Leases.LeasesClient _leases;
     private readonly Snapshots.SnapshotsClient _snapshots;
+    private readonly bool _waitForCleanup;
 
-    private ContainerdLease(GrpcChannel channel) => (_channel, _leases, _snapshots) = (channel, new(channel), new(channel));
+    private ContainerdLease(GrpcChannel channel, bool waitForCleanup) =>
+        (_channel, _leases, _snapshots, _waitForCleanup) = (channel, new(channel), new(channel), waitForCleanup);
 
-    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, CancellationToken cancellationToken)
+    /// <param name="waitForCleanup">Whether ending the lease runs a full garbage collection, which frees the disk space.</param>
+    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, bool waitForCleanup,
+        CancellationToken cancellationToken)
     {
-        var lease = new ContainerdLease(channel);
+        var lease = new ContainerdLease(channel, waitForCleanup);
         var request = new CreateRequest { Id = lease._id };
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
         InUse[lease._id] = true;
@@ -51,7 +55,7 @@ public sealed class ContainerdLease : IAsyncDisposable
     public async Task EndAbandonedAsync(CancellationToken cancellationToken)
     {
         var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
-        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id);
+        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id, waitForCleanup: true);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -132,15 +136,14 @@ public sealed class ContainerdLease : IAsyncDisposable
     /// <summary>If containerd is down, the lease stays until the next pull, or until it expires.</summary>
     public async ValueTask DisposeAsync()
     {
-        await EndAsync(_id);
+        await EndAsync(_id, _waitForCleanup);
         InUse.TryRemove(_id, out _);
     }
 
-    /// <summary>Waits until the disk space is free. containerd would collect its garbage much later.</summary>
-    private async Task EndAsync(string id)
+    private async Task EndAsync(string id, bool waitForCleanup)
     {
         using var patience = new CancellationTokenSource(DeleteTimeout);
-        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = true }, Options(patience.Token)).ResponseAsync;
+        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = waitForCleanup }, Options(patience.Token)).ResponseAsync;
         await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -50,19 +50,27 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
     public async Task RequireDiskAsync(string owner, CancellationToken cancellationToken)
     {
         if (hasRoom(MaxReserve)) return;
+        var reserve = await ReserveOfAsync(owner, cancellationToken);
+        if (await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken)) return;
+        // The reserve shrinks when the namespace's own images are removed.
+        if (!hasRoom(await ReserveOfAsync(owner, cancellationToken)))
+            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+    }
+
+    private async Task<DiskUsage> ReserveOfAsync(string owner, CancellationToken cancellationToken)
+    {
         var used = _downloads.Where(d => d.Value == owner).Aggregate(default(DiskUsage), (sum, d) => sum + d.Key.Usage);
         using var call = new Snapshots.SnapshotsClient(channel)
             .List(new() { Snapshotter = Snapshotter, Filters = { Filter(owner) } }, Headers, cancellationToken: cancellationToken);
         await foreach (var layer in call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(page => page.Info))
             used += new DiskUsage(Number(layer.Labels[BytesLabel]), Number(layer.Labels[FilesLabel]));
-        var reserve = new DiskUsage(Math.Min(used.Bytes / 2, MaxReserve.Bytes), Math.Min(used.Files / 2, MaxReserve.Files));
-        if (!await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken))
-            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+        return new DiskUsage(Math.Min(used.Bytes / 2, MaxReserve.Bytes), Math.Min(used.Files / 2, MaxReserve.Files));
     }
 
     /// <summary>containerd keeps the names and the configuration of every image in memory, even if the image is not used.</summary>
     public async Task RequireMemoryAsync(string owner, CancellationToken cancellationToken)
     {
+        var canRemove = true;
         while (true)
         {
             var records = await new Names.Images.ImagesClient(channel)
@@ -70,8 +78,9 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
             var own = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
                 .ToDictionary(record => record.Name, record => RecordCost + Number(record.Labels[BytesLabel]), StringComparer.Ordinal);
             if (own.Values.Sum() < maxMemory) return;
-            if (!await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken))
-                throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            if (!canRemove) throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            // Check again even if nothing is removed here, because a concurrent pull may have freed the memory.
+            canRemove = await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken);
         }
     }
 

@@ -73,7 +73,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private async Task<string> AddAsync(string owner, Repository repository, string digest, CancellationToken cancellationToken)
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
-        await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+        await using var lease = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: true, cancellationToken);
         await lease.EndAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(owner, token => AddLayersAsync(owner, repository, manifest.Layers, lease, token), cancellationToken);
         await _runtime.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken),
@@ -108,8 +108,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             var archive = LayerDownload.ReadAsync(repository, layer, check, cancellationToken);
             await shares.CountAsync(owner, check, async () =>
             {
-                // The archive has its own lease, so that it is removed as soon as it has been unpacked.
-                await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+                // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
+                await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);

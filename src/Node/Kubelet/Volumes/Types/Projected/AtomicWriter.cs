@@ -41,6 +41,18 @@ public sealed class AtomicWriter(TimeProvider time)
         return true;
     }
 
+    public static bool HasContent(string folder) => Directory.Exists(Path.Combine(folder, Data));
+
+    /// <summary>Atomically replaces one existing file, and leaves the others unchanged.</summary>
+    public static void Replace(string folder, string path, VolumeFile file, long? group)
+    {
+        var (target, staging) = (Path.Combine(folder, Data, VolumeFiles.CleanPath(path)), Path.Combine(folder, "..staging"));
+        if (Contains(target, file.Content)) return;
+        Fill(staging, new Dictionary<string, VolumeFile>(StringComparer.Ordinal) { ["file"] = file }, group);
+        Posix.Rename(Path.Combine(staging, "file"), target);
+        Directory.Delete(staging);
+    }
+
     // The content before this one, and what an attempt that failed has left.
     private static void RemoveStale(string folder, string? current)
     {

@@ -13,6 +13,9 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     private const string Subject = "the content of the pod's volumes";
 
+    /// <summary>Shorter than the two minutes that the shortest-lived token has left when it is due for renewal.</summary>
+    private static readonly TimeSpan OverLimitRetry = TimeSpan.FromSeconds(30);
+
     public PodBudget Budget { get; init; } = new(Subject, guaranteed: 2 * 1024 * 1024, MaxPodBytes, perNamespace: 2 * MaxPodBytes);
 
     public string Name => "kubernetes.io/projected";
@@ -22,22 +25,42 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
     public async Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var folder = Folder(context.Pod.Uid, context.Source.Volume);
-        var content = new Content();
         var mounted = new MountedVolume(folder, ReadOnly: true) { FollowsApi = true };
         try
         {
-            var projection = Projection(context.Source.Volume)!;
-            foreach (var source in projection.Sources ?? [])
-                await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
+            return await UpdateAsync(context, mounted, cancellationToken);
         }
-        catch (ObjectUnavailableException) when (Directory.Exists(folder))
+        catch (ObjectUnavailableException e) when (!e.IsOverLimit && Directory.Exists(folder))
         {
             // What is on disk was right when it was last seen: a pod must be able to restart without the API server.
             return mounted;
         }
-        if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem) throw new VolumeException(problem);
-        writer.Write(folder, content.Files, context.FsGroup);
-        return mounted with { RefreshAt = content.RefreshAt };
+    }
+
+    private async Task<MountedVolume> UpdateAsync(VolumeContext context, MountedVolume mounted, CancellationToken cancellationToken)
+    {
+        var projection = Projection(context.Source.Volume)!;
+        try
+        {
+            var content = new Content();
+            foreach (var source in projection.Sources ?? [])
+                await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
+            if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem)
+                throw new VolumeException(problem) { IsOverLimit = true };
+            writer.Write(mounted.HostPath, content.Files, context.FsGroup);
+            return mounted with { RefreshAt = content.RefreshAt };
+        }
+        catch (Exception e) when (e is VolumeException { IsOverLimit: true } or ObjectUnavailableException { IsOverLimit: true }
+            && AtomicWriter.HasContent(mounted.HostPath))
+        {
+            // The volume keeps its previous content, but its tokens must not expire.
+            foreach (var token in (projection.Sources ?? []).Select(s => s.ServiceAccountToken).OfType<ServiceAccountTokenProjection>())
+            {
+                var (file, _) = await sources.TokenAsync(context.Pod, token, projection.DefaultMode, cancellationToken);
+                AtomicWriter.Replace(mounted.HostPath, token.Path, file, context.FsGroup);
+            }
+            return mounted with { RefreshAt = context.Now + OverLimitRetry, Warning = e.Message };
+        }
     }
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
@@ -66,7 +89,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             foreach (var (path, file) in more)
             {
                 Bytes += file.Content.Length + (EntryBytes * (1 + path.Count(c => c == '/')));
-                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes");
+                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes") { IsOverLimit = true };
                 Files[path] = file;
             }
         }
