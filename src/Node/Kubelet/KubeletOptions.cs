@@ -24,7 +24,7 @@ public sealed record KubeletOptions
     public string? RuntimeEndpoint { get; init; }
 
     [Flag("registry-config-dir",
-        "containerd's directory certs.d. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
+        "containerd's certs.d directory. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
     public string? RegistryConfigDir { get; init; }
 
     [Flag("root-dir", "Directory for the files of the kubelet, such as volumes.")]

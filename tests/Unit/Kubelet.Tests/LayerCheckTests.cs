@@ -71,7 +71,7 @@ public sealed class LayerCheckTests
         new LayerCheck().Add(Archive($"usr/{link}/file"));
         Refuses("a link", Archive($"./{link}//file"));
         Refuses("leads through", Archive($"usr/../{link}/file"));
-        Refuses("parts", Archive(string.Join('/', Enumerable.Repeat('d', LayerPaths.MaxDepth + 1))));
+        Refuses("components", Archive(string.Join('/', Enumerable.Repeat('d', LayerPaths.MaxDepth + 1))));
 
         byte[] Archive(string path)
         {

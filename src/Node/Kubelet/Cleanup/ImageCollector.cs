@@ -29,7 +29,7 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     public Task<bool> RemovePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
         RemoveAsync(image => includes(image) && !IsImported(image), () => true, cancellationToken);
 
-    /// <summary>Goes by each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
+    /// <summary>Checks each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
     private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
 
     private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool> underPressure, CancellationToken cancellationToken)

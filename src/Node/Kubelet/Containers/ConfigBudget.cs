@@ -4,15 +4,15 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Containers;
 
-/// <summary>Limits the configurations of containers. The runtime keeps several copies of each in its own memory, even after the pod has
-/// ended. Containers that an earlier kubelet has created count as small. Thread-safe.</summary>
+/// <summary>Limits the size of container configurations. The runtime keeps several copies of each in memory, even after the pod has
+/// terminated. Configurations from before the kubelet last started are not counted. Thread-safe.</summary>
 public sealed class ConfigBudget
 {
     private const long Guaranteed = 512 * 1024;
     private const long PerPod = 8 * 1024 * 1024;
     private const int NodeMemoryDivisor = 512;
 
-    /// <summary>What a sandbox or container of an ended pod takes in addition to its configuration.</summary>
+    /// <summary>The fixed overhead of each sandbox and container of a terminated pod.</summary>
     private const long RecordBytes = 8 * 1024;
 
     private readonly Lock _gate = new();
@@ -27,13 +27,13 @@ public sealed class ConfigBudget
             _perNamespace);
     }
 
-    /// <exception cref="ContainerConfigException">The pod or its namespace has no room for the container.</exception>
+    /// <exception cref="ContainerConfigException">The container would exceed the limit of the pod or its namespace.</exception>
     public void Reserve(Pod pod, Cri.ContainerConfig config)
     {
         if (_running.Reserve(pod, config.Metadata.Name, SizeOf(config)) is { } problem) throw new ContainerConfigException(problem);
     }
 
-    /// <summary>Ended pods have a limit of their own, so that they never keep others from starting. The oldest make room.</summary>
+    /// <summary>Terminated pods have a separate limit, so they never block new pods. Above it, the oldest are cleaned up.</summary>
     /// <param name="remove">Called when the containers of this pod have to be removed. It must not block.</param>
     public void End(Pod pod, PodRuntimeState state, Action remove)
     {

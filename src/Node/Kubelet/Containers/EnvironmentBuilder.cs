@@ -24,7 +24,7 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     private const int VariableOverhead = 64;
 
     /// <summary>The maximum size of the environment of a container, and of its command and its arguments. Adding ephemeral containers
-    /// does not lower it for the others, which could then not restart.</summary>
+    /// does not lower the limit, because that could prevent the other containers from restarting.</summary>
     public static int SizeLimit(Pod pod, Container container)
     {
         var ephemeral = pod.Spec?.EphemeralContainers ?? [];

@@ -5,7 +5,7 @@ namespace MiniKube.Node.Kubelet.Images;
 /// <summary>One attempt to pull an image, with one set of credentials or none.</summary>
 public sealed record ImagePull(Pod Pod, ImageName Name, Cri.AuthConfig? Credentials, Cri.PodSandboxConfig Sandbox);
 
-/// <summary>Brings images to the node, and records in <see cref="ImageAccess"/> who may use them.</summary>
+/// <summary>Pulls images to the node, and records in <see cref="ImageAccess"/> who may use them.</summary>
 public interface IImagePulls
 {
     /// <exception cref="RuntimeException">The pull has failed.</exception>

@@ -58,7 +58,7 @@ public sealed class ImageAccess(string folder)
         }
     }
 
-    /// <summary>For the files without which an image would be public after a power failure.</summary>
+    /// <summary>Writes a file durably, because losing it in a power failure would make a private image public.</summary>
     public static void WriteDurably(string path, IEnumerable<string> lines)
     {
         using var file = File.Create(path);

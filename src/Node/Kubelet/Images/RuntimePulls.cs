@@ -5,11 +5,11 @@ using MiniKube.Node.Kubelet.Volumes;
 namespace MiniKube.Node.Kubelet.Images;
 
 /// <summary>Lets the runtime pull, through the CRI. The runtime shows a new image before its pull has returned, and keeps it if the kubelet
-/// then ends or cannot write to its disk. Such an image must not count as one that all pods may use, so each pull with credentials is
+/// then exits or cannot write to its disk. Such an image must not count as one that all pods may use, so each pull with credentials is
 /// saved until its result has been recorded. Thread-safe.</summary>
 public sealed class RuntimePulls(IImageService images, ImageAccess access) : IImagePulls
 {
-    /// <param name="Name">As the runtime lists it.</param>
+    /// <param name="Name">The image name as the runtime lists it.</param>
     /// <param name="IdBefore">The image that had this name before the pull, if any.</param>
     private sealed record PendingPull(ImageName Name, string? IdBefore, string File);
 

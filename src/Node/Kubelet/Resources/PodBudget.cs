@@ -2,14 +2,14 @@ namespace MiniKube.Node.Kubelet.Resources;
 
 /// <summary>Limits the bytes that the node keeps for pods outside of their cgroups. Thread-safe.</summary>
 /// <param name="what">The subject of error messages.</param>
-/// <param name="guaranteed">What each pod can have. Only the bytes beyond it count for the namespace.</param>
+/// <param name="guaranteed">The size that every pod may use. Only usage above it counts toward the namespace's limit.</param>
 public sealed class PodBudget(string what, long guaranteed, long perPod, long perNamespace)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Account> _pods = new(StringComparer.Ordinal);
 
     /// <summary>Raises the size of one item of a pod. It never shrinks, because its previous version may remain on the node.</summary>
-    /// <returns>Null, or the reason why the item keeps its previous size.</returns>
+    /// <returns>Null on success, or the reason why the request was rejected.</returns>
     public string? Reserve(Pod pod, string item, long bytes)
     {
         lock (_gate)
@@ -20,14 +20,14 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
             if (total > perPod) return $"{what} is larger than {perPod} bytes";
             var others = _pods.Values.Where(a => a.Namespace == pod.Namespace).Sum(a => Excess(a.Total)) - Excess(own.Total);
             if (others + Excess(total) > perNamespace)
-                return $"{what} is larger than {guaranteed} bytes, and exceeds the namespace's limit of {perNamespace} bytes on this node";
+                return $"{what} would exceed the limit of {perNamespace} bytes that the namespace's pods share on this node";
             own.Items[item] = bytes;
             _pods[pod.Uid] = own with { Total = total };
             return null;
         }
     }
 
-    /// <returns>The bytes that the pod had.</returns>
+    /// <returns>The number of bytes released.</returns>
     public long Release(string podUid)
     {
         lock (_gate) return _pods.Remove(podUid, out var account) ? account.Total : 0;

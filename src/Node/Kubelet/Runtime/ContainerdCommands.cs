@@ -81,7 +81,7 @@ public sealed class ContainerdCommands(
         finally
         {
             await RemoveAsync(process, kill: exit?.IsCompletedSuccessfully != true).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            // The runtime would wait forever to write what is not read.
+            // The runtime blocks forever if the output is not read.
             stopReading.CancelAfter(Allowance);
             await (output ??= pipe.ReadAsync(0, stopReading.Token));
         }

@@ -48,7 +48,7 @@ internal sealed class OutputPipe : IDisposable
         }
         catch (OperationCanceledException)
         {
-            // The output so far is all there is.
+            // Return the output that has been read so far.
         }
         return ByteString.CopyFrom(buffer.Memory.Span[..kept]);
     }

@@ -128,7 +128,7 @@ public sealed class ObjectWatches<T>(
 
         public long Bytes { get; private set; }
 
-        /// <summary>The object exists, but its namespace had no room for it.</summary>
+        /// <summary>The object exists, but is not cached because it would exceed the namespace's limit.</summary>
         public bool IsRefused { get; private set; }
 
         /// <summary>Completes when it is known whether the object exists.</summary>

@@ -51,7 +51,7 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
     }
 
-    /// <summary>Frees what pulls have left because the kubelet or containerd was restarted.</summary>
+    /// <summary>Deletes the leases of pulls that were interrupted by a restart of the kubelet or containerd.</summary>
     public async Task EndAbandonedAsync(CancellationToken cancellationToken)
     {
         var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
@@ -86,7 +86,7 @@ public sealed class ContainerdLease : IAsyncDisposable
             UpdateMask = new() { Paths = { "labels." + SourcesLabel } },
         }, Options(cancellationToken));
 
-    /// <param name="size">Of the layer's archive, which must have been written.</param>
+    /// <param name="size">The size of the layer's archive, which must already have been written.</param>
     public async Task UnpackAsync(Layer layer, long size, Dictionary<string, string> labels, CancellationToken cancellationToken)
     {
         var (key, options) = (NewName(), Options(cancellationToken));
@@ -111,7 +111,7 @@ public sealed class ContainerdLease : IAsyncDisposable
         return new ContentDescriptor { MediaType = ImageManifest.MediaType, Digest = Digests.Of(json), Size = json.Length };
     }
 
-    /// <summary>Each write has a name of its own, so one that stalls blocks no other write of the same content.</summary>
+    /// <summary>Each write has a unique name, so a stalled write does not block other writes of the same content.</summary>
     /// <returns>The number of bytes.</returns>
     public async Task<long> WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, Dictionary<string, string> labels,
         CancellationToken cancellationToken)

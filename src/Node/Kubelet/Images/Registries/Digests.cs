@@ -3,7 +3,7 @@ using System.Text;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>The names of content: <c>sha256:</c> and 64 hexadecimal digits.</summary>
+/// <summary>Content digests: <c>sha256:</c> and 64 hexadecimal digits.</summary>
 public static class Digests
 {
     private const string Prefix = "sha256:";

@@ -17,8 +17,8 @@ public readonly struct ImageJson(JsonElement element)
 
     public ImageJson[] Items => element.ValueKind == JsonValueKind.Array ? [.. element.EnumerateArray().Select(e => new ImageJson(e))] : [];
 
-    /// <summary>Go ignores the case of names, even beyond ASCII, and merges duplicates. Such names could show containerd other layers than
-    /// the kubelet has verified, so they are refused.</summary>
+    /// <summary>Go ignores the case of names, even beyond ASCII, and merges duplicates. Such names could make containerd use layers that
+    /// the kubelet has not verified, so they are refused.</summary>
     public ImageJson this[string name]
     {
         get

@@ -5,12 +5,12 @@ using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <param name="Digest">Of the compressed archive, as is <paramref name="Size"/>.</param>
+/// <param name="Digest">The digest of the compressed archive. <paramref name="Size"/> is also the compressed size.</param>
 /// <param name="DiffId">The digest of the uncompressed archive.</param>
 /// <param name="Parent">The snapshot below, or empty.</param>
 public sealed record Layer(string Digest, long Size, string DiffId, string Parent)
 {
-    /// <summary>The name of the files of this layer together with those below it: the chain ID.</summary>
+    /// <summary>The chain ID, which identifies this layer together with all layers below it.</summary>
     public string Snapshot { get; } = Parent.Length == 0 ? DiffId : Digests.Of($"{Parent} {DiffId}");
 }
 

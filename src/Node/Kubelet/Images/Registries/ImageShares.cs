@@ -9,9 +9,9 @@ using Names = Containerd.Images.V1;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Limits what the images of a namespace take of the disk and of containerd's memory. A layer or name counts for the namespace
+/// <summary>Limits the disk space and containerd memory used by a namespace's images. A layer or name is charged to the namespace
 /// that pulled it first. This is recorded in its labels, so it lasts exactly as long as the layer or name. Thread-safe.</summary>
-/// <param name="hasRoom">Whether the disk can take this much more without the eviction of pods.</param>
+/// <param name="hasRoom">Whether this much more disk space can be used without causing evictions.</param>
 public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func<DiskUsage, bool> hasRoom,
     long maxMemory = ImageShares.MaxMemory)
 {
@@ -46,7 +46,7 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
         }
     }
 
-    /// <summary>A namespace must leave half as much as it has, so the pulls of the largest one stop first.</summary>
+    /// <summary>Requires free space equal to half of the namespace's usage, so the largest consumer is stopped first.</summary>
     public async Task RequireDiskAsync(string owner, CancellationToken cancellationToken)
     {
         if (hasRoom(MaxReserve)) return;

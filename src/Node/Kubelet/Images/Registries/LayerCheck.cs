@@ -5,8 +5,8 @@ using static System.Formats.Tar.TarEntryType;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Follows the entries of a tar archive as Go does, and refuses one that containerd would need too much memory to unpack: it
-/// keeps the path of each file, and the whole header of each folder. The reader of .NET disagrees with Go's on odd archives.</summary>
+/// <summary>Parses the entries of a tar archive as Go does, and refuses one that containerd would need too much memory to unpack: it
+/// keeps the path of each file, and the whole header of each folder. .NET's tar reader differs from Go's on unusual archives.</summary>
 public sealed class LayerCheck
 {
     public const long MaxBytes = 128L << 30;
@@ -18,7 +18,7 @@ public sealed class LayerCheck
     /// <summary>Estimates of containerd's memory: bytes for an entry, for a record of a folder's extended header, and in total.</summary>
     private const int EntryCost = 256, RecordCost = 64, MaxCost = MaxEntries * EntryCost;
 
-    /// <summary>containerd treats a global header like a file. Only a few are allowed, so their paths need not be followed.</summary>
+    /// <summary>containerd treats a global header like a file. Only a few are allowed, so their paths need not be tracked.</summary>
     private const int GlobalHeaderCost = MaxCost / 8;
 
     /// <summary>The PAX records and the GNU name that apply to the next entry.</summary>

@@ -34,7 +34,7 @@ public static class LayerDownload
             hash.AppendData(buffer, 0, length);
             yield return buffer.AsMemory(0, length);
             if (length < ChunkBytes) break;
-            await Task.Yield(); // a few bytes from the network can keep a thread busy for long
+            await Task.Yield(); // a few bytes from the network can keep a thread busy for a long time
             patience.Token.ThrowIfCancellationRequested();
             patience.CancelAfter(ChunkTimeout);
         }
@@ -44,7 +44,7 @@ public static class LayerDownload
     public static async Task VerifyAsync(Repository repository, Layer layer, CancellationToken cancellationToken) =>
         await ReadAsync(repository, layer, new LayerCheck(), cancellationToken).CountAsync(cancellationToken);
 
-    /// <summary>Goes by the first bytes, because media types are often wrong.</summary>
+    /// <summary>Detects the compression from the first bytes, because media types are often wrong.</summary>
     public static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
     {
         var reader = PipeReader.Create(new YieldingStream(body), new StreamPipeReaderOptions(bufferSize: 64 * 1024));
@@ -58,7 +58,7 @@ public static class LayerDownload
         return zstd;
     }
 
-    /// <summary>A decompressor reads until it has output. With empty blocks, a fast registry could keep its thread for minutes.</summary>
+    /// <summary>A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.</summary>
     private sealed class YieldingStream(Stream inner) : Stream
     {
         public override bool CanRead => true;

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Follows the paths in a layer. Through a link, a short name could stand for a long or deep path. containerd keeps each path in
+/// <summary>Tracks the paths in a layer. Through a link, a short name could stand for a long or deep path. containerd keeps each path in
 /// memory, and blocks all containers while it measures the folders of a new layer.</summary>
 public sealed class LayerPaths
 {
@@ -18,7 +18,7 @@ public sealed class LayerPaths
     {
         var (name, prefix) = (TextIn(header[..100]), TextIn(header.Slice(345, header.EndsWith("tar\0"u8) ? 131 : 155)));
         if (header[257..].StartsWith("ustar\0"u8)) return $"{prefix}/{name}";
-        // GNU has two times there. If one is invalid, Go takes them for a prefix, provided that it is ASCII.
+        // The GNU format stores two timestamps in this field. If either is invalid and the field is ASCII, Go reads it as a prefix.
         return prefix.Length == 0 || !Ascii.IsValid(prefix) || (IsOctal(header.Slice(345, 12)) && IsOctal(header.Slice(357, 12)))
             ? name
             : throw LayerCheck.Refusal("a header is invalid");
@@ -31,7 +31,7 @@ public sealed class LayerPaths
     public int Add(string path, bool isLink)
     {
         var steps = path.Split('/').Where(step => step is not ("" or ".")).ToArray();
-        if (steps.Length > MaxDepth) throw LayerCheck.Refusal($"a path has more than {MaxDepth} parts");
+        if (steps.Length > MaxDepth) throw LayerCheck.Refusal($"a path has more than {MaxDepth} components");
         var hash = (First: 0, Second: 1);
         foreach (var step in steps)
         {

@@ -7,8 +7,8 @@ using Tomlyn.Model;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>A registry or one of its mirrors, as configured in containerd's folder <c>certs.d</c>.</summary>
-/// <param name="Url">The root of its API, without a slash at the end.</param>
+/// <summary>A registry or one of its mirrors, as configured in containerd's <c>certs.d</c> directory.</summary>
+/// <param name="Url">The root of its API, without a trailing slash.</param>
 public sealed record RegistryHost(Uri Url)
 {
     private static readonly string[] Settings = ["capabilities", "ca", "client", "skip_verify", "header", "override_path", "dial_timeout"];
@@ -57,7 +57,7 @@ public sealed record RegistryHost(Uri Url)
         return SkipsVerification ? ClientTls.Unverified(client) : ClientTls.Options(AuthorityFiles is [] ? null : Authorities, client);
     }
 
-    /// <summary>Includes those of the machine, because a private registry may redirect to public storage.</summary>
+    /// <summary>Includes the system's CA certificates, because a private registry may redirect to public storage.</summary>
     private X509Certificate2Collection Authorities()
     {
         using var machine = new X509Store(StoreName.Root, StoreLocation.LocalMachine, OpenFlags.ReadOnly);
@@ -77,7 +77,7 @@ public sealed record RegistryHost(Uri Url)
         if (table.Keys.Except(Settings).FirstOrDefault() is { } unknown)
             throw new InvalidDataException($"{folder}/hosts.toml: the setting \"{unknown}\" is not supported");
         if (Get("client") is TomlArray { Count: > 1 })
-            throw new InvalidDataException($"{folder}/hosts.toml: only one client certificate for each host is supported");
+            throw new InvalidDataException($"{folder}/hosts.toml: only one client certificate per host is supported");
         var url = (server.Contains("://", StringComparison.Ordinal) ? server : "https://" + server).TrimEnd('/');
         if ((bool?)Get("override_path") != true && !url.EndsWith("/v2", StringComparison.Ordinal)) url += "/v2";
         var host = new RegistryHost(new Uri(url))

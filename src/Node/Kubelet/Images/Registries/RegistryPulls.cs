@@ -6,7 +6,7 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull trusts the registry with its
+/// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull lets a registry exhaust its
 /// memory, and lets an image use any layer on the node just by naming it. Thread-safe.</summary>
 /// <param name="configFolder">containerd's <c>certs.d</c>.</param>
 public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, string configFolder, ImageShares shares, TimeProvider time)
@@ -45,7 +45,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         }
         catch (Exception e)
         {
-            // Whatever a registry sends, and whichever parser it upsets, it must only fail this pull.
+            // A malformed response can cause any exception in a parser, and must fail only this pull.
             cancellationToken.ThrowIfCancellationRequested();
             var message = $"failed to pull and unpack image \"{pull.Name}\": {Reason(e)}";
             var code = e is HttpRequestException { StatusCode: HttpStatusCode.NotFound } ? "NotFound" : "Unknown";
@@ -162,7 +162,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         OperationCanceledException => "the registry did not respond in time",
         HttpRequestException { StatusCode: HttpStatusCode.NotFound } => "not found: " + e.Message,
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            $"the TLS handshake failed; a private authority or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
+            $"the TLS handshake failed; a private CA or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
         _ => e.Message,
     };
 }

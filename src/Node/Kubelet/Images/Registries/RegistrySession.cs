@@ -14,7 +14,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private const int MaxRedirects = 10, MaxRetries = 3;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500), DocumentTimeout = TimeSpan.FromMinutes(1);
 
-    /// <summary>By origin, so that a redirect does not take a token to another server.</summary>
+    /// <summary>Keyed by origin, so that a redirect does not leak a token to another server.</summary>
     private readonly ConcurrentDictionary<string, string> _authorizations = new(StringComparer.Ordinal);
 
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -34,8 +34,8 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         ? "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"{credentials.Username}:{credentials.Password}"))
         : null;
 
-    /// <param name="path">Below the repository.</param>
-    /// <exception cref="HttpRequestException">The host is unreachable, or has refused.</exception>
+    /// <param name="path">The path relative to the repository.</param>
+    /// <exception cref="HttpRequestException">The host is unreachable, or rejected the request.</exception>
     public async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
         var isMirror = host.Url.Authority != image.Registry && host.Url.Host != "registry-1.docker.io";
@@ -67,7 +67,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
         {
-            throw new InvalidDataException($"a manifest, configuration or token must have at most {ImageJson.MaxBytes} bytes");
+            throw new InvalidDataException($"a manifest, configuration or token must be at most {ImageJson.MaxBytes} bytes");
         }
     }
 
@@ -91,7 +91,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
         throw new HttpRequestException($"stopped after {MaxRedirects} redirects");
     }
 
-    /// <returns>The value for the header Authorization, or null if there is no way to log in.</returns>
+    /// <returns>The value of the Authorization header, or null if there is no way to log in.</returns>
     private async Task<string?> LogInAsync(HttpResponseMessage refusal, CancellationToken cancellationToken)
     {
         var challenges = refusal.Headers.WwwAuthenticate.ToLookup(c => c.Scheme, c => c.Parameter, StringComparer.OrdinalIgnoreCase);

@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>The repository of an image, read with one set of credentials from the first host that has what is asked for.</summary>
+/// <summary>The repository of an image, read with one set of credentials from the first host that has the requested content.</summary>
 public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, Cri.AuthConfig? credentials) : IDisposable
 {
     private const int MaxIndexDepth = 3;
@@ -22,7 +22,7 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
         return digest;
     }
 
-    /// <param name="digest">Of a manifest, or of an index of manifests.</param>
+    /// <param name="digest">The digest of a manifest, or of an index of manifests.</param>
     public async Task<ImageManifest> ManifestAsync(string digest, CancellationToken cancellationToken)
     {
         for (var depth = 0; depth <= MaxIndexDepth; depth++)
@@ -62,7 +62,7 @@ public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, 
     private async Task<HttpResponseMessage> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
     {
         var isByDigest = path.Contains(':');
-        var capability = isByDigest ? "pull" : "resolve"; // a host must be trusted to say what a tag means
+        var capability = isByDigest ? "pull" : "resolve"; // only trusted hosts may resolve tags
         var failures = new List<Exception>();
         foreach (var session in _sessions.Where(s => s.Host.Capabilities.Contains(capability)))
         {

@@ -8,7 +8,7 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 /// single source.</summary>
 public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer) : IVolumeType
 {
-    /// <summary>An object holds 1 MiB, but a pod can show it thousands of times, and many of these files are in memory.</summary>
+    /// <summary>An object holds 1 MiB, but a pod can project it thousands of times, and many of these files are in memory.</summary>
     private const long MaxPodBytes = 128 * 1024 * 1024;
 
     private const string Subject = "the content of the pod's volumes";
