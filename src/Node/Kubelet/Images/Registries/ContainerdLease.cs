@@ -26,12 +26,16 @@ public sealed class ContainerdLease : IAsyncDisposable
     private readonly GrpcChannel _channel;
     private readonly Leases.LeasesClient _leases;
     private readonly Snapshots.SnapshotsClient _snapshots;
+    private readonly bool _waitForCleanup;
 
-    private ContainerdLease(GrpcChannel channel) => (_channel, _leases, _snapshots) = (channel, new(channel), new(channel));
+    private ContainerdLease(GrpcChannel channel, bool waitForCleanup) =>
+        (_channel, _leases, _snapshots, _waitForCleanup) = (channel, new(channel), new(channel), waitForCleanup);
 
-    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, CancellationToken cancellationToken)
+    /// <param name="waitForCleanup">Whether ending the lease runs a full garbage collection, which frees the disk space.</param>
+    public static async Task<ContainerdLease> BeginAsync(GrpcChannel channel, TimeProvider time, bool waitForCleanup,
+        CancellationToken cancellationToken)
     {
-        var lease = new ContainerdLease(channel);
+        var lease = new ContainerdLease(channel, waitForCleanup);
         var request = new CreateRequest { Id = lease._id };
         request.Labels["containerd.io/gc.expire"] = (time.GetUtcNow() + Lifetime).ToString("O", null);
         InUse[lease._id] = true;
@@ -47,11 +51,11 @@ public sealed class ContainerdLease : IAsyncDisposable
         }
     }
 
-    /// <summary>Frees what pulls have left because the kubelet or containerd was restarted.</summary>
+    /// <summary>Deletes the leases of pulls that were interrupted by a restart of the kubelet or containerd.</summary>
     public async Task EndAbandonedAsync(CancellationToken cancellationToken)
     {
         var all = await _leases.ListAsync(new() { Filters = { "id~=^pull-" } }, Options(cancellationToken));
-        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id);
+        foreach (var lease in all.Leases.Where(lease => !InUse.ContainsKey(lease.Id))) await EndAsync(lease.Id, waitForCleanup: true);
     }
 
     /// <summary>Keeps a layer's snapshot. Returns where it has been downloaded from, or null if the node does not have it.</summary>
@@ -82,7 +86,7 @@ public sealed class ContainerdLease : IAsyncDisposable
             UpdateMask = new() { Paths = { "labels." + SourcesLabel } },
         }, Options(cancellationToken));
 
-    /// <param name="size">Of the layer's archive, which must have been written.</param>
+    /// <param name="size">The size of the layer's archive, which must already have been written.</param>
     public async Task UnpackAsync(Layer layer, long size, Dictionary<string, string> labels, CancellationToken cancellationToken)
     {
         var (key, options) = (NewName(), Options(cancellationToken));
@@ -107,7 +111,7 @@ public sealed class ContainerdLease : IAsyncDisposable
         return new ContentDescriptor { MediaType = ImageManifest.MediaType, Digest = Digests.Of(json), Size = json.Length };
     }
 
-    /// <summary>Each write has a name of its own, so one that stalls blocks no other write of the same content.</summary>
+    /// <summary>Each write has a unique name, so a stalled write does not block other writes of the same content.</summary>
     /// <returns>The number of bytes.</returns>
     public async Task<long> WriteAsync(IAsyncEnumerable<ReadOnlyMemory<byte>> chunks, Dictionary<string, string> labels,
         CancellationToken cancellationToken)
@@ -132,15 +136,14 @@ public sealed class ContainerdLease : IAsyncDisposable
     /// <summary>If containerd is down, the lease stays until the next pull, or until it expires.</summary>
     public async ValueTask DisposeAsync()
     {
-        await EndAsync(_id);
+        await EndAsync(_id, _waitForCleanup);
         InUse.TryRemove(_id, out _);
     }
 
-    /// <summary>Waits until the disk space is free. containerd would collect its garbage much later.</summary>
-    private async Task EndAsync(string id)
+    private async Task EndAsync(string id, bool waitForCleanup)
     {
         using var patience = new CancellationTokenSource(DeleteTimeout);
-        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = true }, Options(patience.Token)).ResponseAsync;
+        Task deletion = _leases.DeleteAsync(new() { Id = id, Sync = waitForCleanup }, Options(patience.Token)).ResponseAsync;
         await deletion.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 

@@ -9,9 +9,9 @@ using Names = Containerd.Images.V1;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Limits what the images of a namespace take of the disk and of containerd's memory. A layer or name counts for the namespace
+/// <summary>Limits the disk space and containerd memory used by a namespace's images. A layer or name is charged to the namespace
 /// that pulled it first. This is recorded in its labels, so it lasts exactly as long as the layer or name. Thread-safe.</summary>
-/// <param name="hasRoom">Whether the disk can take this much more without the eviction of pods.</param>
+/// <param name="hasRoom">Whether this much more disk space can be used without causing evictions.</param>
 public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func<DiskUsage, bool> hasRoom,
     long maxMemory = ImageShares.MaxMemory)
 {
@@ -46,23 +46,31 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
         }
     }
 
-    /// <summary>A namespace must leave half as much as it has, so the pulls of the largest one stop first.</summary>
+    /// <summary>Requires free space equal to half of the namespace's usage, so the largest consumer is stopped first.</summary>
     public async Task RequireDiskAsync(string owner, CancellationToken cancellationToken)
     {
         if (hasRoom(MaxReserve)) return;
+        var reserve = await ReserveOfAsync(owner, cancellationToken);
+        if (await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken)) return;
+        // The reserve shrinks when the namespace's own images are removed.
+        if (!hasRoom(await ReserveOfAsync(owner, cancellationToken)))
+            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+    }
+
+    private async Task<DiskUsage> ReserveOfAsync(string owner, CancellationToken cancellationToken)
+    {
         var used = _downloads.Where(d => d.Value == owner).Aggregate(default(DiskUsage), (sum, d) => sum + d.Key.Usage);
         using var call = new Snapshots.SnapshotsClient(channel)
             .List(new() { Snapshotter = Snapshotter, Filters = { Filter(owner) } }, Headers, cancellationToken: cancellationToken);
         await foreach (var layer in call.ResponseStream.ReadAllAsync(cancellationToken).SelectMany(page => page.Info))
             used += new DiskUsage(Number(layer.Labels[BytesLabel]), Number(layer.Labels[FilesLabel]));
-        var reserve = new DiskUsage(Math.Min(used.Bytes / 2, MaxReserve.Bytes), Math.Min(used.Files / 2, MaxReserve.Files));
-        if (!await unused.MakeRoomAsync(() => hasRoom(reserve), cancellationToken))
-            throw new IOException("no space left on device: the rest of the node's disk is reserved for pods and for other namespaces");
+        return new DiskUsage(Math.Min(used.Bytes / 2, MaxReserve.Bytes), Math.Min(used.Files / 2, MaxReserve.Files));
     }
 
     /// <summary>containerd keeps the names and the configuration of every image in memory, even if the image is not used.</summary>
     public async Task RequireMemoryAsync(string owner, CancellationToken cancellationToken)
     {
+        var canRemove = true;
         while (true)
         {
             var records = await new Names.Images.ImagesClient(channel)
@@ -70,8 +78,9 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
             var own = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
                 .ToDictionary(record => record.Name, record => RecordCost + Number(record.Labels[BytesLabel]), StringComparer.Ordinal);
             if (own.Values.Sum() < maxMemory) return;
-            if (!await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken))
-                throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            if (!canRemove) throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            // Check again even if nothing is removed here, because a concurrent pull may have freed the memory.
+            canRemove = await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken);
         }
     }
 

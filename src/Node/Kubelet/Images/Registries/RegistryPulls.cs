@@ -6,7 +6,7 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
-/// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull trusts the registry with its
+/// <summary>Downloads images itself, and gives containerd only what it has verified. containerd's own pull lets a registry exhaust its
 /// memory, and lets an image use any layer on the node just by naming it. Thread-safe.</summary>
 /// <param name="configFolder">containerd's <c>certs.d</c>.</param>
 public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, string configFolder, ImageShares shares, TimeProvider time)
@@ -45,7 +45,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         }
         catch (Exception e)
         {
-            // Whatever a registry sends, and whichever parser it upsets, it must only fail this pull.
+            // A malformed response can cause any exception in a parser, and must fail only this pull.
             cancellationToken.ThrowIfCancellationRequested();
             var message = $"failed to pull and unpack image \"{pull.Name}\": {Reason(e)}";
             var code = e is HttpRequestException { StatusCode: HttpStatusCode.NotFound } ? "NotFound" : "Unknown";
@@ -73,7 +73,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private async Task<string> AddAsync(string owner, Repository repository, string digest, CancellationToken cancellationToken)
     {
         var manifest = await repository.ManifestAsync(digest, cancellationToken);
-        await using var lease = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+        await using var lease = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: true, cancellationToken);
         await lease.EndAbandonedAsync(cancellationToken);
         await WhileThereIsRoomAsync(owner, token => AddLayersAsync(owner, repository, manifest.Layers, lease, token), cancellationToken);
         await _runtime.AddImageAsync(manifest.Id, await lease.WriteManifestAsync(manifest, cancellationToken),
@@ -108,8 +108,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             var archive = LayerDownload.ReadAsync(repository, layer, check, cancellationToken);
             await shares.CountAsync(owner, check, async () =>
             {
-                // The archive has its own lease, so that it is removed as soon as it has been unpacked.
-                await using var download = await ContainerdLease.BeginAsync(channel, time, cancellationToken);
+                // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
+                await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
@@ -162,7 +162,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         OperationCanceledException => "the registry did not respond in time",
         HttpRequestException { StatusCode: HttpStatusCode.NotFound } => "not found: " + e.Message,
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            $"the TLS handshake failed; a private authority or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
+            $"the TLS handshake failed; a private CA or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
         _ => e.Message,
     };
 }
