@@ -46,10 +46,12 @@ public sealed class ProjectedLimitTests
         FolderRemoval.Remove(paths.Root);
     }
 
-    [Fact]
-    public async Task A_volume_with_a_refused_object_keeps_its_files_and_renews_its_token()
+    [Theory]
+    [InlineData(false, "too large")]
+    [InlineData(true, "configmap \"m\" not found")]
+    public async Task A_volume_with_a_refused_or_deleted_object_keeps_its_files_and_renews_its_token(bool isDeleted, string warning)
     {
-        var (paths, api) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new RefusingSources());
+        var (paths, api) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new RefusingSources(isDeleted));
         var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(api, api), new AtomicWriter(TimeProvider.System)));
         VolumeProjection[] sources = [new() { ConfigMap = new() { Name = "m" } }, new() { ServiceAccountToken = new() { Path = "t" } }];
         var pod = Pod().With(s => s with { Volumes = [new() { Name = "v", Projected = new() { Sources = sources } }] });
@@ -57,21 +59,21 @@ public sealed class ProjectedLimitTests
 
         var volume = (await volumes.SetUpAsync(pod, Facts, default)).ByName["v"];
 
-        Assert.Equal("too large", volume.Warning);
+        Assert.Equal(warning, volume.Warning);
         Assert.NotNull(volume.RefreshAt);
         Assert.Equal("v", await File.ReadAllTextAsync(Path.Combine(volume.HostPath, "k")));
         Assert.Equal("token 2", await File.ReadAllTextAsync(Path.Combine(volume.HostPath, "t")));
         FolderRemoval.Remove(paths.Root);
     }
 
-    /// <summary>Returns a ConfigMap once, and then refuses it.</summary>
-    private sealed class RefusingSources : IReferencedObjects, ITokenSource
+    /// <summary>Returns a ConfigMap once, and then refuses it or reports it as deleted.</summary>
+    private sealed class RefusingSources(bool isDeleted) : IReferencedObjects, ITokenSource
     {
         private int _reads;
 
         public Task<ConfigMap?> ConfigMapAsync(Pod pod, string name, CancellationToken cancellationToken) => ++_reads == 1
             ? Task.FromResult<ConfigMap?>(new() { Data = new Dictionary<string, string> { ["k"] = "v" } })
-            : throw new ObjectUnavailableException("too large") { IsOverLimit = true };
+            : isDeleted ? Task.FromResult<ConfigMap?>(null) : throw new ObjectUnavailableException("too large") { IsOverLimit = true };
 
         public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult<Secret?>(null);
 

@@ -3,9 +3,6 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// <summary>A volume cannot be set up or removed; the message is what the event or the log says.</summary>
 public sealed class VolumeException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>Whether the pod, its namespace or the node has reached a limit.</summary>
-    public bool IsOverLimit { get; init; }
-
     /// <summary>It is not known what is to be mounted.</summary>
     public static VolumeException Unprocessed(string volume, Exception reason) => new(
         $"Unable to attach or mount volumes: unmounted volumes=[{volume}], unattached volumes=[], failed to process volumes=[{volume}]: "

@@ -14,7 +14,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
     private const string Subject = "the content of the pod's volumes";
 
     /// <summary>Shorter than the two minutes that the shortest-lived token has left when it is due for renewal.</summary>
-    private static readonly TimeSpan OverLimitRetry = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
     public PodBudget Budget { get; init; } = new(Subject, guaranteed: 2 * 1024 * 1024, MaxPodBytes, perNamespace: 2 * MaxPodBytes);
 
@@ -45,12 +45,11 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             var content = new Content();
             foreach (var source in projection.Sources ?? [])
                 await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
-            if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem)
-                throw new VolumeException(problem) { IsOverLimit = true };
+            if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem) throw new VolumeException(problem);
             writer.Write(mounted.HostPath, content.Files, context.FsGroup);
             return mounted with { RefreshAt = content.RefreshAt };
         }
-        catch (Exception e) when (e is VolumeException { IsOverLimit: true } or ObjectUnavailableException { IsOverLimit: true }
+        catch (Exception e) when (e is VolumeException or ObjectUnavailableException { IsOverLimit: true }
             && AtomicWriter.HasContent(mounted.HostPath))
         {
             // The volume keeps its previous content, but its tokens must not expire.
@@ -59,7 +58,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
                 var (file, _) = await sources.TokenAsync(context.Pod, token, projection.DefaultMode, cancellationToken);
                 AtomicWriter.Replace(mounted.HostPath, token.Path, file, context.FsGroup);
             }
-            return mounted with { RefreshAt = context.Now + OverLimitRetry, Warning = e.Message };
+            return mounted with { RefreshAt = context.Now + RetryInterval, Warning = e.Message };
         }
     }
 
@@ -89,7 +88,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             foreach (var (path, file) in more)
             {
                 Bytes += file.Content.Length + (EntryBytes * (1 + path.Count(c => c == '/')));
-                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes") { IsOverLimit = true };
+                if (Bytes > MaxPodBytes) throw new VolumeException($"{Subject} is larger than {MaxPodBytes} bytes");
                 Files[path] = file;
             }
         }
