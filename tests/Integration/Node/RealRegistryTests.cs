@@ -34,8 +34,8 @@ public sealed class RealRegistryTests(PullingNode node) : IClassFixture<PullingN
         var login = new AuthConfig { Username = "me", Password = "right" };
 
         await FailsAsync(Name, login, "the TLS handshake failed");
-        node.Configure(_address, $"server = 'https://{_address}'\nca = '{_folder["ca.crt"]}'");
-        await FailsAsync(Name, new() { Username = "me", Password = "wrong" }, "pull access denied");
+        node.Configure(_address, $"server = 'https://{_address}'\nca = '{_folder["ca.crt"]}'\n[host]");
+        await FailsAsync(Name, new() { Username = "me", Password = "wrong" }, "pull secret was rejected");
         await FailsAsync(Name + "0", login, "code = NotFound");
         Assert.False(await node.IsPublicAsync(Name, await node.PullAsync(Name, login)));
     }
@@ -60,7 +60,7 @@ public sealed class RealRegistryTests(PullingNode node) : IClassFixture<PullingN
 
         await node.PullAsync(Name, new() { Username = "me", Password = "right" });
         await node.PullAsync(Name, new() { IdentityToken = "identity" });
-        await FailsAsync(Name, null, "pull access denied");
+        await FailsAsync(Name, null, "no pull secret for " + _address);
     }
 
     private async Task FailsAsync(string name, AuthConfig? login, string reason) => Assert.Contains(

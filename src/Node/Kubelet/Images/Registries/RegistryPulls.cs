@@ -154,7 +154,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         }
     }
 
-    private static string Reason(Exception e) => e switch
+    private string Reason(Exception e) => e switch
     {
         AggregateException hosts => string.Join("; next host: ", hosts.InnerExceptions.Select(Reason)),
         RpcException call => call.Status.Detail,
@@ -162,7 +162,8 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         OperationCanceledException => "the registry did not respond in time",
         HttpRequestException { StatusCode: HttpStatusCode.NotFound } => "not found: " + e.Message,
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
-            $"the TLS handshake failed; a private CA or plain HTTP must be configured in certs.d: {e.InnerException?.Message}",
+            $"the TLS handshake failed; a private CA or plain HTTP must be configured in {configFolder}: {e.InnerException?.Message}",
+        HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => "the DNS lookup failed: " + e.Message,
         _ => e.Message,
     };
 }

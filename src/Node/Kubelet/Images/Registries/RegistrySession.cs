@@ -150,11 +150,12 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private static string Origin(Uri url) => $"{url.Scheme}://{url.Authority}";
 
     /// <summary>Leaves out the query, which may be signed, and the body, which may come from any server that the node can reach.</summary>
-    private static HttpRequestException Refusal(HttpResponseMessage response)
+    private HttpRequestException Refusal(HttpResponseMessage response)
     {
         var request = response.RequestMessage!;
         var (url, code) = (request.RequestUri!, (int)response.StatusCode);
-        var hint = code is 401 or 403 ? "pull access denied, repository does not exist or may require authorization: " : "";
+        var cause = credentials is null ? $"the pod has no pull secret for {image.Registry}" : "the pod's pull secret was rejected";
+        var hint = code is 401 or 403 ? $"pull access denied, repository does not exist or {cause}: " : "";
         return new HttpRequestException(
             $"{hint}unexpected status from {request.Method} request to {Origin(url)}{url.AbsolutePath}: {code} "
             + ReasonPhrases.GetReasonPhrase(code), null, response.StatusCode);
