@@ -106,7 +106,7 @@ public sealed class PosixWalDisk : IWalDisk
         }
     }
 
-    private sealed class PosixFile(SafeFileHandle handle) : IWalFile
+    internal sealed class PosixFile(SafeFileHandle handle) : IWalFile
     {
         public long Length { get; } = RandomAccess.GetLength(handle);
 

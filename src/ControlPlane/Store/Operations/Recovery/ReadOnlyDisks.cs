@@ -23,15 +23,12 @@ internal sealed class ReadOnlyWalDisk(string folder) : IWalDisk
 
     private sealed class ReadOnlyFile(string path) : IWalFile
     {
-        private readonly FileStream _file = new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        private readonly PosixWalDisk.PosixFile _file =
+            new(File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete));
 
         public long Length => _file.Length;
 
-        public void Read(long offset, Span<byte> target)
-        {
-            _file.Position = offset;
-            _file.ReadExactly(target);
-        }
+        public void Read(long offset, Span<byte> target) => _file.Read(offset, target);
 
         public void Write(long offset, ReadOnlySpan<byte> bytes)
         {
