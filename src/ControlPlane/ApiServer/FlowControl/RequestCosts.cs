@@ -1,3 +1,4 @@
+using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -17,6 +18,9 @@ public sealed class RequestCosts(CacheSet caches)
     /// <summary>The time that a seat is in use to send one event to ten watches.</summary>
     private static readonly TimeSpan EventWork = TimeSpan.FromMilliseconds(5);
     private const int WatchesPerSeat = 10;
+
+    /// <summary>YAML separates values by lines. These are the last bytes of its line breaks: LF, CR, U+0085, U+2028 and U+2029.</summary>
+    private static readonly SearchValues<byte> LineEnds = SearchValues.Create(0x0A, 0x0D, 0x85, 0xA8, 0xA9);
 
     public int SeatsOf(HttpRequest request, RequestContext c, byte[] body)
     {
@@ -41,7 +45,7 @@ public sealed class RequestCosts(CacheSet caches)
 
     private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
     {
-        long values = Math.Max(ObjectWeight.ValuesIn(body), body.Count((byte)'\n')); // YAML separates values by lines
+        long values = Math.Max(ObjectWeight.ValuesIn(body), body.CountAny(LineEnds));
         return ObjectWeight.SizeOf(body.Length, values > 0 && resource.IsCustom ? values * resource.Schema.DefaultGrowth : values);
     }
 

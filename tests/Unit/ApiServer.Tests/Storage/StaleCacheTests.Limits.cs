@@ -28,6 +28,20 @@ public sealed partial class StaleCacheTests
         Assert.Equal(1, _conversions);
     }
 
+    [Theory]
+    [InlineData('\n')]
+    [InlineData('\r')]
+    [InlineData('\u0085')]
+    [InlineData('\u2028')]
+    [InlineData('\u2029')]
+    public async Task Every_line_of_YAML_counts_as_a_value(char lineBreak)
+    {
+        RequestContext c = Context(await AddCustomAsync());
+        byte[] body = System.Text.Encoding.UTF8.GetBytes(new string(lineBreak, 5000));
+
+        Assert.Equal(4, new RequestCosts(_storage.Caches).SeatsOf(new DefaultHttpContext().Request, c, body));
+    }
+
     [Fact]
     public async Task A_small_object_with_many_values_needs_the_seats_of_a_large_one()
     {
