@@ -14,10 +14,12 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 internal static class WebhookPatch
 {
     /// <summary>How large the patch can make the object. Escaped letters can hide the operation <c>copy</c>.</summary>
-    public static long MaxWeight(ApiObject? obj, ReadOnlySpan<byte> patch) =>
+    /// <param name="growth">The factor by which defaults can multiply the values that the patch adds.</param>
+    public static long MaxWeight(ApiObject? obj, ReadOnlySpan<byte> patch, long growth) =>
         patch.IndexOf("\"copy\""u8) >= 0 || patch.IndexOf(@"\u006"u8) >= 0 || patch.IndexOf(@"\u007"u8) >= 0
             ? ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0)
-            : ObjectWeight.Of((obj?.Json.Length ?? 0) + patch.Length, ObjectWeight.ValuesIn(obj?.Json) + ObjectWeight.ValuesIn(patch));
+            : ObjectWeight.Of((obj?.Json.Length ?? 0) + patch.Length,
+                ObjectWeight.ValuesIn(obj?.Json) + (ObjectWeight.ValuesIn(patch) * growth));
 
     /// <returns>Whether the object has changed.</returns>
     /// <exception cref="StatusException">400, 413 or 422: the patch is not valid; 500: there is nothing that it may change.</exception>
