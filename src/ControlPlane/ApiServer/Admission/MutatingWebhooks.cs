@@ -66,7 +66,8 @@ public sealed class MutatingWebhooks(
     private static async ValueTask<bool> ApplyAsync(WebhookCall call, byte[] patch, AdmissionAttributes a,
         CancellationToken cancellationToken)
     {
-        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch, a.Resource.IsCustom ? a.Resource.Schema.DefaultGrowth : 1));
+        var growth = a.Resource.IsCustom ? a.Resource.Schema.DefaultGrowth : 1;
+        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch, growth));
         try
         {
             return await WebhookPatch.ApplyAsync(call, patch, a, cancellationToken);

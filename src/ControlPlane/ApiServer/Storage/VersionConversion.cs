@@ -122,6 +122,8 @@ public static class VersionConversion
             document = source.ToStored(document);
         if (to.StoredAs?.Converter is { } converter)
             document = await ConvertAsync(converter, document, to.GroupVersion, hold, cancellationToken);
+        if (to.IsCustom) // it may have more defaults than the version for which the request got its seats
+            hold?.Invoke(ObjectWeight.Of(bytes: 0, JsonExtent.Of(document).Values * to.Schema.DefaultGrowth / from.Schema.DefaultGrowth));
         document = to.StoredAs?.FromStored(document) ?? document;
         hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(document)));
         return new ApiObject(document);

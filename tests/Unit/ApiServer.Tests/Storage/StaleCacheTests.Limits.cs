@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 
@@ -26,6 +27,18 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => DeleteDryAsync(custom, shares))).Code);
         Assert.Equal(1, _conversions);
+    }
+
+    [Fact]
+    public async Task An_object_is_counted_before_it_gets_the_defaults_of_another_version()
+    {
+        ResourceDescriptor custom = await AddCustomAsync();
+        var obj = new ApiObject(new JsonObject());
+
+        await Assert.ThrowsAsync<StatusException>(async () =>
+            await VersionConversion.ConvertAsync(obj, custom, custom, default, _ => throw ApiErrors.TooManyRequests()));
+
+        Assert.Equal(0, _conversions);
     }
 
     [Theory]
