@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 
@@ -26,6 +27,32 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => DeleteDryAsync(custom, shares))).Code);
         Assert.Equal(1, _conversions);
+    }
+
+    [Fact]
+    public async Task An_object_is_counted_before_it_gets_the_defaults_of_another_version()
+    {
+        ResourceDescriptor custom = await AddCustomAsync();
+        var obj = new ApiObject(new JsonObject());
+
+        await Assert.ThrowsAsync<StatusException>(async () =>
+            await VersionConversion.ConvertAsync(obj, custom, custom, default, _ => throw ApiErrors.TooManyRequests()));
+
+        Assert.Equal(0, _conversions);
+    }
+
+    [Theory]
+    [InlineData('\n')]
+    [InlineData('\r')]
+    [InlineData('\u0085')]
+    [InlineData('\u2028')]
+    [InlineData('\u2029')]
+    public async Task Every_line_of_YAML_counts_as_a_value(char lineBreak)
+    {
+        RequestContext c = Context(await AddCustomAsync());
+        byte[] body = System.Text.Encoding.UTF8.GetBytes(new string(lineBreak, 5000));
+
+        Assert.Equal(4, new RequestCosts(_storage.Caches).SeatsOf(new DefaultHttpContext().Request, c, body));
     }
 
     [Fact]
