@@ -66,13 +66,12 @@ public sealed class MutatingWebhooks(
     private static async ValueTask<bool> ApplyAsync(WebhookCall call, byte[] patch, AdmissionAttributes a,
         CancellationToken cancellationToken)
     {
-        var growth = a.Resource.IsCustom ? a.Resource.Schema.DefaultGrowth : 1;
-        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch, growth));
+        a.Context.Hold?.Invoke(WebhookPatch.MaxWeight(call.Request.Object, patch));
         try
         {
             return await WebhookPatch.ApplyAsync(call, patch, a, cancellationToken);
         }
-        catch (StatusException e) when (e.Code < 500)
+        catch (StatusException e) when (e.Code is < 500 and not 429)
         {
             throw ApiErrors.InternalError(
                 $"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {LongText.Shorten(e.Message)}", e);

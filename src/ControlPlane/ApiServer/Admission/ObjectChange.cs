@@ -49,7 +49,7 @@ internal static class ObjectChange
         if (FieldManager.HasBrokenEntries(changed.Document, a.Object.Document))
             changed.Metadata.CopyFrom(a.Object.Metadata, "managedFields");
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
-        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject);
+        if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject, a.Context.Hold);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();
         if (changed.HasSameContent(a.Object)) return false;
         a.Object.Set(changed.Json);

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
@@ -13,12 +14,16 @@ internal static class ExpensiveSchemas
 
     public static string NamespaceOf(JsonObject document) => new ApiObject(document).Metadata.Namespace;
 
+    /// <param name="hold">Counts a large object for its user before it waits for its turn, so that only a few can wait.</param>
     /// <returns>Whether anything was written.</returns>
-    public static bool Default(JsonObject document, SchemaNode schema)
+    public static bool Default(JsonObject document, SchemaNode schema, Action<long>? hold = null)
     {
         var budget = new SchemaBudget(ManySteps);
         bool filled = Defaulter.Apply(document, schema, budget);
-        return (budget.IsExceeded && LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema))) || filled;
+        if (!budget.IsExceeded)
+            return filled;
+        hold?.Invoke(ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0));
+        return LongWork.Decoding.InTurn(NamespaceOf(document), () => Defaulter.Apply(document, schema)) || filled;
     }
 
     /// <param name="old">Null for a new object.</param>

@@ -219,6 +219,17 @@ public sealed partial class CustomObjectTests
     }
 
     [Fact]
+    public void Large_defaults_are_not_applied_for_a_user_without_room()
+    {
+        var c = Context(
+            Describe("""{"spec":{"type":"array","items":{"type":"object","properties":{"a":{"type":"integer","default":1}}}}}"""));
+        var obj = Thing($"\"spec\":[{string.Join(',', Enumerable.Repeat("{}", 50_000))}]");
+        c.Hold = _ => throw ApiErrors.TooManyRequests();
+        Assert.Throws<StatusException>(() => DocumentRules.Receive(c, obj, null));
+        Assert.Empty(obj.Document["spec"]![49_999]!.AsObject());
+    }
+
+    [Fact]
     public void A_write_of_the_status_keeps_generateName()
     {
         var (c, obj, old) = (Context(Describe("{}")), Thing("\"status\":2"), Thing("\"status\":1"));

@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -75,10 +74,6 @@ public sealed class FlowConfigurationTests
     [InlineData("application/json", """{"copy":"&*"}""", false)]
     public void Aliases_and_copies_may_expand_a_body(string type, string body, bool expands) =>
         Assert.Equal(expands, RequestCosts.MayExpand(type, System.Text.Encoding.UTF8.GetBytes(body)));
-
-    [Fact]
-    public void The_patch_of_a_webhook_counts_with_its_defaults() =>
-        Assert.Equal(40 * WebhookPatch.MaxWeight(null, "[{},{}]"u8, growth: 1), WebhookPatch.MaxWeight(null, "[{},{}]"u8, growth: 40));
 
     [Fact]
     public async Task A_request_that_waits_for_another_server_frees_its_seats()

@@ -46,7 +46,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
                 var value = await Scope().EvaluateAsync(mutation);
                 hasChanged |= ExpensiveExpressions.Run(a.Context, seen.Object!.Json.Length, () => Apply(seen, value));
             }
-            catch (Exception e) when (e is FormatException or PatchException || (e is StatusException status && status.Code < 500))
+            catch (Exception e) when (e is FormatException or PatchException or StatusException { Code: < 500 and not 429 })
             {
                 errors.Add(e.Message);
                 _mustRefuse |= e is PatchException { IsTooLarge: true } or StatusException { Code: 413 };
@@ -55,7 +55,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
 
         if (!hasChanged || ReferenceEquals(seen, a)) return hasChanged;
         _seen = null;
-        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken);
+        var converted = await VersionConversion.ConvertAsync(seen.Object!, policy.Resource, a.Resource, cancellationToken, a.Context.Hold);
         return ObjectChange.Set(a, converted, a.Resource.Schema);
 
         PolicyScope Scope() => new(policy.Compiled, seen, authorizer, _request, policy.Namespace, parameters, _budget);

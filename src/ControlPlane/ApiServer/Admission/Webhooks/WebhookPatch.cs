@@ -14,12 +14,10 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 internal static class WebhookPatch
 {
     /// <summary>How large the patch can make the object. Escaped letters can hide the operation <c>copy</c>.</summary>
-    /// <param name="growth">The factor by which defaults can multiply the values that the patch adds.</param>
-    public static long MaxWeight(ApiObject? obj, ReadOnlySpan<byte> patch, long growth) =>
+    public static long MaxWeight(ApiObject? obj, ReadOnlySpan<byte> patch) =>
         patch.IndexOf("\"copy\""u8) >= 0 || patch.IndexOf(@"\u006"u8) >= 0 || patch.IndexOf(@"\u007"u8) >= 0
             ? ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0)
-            : ObjectWeight.Of((obj?.Json.Length ?? 0) + patch.Length,
-                ObjectWeight.ValuesIn(obj?.Json) + (ObjectWeight.ValuesIn(patch) * growth));
+            : ObjectWeight.Of((obj?.Json.Length ?? 0) + patch.Length, ObjectWeight.ValuesIn(obj?.Json) + ObjectWeight.ValuesIn(patch));
 
     /// <returns>Whether the object has changed.</returns>
     /// <exception cref="StatusException">400, 413 or 422: the patch is not valid; 500: there is nothing that it may change.</exception>
@@ -34,7 +32,7 @@ internal static class WebhookPatch
         var schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? call.Resource.Schema;
         var patched = new ApiObject(BodyDecoder.Decode(body.Apply(call.Request.Object.Document, schema), schema, FieldValidation.Ignore));
         if (!ReferenceEquals(call.Request, a))
-            patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken);
+            patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);
         return ObjectChange.Set(a, patched, schema);
     }
 }
