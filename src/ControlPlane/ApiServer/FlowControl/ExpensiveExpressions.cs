@@ -9,7 +9,7 @@ internal static class ExpensiveExpressions
     /// <summary>Several milliseconds.</summary>
     private const long HighCost = 200_000;
 
-    /// <summary>An evaluation that reaches this cost is stopped, and queued to run again as long work.</summary>
+    /// <summary>The cost at which an evaluation is stopped and restarted in the queue for expensive work.</summary>
     private const long TrialCost = 50_000;
 
     /// <param name="spent">What the earlier expressions of the object or the request have cost.</param>

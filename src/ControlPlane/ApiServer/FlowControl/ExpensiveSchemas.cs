@@ -14,7 +14,7 @@ internal static class ExpensiveSchemas
 
     public static string NamespaceOf(JsonObject document) => new ApiObject(document).Metadata.Namespace;
 
-    /// <param name="hold">Counts a large object for its user before it waits for its turn, so that only a few can wait.</param>
+    /// <param name="hold">Counts a large object toward the user's memory limit before it is queued.</param>
     /// <returns>Whether anything was written.</returns>
     public static bool Default(JsonObject document, SchemaNode schema, Action<long>? hold = null)
     {

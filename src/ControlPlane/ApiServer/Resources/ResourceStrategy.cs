@@ -110,7 +110,7 @@ public class ResourceStrategy
     public virtual ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
         default;
 
-    /// <summary>Can refuse a new object just before it is stored, after all webhooks have responded.</summary>
+    /// <summary>Performs a final check before a new object is stored, after all webhooks have responded.</summary>
     public virtual ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) => default;
 
     public virtual ValueTask<IAllocation?> BeginUpdateAsync(RequestContext c, ApiObject obj, ApiObject old,

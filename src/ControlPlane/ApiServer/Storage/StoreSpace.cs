@@ -21,7 +21,7 @@ public sealed class StoreSpace(StoreClient client, CacheSet caches, TimeProvider
     /// <summary>Enough for a Lease. Such writes are left to the store, because the quota in a flag may be too low.</summary>
     private const int SmallWrite = 2048;
 
-    /// <summary>Enough for the first status of a typical pod.</summary>
+    /// <summary>The maximum growth of a small update, in bytes. Fits the initial status of a typical pod.</summary>
     private const int SmallGrowth = 4096;
 
     /// <summary>Every user can add this fraction of the quota to each namespace, regardless of what others have added.</summary>

@@ -51,7 +51,7 @@ public sealed class StoredObject : ITypedObject
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
-    /// <summary>As <see cref="Size"/>, but larger if the object has unusually many values.</summary>
+    /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 
     internal bool IsDeferred => _deferred is not null;

@@ -32,7 +32,7 @@ public sealed class ContainerdCommands(
     private const string ProcessType = "types.containerd.io/opencontainers/runtime-spec/1/Process";
     private const uint SigKill = 9;
 
-    /// <summary>How long the runtime may take in addition to the command.</summary>
+    /// <summary>Extra time for runtime calls, added to the command's timeout.</summary>
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
     private static readonly Metadata Namespace = new() { { "containerd-namespace", "k8s.io" } };
@@ -104,7 +104,7 @@ public sealed class ContainerdCommands(
         await Call(_tasks.ExecAsync(request, options), cancellationToken);
     }
 
-    /// <summary>A command has the user, the capabilities and the environment of the container's first process, but no terminal.</summary>
+    /// <summary>Runs with the same user, capabilities and environment as the container's main process, without a terminal.</summary>
     private static ByteString ProcessSpec(ByteString container, IReadOnlyList<string> command)
     {
         using var spec = JsonDocument.Parse(container.Memory);

@@ -30,7 +30,7 @@ public sealed partial class ObjectRegistry(
             ? await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken)
             : null;
 
-    /// <summary>As <see cref="GetAsync"/>, but the object is counted before it is converted.</summary>
+    /// <summary>Reads an object, and counts it toward the user's memory limit before converting it.</summary>
     private async Task<ApiObject?> GetForWriteAsync(RequestContext c, KindCache cache, string ns, string name,
         CancellationToken cancellationToken)
     {

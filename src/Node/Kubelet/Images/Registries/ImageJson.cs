@@ -8,7 +8,7 @@ public readonly struct ImageJson(JsonElement element)
 {
     public const int MaxBytes = 1024 * 1024;
 
-    /// <summary>containerd needs hundreds of bytes for an empty object.</summary>
+    /// <summary>Limits memory use in containerd, which allocates hundreds of bytes even for an empty JSON object.</summary>
     public const int MaxTokens = 20_000;
 
     public string? Text => element.ValueKind == JsonValueKind.String ? element.GetString() : null;

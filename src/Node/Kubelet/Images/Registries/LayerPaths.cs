@@ -8,7 +8,7 @@ public sealed class LayerPaths
 {
     public const int MaxDepth = 64;
 
-    /// <summary>Hashes of paths, which take less memory. With 32 bits, a collision could refuse a valid layer.</summary>
+    /// <summary>The paths of links, hashed to save memory. Uses 64 bits, because a collision would reject a valid layer.</summary>
     private readonly HashSet<(int, int)> _links = [];
 
     private string[] _previous = [];
