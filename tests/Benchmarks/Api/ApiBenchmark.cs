@@ -3,21 +3,24 @@ using MiniKube.Benchmarks.Store;
 
 namespace MiniKube.Benchmarks.Api;
 
-/// <summary>Our API server on our store and on Debian's etcd, next to a kube-apiserver if one is given. Each store has one member.
-/// </summary>
+/// <summary>Our API server on our store and on Debian's etcd, next to a kube-apiserver if one is given. Each store has one member. The
+/// servers are loaded in turns of a few seconds, because the speed of a shared machine changes from one minute to the next.</summary>
 internal static class ApiBenchmark
 {
-    private const int StorePort = 21960;
+    private const int StorePort = 21900;
+    private const int ServerPort = 21990;
+
+    private delegate IAsyncEnumerable<ApiResult[]> Workload(ApiWorkloads workloads);
 
     public static async Task<int> RunAsync(ApiBenchmarkOptions options)
     {
-        List<(string Title, List<ApiResult> Results)> columns = [];
-        if (options.Peer is { } peer) columns.Add(("peer on etcd", await MeasureAsync(peer, "etcd", options)));
-        foreach (var store in options.Stores)
-        {
-            var storeProgram = store == "etcd" ? store : $"{options.Bundle}/{store}";
-            columns.Add(($"ours on {store}", await MeasureAsync(options.Ours, storeProgram, options)));
-        }
+        List<Column> columns = options.Peer is { } peer ? [new("peer on etcd", peer, "etcd")] : [];
+        columns.AddRange(from program in options.Ours
+                         from store in options.Stores
+                         select new Column($"ours on {store}", program, store == "etcd" ? store : $"{options.Bundle}/{store}"));
+        if (options.Rows is not ["crds"]) await MeasureInTurnsAsync(columns, options, w => w.OfPodsAsync());
+        // The definitions get new stores, because a faster server has created more pods by now.
+        if (options.Rows.Contains("crds")) await MeasureInTurnsAsync(columns, options, w => w.OfDefinitionsAsync());
 
         Line("", columns.Select(c => c.Title).Append("last to first"));
         foreach (var (row, first) in columns[0].Results.Index())
@@ -31,26 +34,32 @@ internal static class ApiBenchmark
         return 0;
     }
 
-    /// <summary>The definitions get a store of their own, because a faster server has created more pods by then.</summary>
-    private static async Task<List<ApiResult>> MeasureAsync(string program, string storeProgram, ApiBenchmarkOptions options)
+    private static async Task MeasureInTurnsAsync(List<Column> columns, ApiBenchmarkOptions options, Workload workload)
     {
-        await Console.Error.WriteLineAsync($"measuring {Path.GetFileName(program)} on {Path.GetFileName(storeProgram)}");
-        List<ApiResult> results = [];
-        if (options.Rows is not ["crds"]) results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfPodsAsync()));
-        if (options.Rows.Contains("crds"))
-            results.AddRange(await OnNewStoreAsync(program, storeProgram, options, w => w.OfDefinitionsAsync()));
-        return results;
+        var runs = columns.Select((column, i) => OnNewStoreAsync(column, i, options, workload).GetAsyncEnumerator()).ToList();
+        try
+        {
+            for (var i = 0; await runs[i].MoveNextAsync(); i = (i + 1) % runs.Count)
+            {
+                columns[i].Results.AddRange(runs[i].Current);
+                if (i == runs.Count - 1 && runs[i].Current is [var row, ..]) await Console.Error.WriteLineAsync($"measured: {row.Name}");
+            }
+        }
+        finally
+        {
+            foreach (var run in runs) await run.DisposeAsync();
+        }
     }
 
-    private static async Task<List<ApiResult>> OnNewStoreAsync(
-        string program, string storeProgram, ApiBenchmarkOptions options, Func<ApiWorkloads, IAsyncEnumerable<ApiResult>> rows)
+    private static async IAsyncEnumerable<ApiResult[]> OnNewStoreAsync(
+        Column column, int index, ApiBenchmarkOptions options, Workload workload)
     {
         var folder = Directory.CreateTempSubdirectory("mk-bench-");
         try
         {
-            await using var store = await BenchmarkCluster.StartAsync(storeProgram, folder.FullName, StorePort, members: 1);
-            await using var server = new MeasuredServer(program, folder.FullName, store.Urls);
-            return await rows(new ApiWorkloads(server, store, options)).ToListAsync();
+            await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (10 * index), members: 1);
+            await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls);
+            await foreach (var turn in workload(new ApiWorkloads(server, store, options))) yield return turn;
         }
         finally
         {
@@ -63,4 +72,9 @@ internal static class ApiBenchmark
 
     private static void Line(string name, IEnumerable<string> cells) =>
         Console.WriteLine(name.PadRight(36) + string.Concat(cells.Select(c => c.PadLeft(22))));
+
+    private sealed record Column(string Title, string Program, string Store)
+    {
+        public List<ApiResult> Results { get; } = [];
+    }
 }

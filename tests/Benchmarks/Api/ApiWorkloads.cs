@@ -22,9 +22,11 @@ internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client
         $"{Server.TotalMicroseconds:F0}, {Store.TotalMicroseconds:F0}, {Client.TotalMicroseconds:F0}");
 }
 
-/// <summary>The rows of <c>mk bench apiserver</c>, for one server.</summary>
+/// <summary>The rows of <c>mk bench apiserver</c>, for one server. Each item ends a turn, and contains the rows that it has
+/// completed. All servers take the same number of turns.</summary>
 internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkCluster store, ApiBenchmarkOptions options)
 {
+    private const int Rounds = 5;
     private const int Clients = 50;
     private const int ListedPods = 5000;
     private const int Watchers = 1000;
@@ -36,10 +38,10 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
 
     private CpuTimes Cpu => new(server.ProcessorTime, store.ProcessorTime(), Environment.CpuUsage.TotalTime);
 
-    public async IAsyncEnumerable<ApiResult> OfPodsAsync()
+    public async IAsyncEnumerable<ApiResult[]> OfPodsAsync()
     {
         await server.StartAsync();
-        yield return new("ready after a restart", await server.StartAsync(), "s");
+        yield return [new("ready after a restart", await server.StartAsync(), "s")];
         foreach (var ns in (string[])["listed", "created"]) await CreateNamespaceAsync(ns);
         await EachAsync(ListedPods, i => server.SendAsync(HttpMethod.Post, Listed, Pod(i)));
         (string Row, string Name, int Clients, Func<int, Task> Request)[] rates =
@@ -51,22 +53,17 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
             ("patch", "patch", Clients, i => StampAsync(i % ListedPods, i)),
         ];
         foreach (var rate in rates.Where(r => options.Rows.Contains(r.Row)))
-            yield return await RateAsync(rate.Name, rate.Clients, rate.Request);
+            await foreach (var turn in RoundsAsync(() => RateAsync(rate.Name, rate.Clients, rate.Request))) yield return turn;
         if (options.Rows.Contains("watch"))
-        {
-            for (var clock = Stopwatch.StartNew(); clock.Elapsed < options.WarmUp;) await WatchAsync();
-            var (events, cost) = await WatchAsync();
-            yield return new($"events to {Watchers} watchers", events.Rate, "/s", cost);
-            yield return new("  p99", events.P99, "ms");
-        }
-
-        yield return new("memory after these", server.ResidentMegabytes, "MB");
-        if (options.Rows.Contains("create"))
-            yield return await RateAsync("create", Clients, i => server.SendAsync(HttpMethod.Post, Created, Pod(i)));
+            await foreach (var turn in RoundsAsync(WatchAsync)) yield return turn;
+        yield return [new("memory after these", server.ResidentMegabytes, "MB")];
+        if (!options.Rows.Contains("create")) yield break;
+        await foreach (var turn in RoundsAsync(() => RateAsync("create", Clients, i => server.SendAsync(HttpMethod.Post, Created, Pod(i)))))
+            yield return turn;
     }
 
     /// <summary>Compares two processes that have just started, so that no garbage counts.</summary>
-    public async IAsyncEnumerable<ApiResult> OfDefinitionsAsync()
+    public async IAsyncEnumerable<ApiResult[]> OfDefinitionsAsync()
     {
         await server.StartAsync();
         await server.StartAsync();
@@ -75,8 +72,9 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
         await EachAsync(Definitions, i => server.SendAsync(HttpMethod.Post, Path, Definition(i)));
         await EachAsync(Definitions, i => server.WaitAsync($"/apis/g{i}.example.com/v1"));
         var seconds = await server.StartAsync($"/apis/g{Definitions - 1}.example.com/v1/things");
-        yield return new($"memory of {Definitions} CRDs", server.ResidentMegabytes - without, "MB");
-        yield return new("  ready after a restart", seconds, "s");
+        var added = server.ResidentMegabytes - without;
+        await server.StopAsync(); // kube-apiserver would stay busy during the next server's turn
+        yield return [new($"memory of {Definitions} CRDs", added, "MB"), new("  ready after a restart", seconds, "s")];
     }
 
     private static string Pod(int number) => $$$"""
@@ -108,12 +106,25 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
     private Task<string> StampAsync(int pod, long stamp) =>
         server.SendAsync(HttpMethod.Patch, $"{Listed}/p{pod}", $$"""{"metadata":{"annotations":{"stamp":"{{stamp}}"} } }""");
 
-    private async Task<ApiResult> RateAsync(string name, int clients, Func<int, Task> request)
+    /// <summary>Warms up, runs one round per turn, and reports the round with the median rate.</summary>
+    private async IAsyncEnumerable<ApiResult[]> RoundsAsync(Func<Task<ApiResult[]>> round)
     {
-        await RepeatAsync(options.WarmUp, clients, request);
+        for (var clock = Stopwatch.StartNew(); clock.Elapsed < options.WarmUp;) await round();
+        List<ApiResult[]> rounds = [];
+        while (rounds.Count < Rounds)
+        {
+            yield return [];
+            rounds.Add(await round());
+        }
+
+        yield return rounds.OrderBy(rows => rows[0].Value).ElementAt(Rounds / 2);
+    }
+
+    private async Task<ApiResult[]> RateAsync(string name, int clients, Func<int, Task> request)
+    {
         var (clock, start) = (Stopwatch.StartNew(), Cpu);
         var done = await RepeatAsync(options.Duration, clients, request);
-        return new($"{name}, {clients} clients", done / clock.Elapsed.TotalSeconds, "/s", Cpu.Since(start, done));
+        return [new($"{name}, {clients} clients", done / clock.Elapsed.TotalSeconds, "/s", Cpu.Since(start, done))];
     }
 
     /// <summary>Each client sends one request after another.</summary>
@@ -136,7 +147,7 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
     }
 
     /// <summary>One client changes a pod again and again. The latency is from the request to the arrival of its event.</summary>
-    private async Task<(Measurement Events, CpuTimes Cost)> WatchAsync()
+    private async Task<ApiResult[]> WatchAsync()
     {
         var (latencies, open) = (new ConcurrentQueue<double>(), new List<Task>());
         for (var i = 0; i < Watchers; i++)
@@ -149,7 +160,9 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
         var (clock, start) = (Stopwatch.StartNew(), Cpu);
         for (var i = 0; i < WatchedWrites; i++) await StampAsync(0, Stopwatch.GetTimestamp());
         await Task.WhenAll(open).WaitAsync(TimeSpan.FromMinutes(5));
-        return (Measurement.Of([.. latencies], clock.Elapsed, TimeSpan.Zero), Cpu.Since(start, latencies.Count));
+        var (elapsed, cost) = (clock.Elapsed, Cpu.Since(start, latencies.Count));
+        var events = Measurement.Of([.. latencies], elapsed, TimeSpan.Zero);
+        return [new($"events to {Watchers} watchers", events.Rate, "/s", cost), new("  p99", events.P99, "ms")];
     }
 
     private static async Task ReadEventsAsync(HttpResponseMessage response, ConcurrentQueue<double> latencies)

@@ -8,10 +8,9 @@ using MiniKube.Machinery.Hosting.Tls;
 namespace MiniKube.Benchmarks.Api;
 
 /// <summary>An API server process, ours or the original with the same flags, and an ordinary HTTP/2 client of its administrator.</summary>
-internal sealed class MeasuredServer(string program, string folder, IEnumerable<string> stores) : IAsyncDisposable
+internal sealed class MeasuredServer(string program, int port, string folder, IEnumerable<string> stores) : IAsyncDisposable
 {
-    private const int Port = 21990;
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(2);
 
     private readonly string _token = RandomNumberGenerator.GetHexString(32);
     private readonly HttpClient _http = new(new SocketsHttpHandler
@@ -21,7 +20,7 @@ internal sealed class MeasuredServer(string program, string folder, IEnumerable<
         SslOptions = { RemoteCertificateValidationCallback = (_, _, _, _) => true },
     })
     {
-        BaseAddress = new Uri($"https://127.0.0.1:{Port}"),
+        BaseAddress = new Uri($"https://127.0.0.1:{port}"),
     };
 
     private Process? _process;
@@ -107,7 +106,7 @@ internal sealed class MeasuredServer(string program, string folder, IEnumerable<
         _http.Dispose();
     }
 
-    private async Task StopAsync()
+    public async Task StopAsync()
     {
         using var process = _process;
         process?.Kill();
@@ -123,7 +122,7 @@ internal sealed class MeasuredServer(string program, string folder, IEnumerable<
         if (!File.Exists($"{folder}/sa.key")) PemFiles.WriteRsaKeyPair($"{folder}/sa.key", $"{folder}/sa.pub");
         return
         [
-            "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", $"--secure-port={Port}",
+            "--bind-address=127.0.0.1", "--advertise-address=192.0.2.1", $"--secure-port={port}",
             $"--etcd-servers={string.Join(',', stores)}", "--authorization-mode=Node,RBAC", "--service-cluster-ip-range=10.96.0.0/16",
             $"--tls-cert-file={Write("server.crt", certificate.ExportCertificatePem())}",
             $"--tls-private-key-file={Write("server.key", key.ExportECPrivateKeyPem())}",
