@@ -78,6 +78,8 @@ public sealed class AdmittedRequest : IDisposable
 
     public bool IsLarge { get; }
 
+    public bool IsExempt => _seat is null;
+
     /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
     /// responds would occupy all seats of its clients, such as the controller manager.</summary>
     public async Task WaitForOtherServerAsync(Task work, TimeProvider time)
