@@ -67,6 +67,7 @@ public static class WebServer
                 connection.Features.Set(sender);
                 return ServeAsync(next, connection, log);
             });
+            listen.Use(CorkedOutput.Cork);
             listen.UseTls(certificate, null, ClientCertificates.Requested);
             listen.Use(kestrel.ApplicationServices.GetRequiredService<ConnectionTurns>().Pace);
             listen.Use(new GatheredOutput(time).Gather);

@@ -15,9 +15,6 @@ public sealed class GatheredOutput(TimeProvider time)
     /// <summary>The writer waits while this much is unsent.</summary>
     internal const int BufferBytes = 64 * 1024;
 
-    private static readonly PipeOptions Options = new(MemoryPool<byte>.Shared, PipeScheduler.ThreadPool, PipeScheduler.ThreadPool,
-        BufferBytes, BufferBytes / 2, BufferBytes, useSynchronizationContext: false);
-
     /// <summary>Connection middleware, to be used after TLS. An HTTP/1.1 connection has one response at a time.</summary>
     public ConnectionDelegate Gather(ConnectionDelegate next) => connection =>
         connection.Features.Get<ITlsApplicationProtocolFeature>() is { ApplicationProtocol.Span: [(byte)'h', (byte)'2'] }
@@ -27,17 +24,18 @@ public sealed class GatheredOutput(TimeProvider time)
     /// <summary>Returns when everything has been written to <paramref name="tls"/>, or the connection is broken.</summary>
     internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Stream tls)
     {
-        var buffer = new Pipe(Options);
+        var sender = new SenderScheduler();
+        var buffer = new Pipe(new PipeOptions(MemoryPool<byte>.Shared, sender, PipeScheduler.ThreadPool, BufferBytes, BufferBytes / 2,
+            BufferBytes, useSynchronizationContext: false));
         connection.Transport = new DuplexPipe(connection.Transport.Input, buffer.Writer);
-        PacedInput? input = connection.Features.Get<PacedInput>();
-        Task sending = SendAsync(buffer.Reader, tls, connection, input);
+        Task sending = SendAsync(buffer.Reader, sender, tls, connection);
         try
         {
             await next(connection);
         }
         finally
         {
-            input?.Streams.EndAll();
+            connection.Features.Get<PacedInput>()?.Streams.EndAll();
             await buffer.Writer.CompleteAsync();
             await using ITimer deadline = time.CreateTimer(_ => connection.Abort(new("The client does not read its answer.")), null,
                 ApiLimits.AnswerGrace, Timeout.InfiniteTimeSpan);
@@ -45,11 +43,11 @@ public sealed class GatheredOutput(TimeProvider time)
         }
     }
 
-    private static async Task SendAsync(PipeReader buffer, Stream tls, ConnectionContext connection, PacedInput? input)
+    private static async Task SendAsync(PipeReader buffer, SenderScheduler sender, Stream tls, ConnectionContext connection)
     {
         try
         {
-            await CopyAsync(buffer, tls, input);
+            await CopyAsync(buffer, sender, tls, connection);
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException or OperationCanceledException)
         {
@@ -61,22 +59,34 @@ public sealed class GatheredOutput(TimeProvider time)
         }
     }
 
-    private static async Task CopyAsync(PipeReader buffer, Stream tls, PacedInput? input)
+    private static async Task CopyAsync(PipeReader buffer, SenderScheduler sender, Stream tls, ConnectionContext connection)
     {
+        var (input, socket) = (connection.Features.Get<PacedInput>(), connection.Features.Get<CorkedOutput>());
         for (ReadResult read = default; !read.IsCompleted; buffer.AdvanceTo(read.Buffer.End))
         {
             read = await buffer.ReadAsync();
+            sender.IsInline = read.Buffer.Length >= BufferBytes / 2;
             foreach (ReadOnlyMemory<byte> segment in read.Buffer)
             {
                 if (segment.IsEmpty)
                     continue;
                 input?.Streams.Sent(segment.Span);
+                socket?.Expect(segment.Length);
                 Task write = tls.WriteAsync(segment).AsTask();
                 if (!write.IsCompleted)
                     input?.HoldUntil(write);
                 await write;
             }
         }
+    }
+
+    /// <summary>A large write is usually followed by another. That needs no gathering, so it is encrypted on the thread that wrote it,
+    /// whose processor has the bytes in its cache.</summary>
+    private sealed class SenderScheduler : PipeScheduler
+    {
+        public bool IsInline { get; set; }
+
+        public override void Schedule(Action<object?> action, object? state) => (IsInline ? Inline : ThreadPool).Schedule(action, state);
     }
 }
 
