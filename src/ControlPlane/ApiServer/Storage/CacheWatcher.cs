@@ -40,6 +40,9 @@ public sealed class CacheWatcher : IDisposable
     /// <summary>Whether nothing is waiting to be sent.</summary>
     public bool IsEmpty => !_queue.Reader.TryPeek(out _);
 
+    /// <summary>The size of the queued objects.</summary>
+    public long QueuedBytes => Volatile.Read(ref _bytes);
+
     /// <returns>False when the watch has ended.</returns>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _queue.Reader.WaitToReadAsync(cancellationToken);
 
@@ -65,7 +68,7 @@ public sealed class CacheWatcher : IDisposable
         bool was = change.Previous is not null && filter.Matches(change.Previous);
         if (change.Type == ChangeType.Deleted)
             return was ? new WatchItem(WatchItemType.Deleted, change.Object, change.Revision) : null;
-        bool now = filter.Matches(change.Object);
+        bool now = change.KeepsSelection ? was : filter.Matches(change.Object);
         return (was, now) switch
         {
             (false, true) => new WatchItem(WatchItemType.Added, change.Object, change.Revision),

@@ -19,6 +19,10 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 
     public StoredObject? Previous { get; } = previous;
 
+    /// <summary>Whether labels and selectable fields are known to be unchanged. Equal ones usually share an instance.</summary>
+    public bool KeepsSelection { get; } = previous is { IsDeferred: false } && !obj.IsDeferred
+        && ReferenceEquals(previous.Labels, obj.Labels) && previous.Fields == obj.Fields;
+
     public long Revision => Object.ResourceVersion;
 
     /// <summary>The size of the larger of the two states.</summary>

@@ -4,8 +4,8 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 /// watch collects its events until the next round. A watch that has sent nothing in this round is never delayed.</summary>
 internal sealed class WatchRounds(TimeProvider time)
 {
-    internal const int SendsPerRound = 400;
-    internal static readonly TimeSpan Round = TimeSpan.FromMilliseconds(50);
+    internal const int SendsPerRound = 200;
+    internal static readonly TimeSpan Round = TimeSpan.FromMilliseconds(60);
 
     private readonly Lock _gate = new();
     private long _began = time.GetTimestamp();

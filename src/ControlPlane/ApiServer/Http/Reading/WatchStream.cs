@@ -21,6 +21,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     private readonly ProtobufForm? _protobuf = format.Protobuf ? ProtobufForm.Of(request.Resource.Schema, format.Form) : null;
     private bool _columnsSent;
 
+    public string Connection => request.Http.Connection.Id;
+
     public bool IsOpen => !request.Aborted.IsCancellationRequested;
 
     /// <summary>The revision up to which the client has received all events.</summary>
@@ -32,6 +34,14 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         response.StatusCode = StatusCodes.Status200OK;
         response.ContentType = format.Protobuf ? $"{ProtobufBody.MediaType};stream=watch" : "application/json";
         response.Headers.CacheControl = "no-cache, private";
+    }
+
+    public async Task SendQueuedAsync(CacheWatcher watcher)
+    {
+        BodySender.Reserve(_output, watcher.QueuedBytes);
+        while (watcher.TryRead(out WatchItem item))
+            await WriteAsync(item);
+        await FlushAsync();
     }
 
     public async ValueTask WriteAsync(WatchItem item)
@@ -64,6 +74,10 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         if (_protobuf is not null)
         {
             await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));
+        }
+        else if (format.Form == ObjectForm.Full && served.Json.Length < BodySender.PieceBytes / 4)
+        {
+            WriteLine(Prefix(item.Type), served.Json);
         }
         else
         {
@@ -126,9 +140,18 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             _output.Write(Frame(form, type, json).Span);
             return;
         }
-        _output.Write(Encoding.UTF8.GetBytes($"{{\"type\":\"{type}\",\"object\":"));
-        _output.Write(json);
-        _output.Write("}\n"u8);
+        WriteLine(Encoding.UTF8.GetBytes($"{{\"type\":\"{type}\",\"object\":"), json);
+    }
+
+    /// <summary>Writes an event with one call to the output, because each call takes several locks.</summary>
+    private void WriteLine(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> json)
+    {
+        int length = prefix.Length + json.Length + 2;
+        Span<byte> line = _output.GetSpan(length)[..length];
+        prefix.CopyTo(line);
+        json.CopyTo(line[prefix.Length..]);
+        "}\n"u8.CopyTo(line[^2..]);
+        _output.Advance(length);
     }
 
     /// <summary>Writes the length of the event, and returns the event.</summary>

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -16,6 +17,10 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     private const int MinTimeoutSeconds = 1800;
 
     private readonly WatchRounds _rounds = new(time);
+
+    /// <summary>Only a few watches of a connection write at a time. A queued event is shared by all watches, but a written one is a copy
+    /// that waits for the connection.</summary>
+    private readonly LimitedTurns _turns = new(atOnce: 8, TimeSpan.FromMilliseconds(20), time);
 
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
@@ -116,9 +121,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             while (await watcher.WaitAsync(stop))
             {
-                while (watcher.TryRead(out WatchItem item))
-                    await output.WriteAsync(item);
-                await output.FlushAsync();
+                await _turns.RunAsync(output.Connection, () => output.SendQueuedAsync(watcher), stop);
                 await _rounds.AfterSendAsync();
             }
         }

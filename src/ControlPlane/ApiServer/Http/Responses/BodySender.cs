@@ -32,7 +32,8 @@ public sealed class BodySender(TimeProvider time)
         while (part.Length > 0)
         {
             int length = Math.Min(part.Length, PieceBytes);
-            Append(output, part.Span[..length]);
+            Reserve(output, length);
+            output.Write(part.Span[..length]);
             part = part[length..];
             if (output.UnflushedBytes >= PieceBytes)
                 await FlushAsync(http);
@@ -50,12 +51,11 @@ public sealed class BodySender(TimeProvider time)
             await sender.WaitAsync(http, flush.AsTask());
     }
 
-    /// <summary>Small parts fill the current block. A large one gets a single buffer instead of many blocks.</summary>
-    private static void Append(PipeWriter output, ReadOnlySpan<byte> part)
+    /// <summary>Provides one buffer instead of many blocks for what is about to be written. Small parts fill the current block.</summary>
+    public static void Reserve(PipeWriter output, long bytes)
     {
-        if (part.Length > BlockBytes)
-            output.GetSpan(part.Length);
-        output.Write(part);
+        if (bytes > BlockBytes)
+            output.GetSpan((int)Math.Min(bytes, PieceBytes));
     }
 
     /// <summary>Waits for the flush even after an abort. Otherwise Kestrel would close the TLS stream during the write.</summary>
