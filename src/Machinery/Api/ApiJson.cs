@@ -51,10 +51,10 @@ public static class ApiJson
         }
     }
 
-    /// <summary>Copies a record and replaces its metadata with that of the document. All other members are shared.</summary>
-    /// <exception cref="JsonException">The metadata does not fit its type.</exception>
-    public static ApiRecord WithMetadataOf(JsonObject document, ApiRecord earlier) =>
-        ((RecordCodec)Codec.Of(earlier.GetType())).Refresh(earlier, document, "metadata");
+    /// <summary>Copies a record and replaces one member with that of the document. All other members are shared.</summary>
+    /// <exception cref="JsonException">The member does not fit its type.</exception>
+    public static ApiRecord WithMemberOf(JsonObject document, string name, ApiRecord earlier) =>
+        ((RecordCodec)Codec.Of(earlier.GetType())).Refresh(earlier, document, name);
 
     /// <summary>A typed record written as a document of its own.</summary>
     public static JsonObject ToDocument(object record) => (JsonObject)Codec.Of(record.GetType()).ToNode(record)!;

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
@@ -46,12 +48,27 @@ public sealed partial class ApiObject
             Metadata.CopyFrom(old.Metadata, name);
     }
 
-    /// <summary>Whether anything but metadata and status differs.</summary>
-    public bool HasSameBody(ApiObject other) => BodyMembers(other).All(name => JsonNode.DeepEquals(Document[name], other.Document[name]));
+    /// <summary>Whether everything but metadata and status is equal.</summary>
+    public bool HasSameBody(ApiObject other)
+    {
+        if (_body is not null && _body == other._body)
+            return true;
+        if (!BodyMembers(other).TrueForAll(name => JsonNode.DeepEquals(Document[name], other.Document[name])))
+            return false;
+        _body = other._body ??= new object();
+        return true;
+    }
+
+    /// <summary>Most updates change only metadata or status. Then the records of the old and the new object share all other members,
+    /// which are neither converted twice nor compared again.</summary>
+    public void ShareRecordOf(ApiObject changed)
+    {
+        if (_record is null && changed._record is ApiRecord record && Document.ContainsKey(Status) && changed.HasSameBody(this))
+            _earlier = ApiJson.WithMemberOf(Document, Status, record);
+    }
 
     private List<string> BodyMembers(ApiObject other) =>
-        [.. Document.Select(m => m.Key)
-            .Union(other.Document.Select(m => m.Key), StringComparer.Ordinal)
+        [.. Document.Concat(other.Document.Where(m => !Document.ContainsKey(m.Key))).Select(m => m.Key)
             .Where(name => name is not ("metadata" or Status or "apiVersion" or "kind"))];
 
     private void Keep(ApiObject old, string name)

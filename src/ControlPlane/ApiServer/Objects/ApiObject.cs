@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 
@@ -16,6 +17,11 @@ public sealed partial class ApiObject : ITypedObject
 
     /// <summary>The last record, while only the metadata of the document has changed since.</summary>
     private ApiRecord? _earlier;
+
+    /// <summary>Objects that share this token are known to differ only in metadata and status.</summary>
+    private object? _body;
+    private (int Changes, JsonExtent Value)? _extent;
+    private int? _normalizedAt;
 
     public ApiObject(JsonObject document) => _document = document;
 
@@ -55,6 +61,8 @@ public sealed partial class ApiObject : ITypedObject
 
     public ObjectMetadata Metadata => field ??= new ObjectMetadata(this);
 
+    public JsonExtent Extent => _extent?.Changes == Changes ? _extent.Value.Value : MeasureExtent();
+
     public static ApiObject Of<T>(T record)
         where T : class => new() { _record = record };
 
@@ -63,7 +71,7 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (_record is T known)
             return known;
-        T record = _earlier is T ? (T)(object)ApiJson.WithMetadataOf(Document, _earlier)
+        T record = _earlier is T ? (T)(object)ApiJson.WithMemberOf(Document, "metadata", _earlier)
             : _json is null ? ApiJson.FromDocument<T>(Document) : ApiJson.Deserialize<T>(_json);
         _record = record;
         return record;
@@ -76,7 +84,7 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (ReferenceEquals(record, _record))
             return;
-        (_json, _document, _record, _earlier) = (null, null, record, null);
+        (_json, _document, _record, _earlier, _body) = (null, null, record, null, null);
         Changes++;
     }
 
@@ -84,7 +92,7 @@ public sealed partial class ApiObject : ITypedObject
     /// <param name="json">The complete object. The array is never modified.</param>
     public void Set(byte[] json)
     {
-        (_json, _document, _record, _earlier) = (json, null, null, null);
+        (_json, _document, _record, _earlier, _body) = (json, null, null, null, null);
         Changes++;
     }
 
@@ -92,7 +100,7 @@ public sealed partial class ApiObject : ITypedObject
     public JsonObject Edit()
     {
         JsonObject document = Document;
-        (_json, _record, _earlier) = (null, null, null);
+        (_json, _record, _earlier, _body) = (null, null, null, null);
         Changes++;
         return document;
     }
@@ -100,9 +108,9 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>As <see cref="Edit"/>, for the metadata alone. The rest of the record is not converted again.</summary>
     internal JsonObject EditMetadata()
     {
-        ApiRecord? earlier = _record as ApiRecord ?? _earlier;
+        var kept = (_record as ApiRecord ?? _earlier, _body);
         JsonObject document = Edit();
-        _earlier = earlier;
+        (_earlier, _body) = kept;
         if (document["metadata"] is not JsonObject metadata)
             document["metadata"] = metadata = [];
         return metadata;
@@ -113,8 +121,22 @@ public sealed partial class ApiObject : ITypedObject
     public void Compact() => (_json, _document, _record, _earlier) = (Json, null, null, null);
 
     /// <summary>Returns an independent object with the same content.</summary>
-    public ApiObject Copy() =>
-        new() { _json = _json, _record = _record, _document = _json is null ? (JsonObject?)_document?.DeepClone() : null };
+    public ApiObject Copy() => new() { _json = _json, _record = _record, _document = (JsonObject?)Document.DeepClone() };
+
+    /// <summary>Restores the zero values, some of which are lost when an object is written from its record.</summary>
+    public void Normalize(SchemaNode schema)
+    {
+        if (_normalizedAt != Changes && ZeroValues.Normalize(Document, schema))
+            Edit();
+        _normalizedAt = Changes;
+    }
 
     public bool HasSameContent(ApiObject other) => JsonNode.DeepEquals(Document, other.Document);
+
+    private JsonExtent MeasureExtent()
+    {
+        var extent = JsonExtent.Of(Document);
+        _extent = (Changes, extent);
+        return extent;
+    }
 }

@@ -25,7 +25,7 @@ public static class ObjectCodec
     {
         if (resource.StoredAs is { } form)
             value = ToBytes(form.FromStored(Parse(value, Caches)));
-        Metadata found = Scan(value);
+        Metadata found = Scan(value, checksRest: resource.Strategy.SelectableFields.Count == 0); // reading fields parses everything
         byte[] json = WithResourceVersion(value, found, revision);
         int slash = resource.Namespaced ? tail.IndexOf('/') : -1;
         return new StoredObject
@@ -34,7 +34,7 @@ public static class ObjectCodec
             Namespace = slash < 0 ? "" : string.Intern(tail[..slash]),
             Name = tail[(slash + 1)..],
             ResourceVersion = revision,
-            Labels = found.Labels ?? NoLabels,
+            Labels = found.Labels is { } labels ? SharedValues.Dictionary(labels) : NoLabels,
             Fields = Fields(resource, json),
             Json = json,
             EncryptionKey = encryptionKey,
@@ -70,6 +70,11 @@ public static class ObjectCodec
             value = ToBytes(form.FromStored(Parse(value)));
         return new ApiObject(WithResourceVersion(value, Scan(value), revision));
     }
+
+    /// <summary>Like <see cref="Read"/>, for the result of <see cref="Encode"/>, which needs no checks.</summary>
+    public static byte[] Written(ResourceDescriptor resource, byte[] value, long revision) => resource.StoredAs is null
+        ? Splice(value, (int)FindMetadata(value).BytesConsumed, empty: false, revision)
+        : Read(resource, value, revision).Json;
 
     private static void SetResourceVersion(JsonObject obj, long revision)
     {
@@ -155,7 +160,7 @@ public static class ObjectCodec
         int i = 0;
         foreach (Func<JsonObject, string> read in fields.Values)
             values[i++] = read(obj) ?? "";
-        return values;
+        return (string[])SharedValues.List(values);
     }
 
     private static byte[] Splice(ReadOnlySpan<byte> value, int at, bool empty, long revision)
@@ -177,7 +182,19 @@ public static class ObjectCodec
     /// <param name="Start">Offset right after the brace that opens metadata.</param>
     private readonly record struct Metadata(int Start, bool IsEmpty, bool HasResourceVersion, Dictionary<string, string>? Labels);
 
-    private static Metadata Scan(ReadOnlySpan<byte> value)
+    private static Metadata Scan(ReadOnlySpan<byte> value, bool checksRest = true)
+    {
+        Utf8JsonReader reader = FindMetadata(value);
+        Metadata found = ScanMetadata(ref reader);
+        while (checksRest && reader.Read())
+        {
+            // The rest must be valid too: lists join the texts of their objects, so one bad text would break the whole list.
+        }
+
+        return found;
+    }
+
+    private static Utf8JsonReader FindMetadata(ReadOnlySpan<byte> value)
     {
         var reader = new Utf8JsonReader(value, ApiJson.Reading);
         if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
@@ -187,14 +204,7 @@ public static class ObjectCodec
             bool metadata = reader.ValueTextEquals("metadata"u8);
             reader.Read();
             if (metadata && reader.TokenType == JsonTokenType.StartObject)
-            {
-                Metadata found = ScanMetadata(ref reader);
-                while (reader.Read())
-                {
-                    // The rest must be valid too: lists join the texts of their objects, so one bad text would break the whole list.
-                }
-                return found;
-            }
+                return reader;
             reader.Skip();
         }
         throw new JsonException("the stored value has no metadata");

@@ -67,6 +67,39 @@ public sealed class ApiObjectTests
         Assert.Equal("w", obj.As<ConfigMap>().Data!["k"]);
     }
 
+    [Theory]
+    [InlineData("a", true)]
+    [InlineData("b", false)]
+    public void The_old_record_shares_an_equal_spec_and_keeps_its_own_metadata_and_status(string node, bool isShared)
+    {
+        var (old, changed) = (PodOf("1", "a", "Pending"), PodOf("2", node, "Running"));
+        Pod now = changed.As<Pod>();
+
+        old.ShareRecordOf(changed);
+
+        Pod before = old.As<Pod>();
+        Assert.Equal(isShared, ReferenceEquals(now.Spec, before.Spec));
+        Assert.Equal(("1", "a", "Pending"), (before.Metadata!.Uid, before.Spec!.NodeName, before.Status!.Phase));
+    }
+
+    [Fact]
+    public void Every_kind_of_change_is_seen_by_the_next_comparison_and_measurement()
+    {
+        ApiObject other = PodOf("1", "longer", "Pending");
+        Action<ApiObject>[] changes = [o => o.Edit()["spec"]!["nodeName"] = "longer", o => o.Set(other.As<Pod>()), o => o.Set(other.Json)];
+        Assert.All(changes, change =>
+        {
+            var (old, obj) = (PodOf("1", "a", "Pending"), PodOf("1", "a", "Pending"));
+            Assert.True(obj.HasSameBody(old));
+            long bytes = obj.Extent.Bytes;
+
+            change(obj);
+
+            Assert.False(obj.HasSameBody(old));
+            Assert.True(obj.Extent.Bytes > bytes);
+        });
+    }
+
     [Fact]
     public void A_copy_changes_on_its_own()
     {
@@ -97,4 +130,7 @@ public sealed class ApiObjectTests
 
         Assert.Same(record, obj.As<Pod>());
     }
+
+    private static ApiObject PodOf(string uid, string node, string phase) =>
+        new(Requests.Json($$"""{"metadata":{"uid":"{{uid}}"},"spec":{"nodeName":"{{node}}"},"status":{"phase":"{{phase}}"} }"""));
 }

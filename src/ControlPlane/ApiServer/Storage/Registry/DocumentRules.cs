@@ -60,10 +60,10 @@ public static class DocumentRules
     /// <returns>The extent of the object with the defaults of its schema.</returns>
     public static JsonExtent Default(ResourceDescriptor resource, ApiObject obj, ApiObject? old = null, Action<long>? hold = null)
     {
-        bool normalized = ZeroValues.Normalize(obj.Document, resource.Schema);
-        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold) || normalized)
+        obj.Normalize(resource.Schema);
+        if (ExpensiveSchemas.Default(obj.Document, resource.Schema, hold))
             obj.Edit();
-        var extent = JsonExtent.Of(obj.Document);
+        JsonExtent extent = obj.Extent;
         if (extent.Bytes is > ApiLimits.ObjectBytes and var bytes && HasGrown())
             throw ApiErrors.RequestEntityTooLarge($"the object has {bytes} bytes with its defaults, limit is {ApiLimits.ObjectBytes}");
         if (!extent.IsDecodable && HasGrown())
@@ -79,10 +79,10 @@ public static class DocumentRules
         int changes = obj.Changes;
         resource.Strategy.Default(obj);
         if (obj.Changes != changes)
-            Normalize(resource, obj);
+            obj.Normalize(resource.Schema);
         return extent;
 
-        bool HasGrown() => old is null || (JsonExtent.Of(old.Document) is var before
+        bool HasGrown() => old is null || (old.Extent is var before
             && (extent.Bytes > before.Bytes || extent.Values > before.Values || extent.Depth > before.Depth));
     }
 
@@ -99,7 +99,7 @@ public static class DocumentRules
     public static void SetManagedFields(ApiObject obj, JsonArray entries)
     {
         FieldManager.Store(obj.Edit(), entries);
-        if (!JsonExtent.Of(obj.Document).IsDecodable)
+        if (!obj.Extent.IsDecodable)
             FieldManager.Store(obj.Edit(), []);
     }
 
@@ -109,13 +109,6 @@ public static class DocumentRules
         if (obj.PendingOwners is { } entries)
             SetManagedFields(obj, entries);
         obj.PendingOwners = null;
-    }
-
-    /// <summary>Restores the zero values of an object, some of which are lost when it is written from its record.</summary>
-    public static void Normalize(ResourceDescriptor resource, ApiObject obj)
-    {
-        if (ZeroValues.Normalize(obj.Document, resource.Schema))
-            obj.Edit();
     }
 
     /// <exception cref="StatusException">422 with all errors.</exception>
@@ -154,7 +147,9 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
-            IReadOnlyList<FieldError> ofSchema = ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);
+            IReadOnlyList<FieldError> ofSchema = !c.Resource.Schema.IsStructural && obj.HasSameBody(old)
+                ? []
+                : ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);
             FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
             if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
                 errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));

@@ -32,7 +32,7 @@ public sealed partial class ObjectRegistry
             c.Resource.Strategy.PrepareForCreate(c, obj);
             DocumentRules.ValidateCreate(c, obj);
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
-            DocumentRules.Normalize(c.Resource, obj);
+            obj.Normalize(c.Resource.Schema);
             DocumentRules.SetPendingOwners(obj);
             CheckSize(c, obj, null);
             written = null; // unknown until the store responds

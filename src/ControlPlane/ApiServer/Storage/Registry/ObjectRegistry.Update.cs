@@ -24,10 +24,11 @@ public sealed partial class ObjectRegistry
             return await CreateOnUpdateAsync(c, request, admission, cancellationToken);
         ApiObject obj = await request.Change(old.Copy());
         // A stored object may still contain zero values. Removing them is no change, so it must not be refused or count as a generation.
-        DocumentRules.Normalize(c.Resource, old);
+        old.Normalize(c.Resource.Schema);
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
         DocumentRules.Receive(c, obj, old);
+        old.ShareRecordOf(obj);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
@@ -42,7 +43,7 @@ public sealed partial class ObjectRegistry
             Prepare(c, request, obj, old);
             DocumentRules.ValidateUpdate(c, obj, old);
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
-            DocumentRules.Normalize(c.Resource, obj);
+            obj.Normalize(c.Resource.Schema);
             DocumentRules.SetPendingOwners(obj);
             if (tracks && !ownsAsSent) // the writer of another subresource owns only what the strategy has kept of its change
                 DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));

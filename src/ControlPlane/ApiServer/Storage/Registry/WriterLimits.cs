@@ -27,9 +27,8 @@ internal sealed class WriterLimits(string subject, int bytes, int values, int it
     /// <exception cref="StatusException">413.</exception>
     public static void Check(RequestContext c, ApiObject obj, ApiObject? old)
     {
-        JsonExtent? extent = null;
         foreach (var (appliesTo, limits) in All)
-            if (appliesTo(c) && limits.MayBeExceededBy(extent ??= JsonExtent.Of(obj.Document)))
+            if (appliesTo(c) && limits.MayBeExceededBy(obj.Extent))
                 limits.CheckGrowth(obj.Document, old?.Document);
     }
 
