@@ -153,6 +153,19 @@ public sealed class NodeRestrictionTests
             """;
     }
 
+    [Theory]
+    [InlineData("Running", "Failed", null)]
+    [InlineData("Failed", "Failed", null)]
+    [InlineData("Failed", "Running", "has terminated")]
+    [InlineData("Succeeded", "Unknown", "has terminated")]
+    public Task It_cannot_make_a_terminated_pod_count_toward_quotas_again(string before, string after, string? refusal)
+    {
+        static string In(string phase) => $$$"""{"metadata":{"name":"p"},"spec":{"nodeName":"n1"},"status":{"phase":"{{{phase}}}"}}""";
+        return CheckAsync(
+            Write(_objects, "pods", In(after), old: In(before), operation: AdmissionOperation.Update, user: Node, subresource: "status"),
+            refusal);
+    }
+
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)
     {
         var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));

@@ -59,6 +59,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
     }
 
     // A pod's labels decide which Services and policies select it; claim statuses decide which claims its node may read.
+    // A terminated pod has released its quota, and would take it again without a check.
     private static void CheckPodStatus(AdmissionAttributes a, string node)
     {
         var (pod, old) = (a.Object!.As<Pod>(), a.OldObject!.As<Pod>());
@@ -66,6 +67,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             throw a.Forbidden($"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself");
         if (!JsonEquality.Same(new ObjectMeta { Labels = pod.Labels }, new ObjectMeta { Labels = old.Labels }))
             throw a.Forbidden($"node \"{node}\" cannot update labels through pod status");
+        if (old.IsTerminal && !pod.IsTerminal) throw a.Forbidden($"node \"{node}\" cannot restart a pod that has terminated");
         foreach (var (claims, what) in (ReadOnlySpan<(Func<PodStatus?, PodStatus>, string)>)[
             (s => new PodStatus { ResourceClaimStatuses = s?.ResourceClaimStatuses }, "resource claim statuses"),
             (s => new PodStatus { ExtendedResourceClaimStatus = s?.ExtendedResourceClaimStatus }, "extended resource claim status"),
