@@ -105,6 +105,54 @@ public sealed class QueueTests : IDisposable
         Assert.Equal("p", (await next).Pod.Name);
     }
 
+    [Fact]
+    public async Task Namespaces_get_equal_shares_of_the_time()
+    {
+        Add("a", pods: 3);
+        Add("b", pods: 3);
+        Add("c", pods: 8);
+        Assert.Equal("abccccabcccabc", await ScheduleAsync(14));
+    }
+
+    [Fact]
+    public async Task A_namespace_gains_nothing_by_adding_its_pods_one_by_one()
+    {
+        Add("a", pods: 1);
+        Add("c", pods: 8);
+        Assert.Equal("ac", await ScheduleAsync(2));
+        Add("a", pods: 1);
+        Assert.Equal("ccca", await ScheduleAsync(4));
+    }
+
+    [Fact]
+    public async Task Priority_comes_before_the_shares_of_namespaces()
+    {
+        Add("c", pods: 1);
+        Add("a", pods: 3, priority: 1);
+        Assert.Equal("aaac", await ScheduleAsync(4));
+    }
+
+    private void Add(string ns, int pods, int priority = 0)
+    {
+        foreach (var pod in Enumerable.Range(0, pods).Select(i => Make.Pod($"p{i}", priority: priority)))
+            Queue.AddOrUpdate(Make.Info(pod with { Metadata = pod.Metadata! with { Namespace = ns } }));
+        _world.Time.Advance(TimeSpan.FromTicks(1));
+    }
+
+    /// <summary>Returns the namespaces of the next pods. A pod of "c" takes 30 ms, and any other 100 ms.</summary>
+    private async Task<string> ScheduleAsync(int pods)
+    {
+        var order = new List<string>();
+        while (order.Count < pods)
+        {
+            var next = await Queue.PopAsync(default);
+            order.Add(next.Pod.Namespace);
+            _world.Time.Advance(TimeSpan.FromMilliseconds(next.Pod.Namespace == "c" ? 30 : 100));
+            Queue.Done(next);
+        }
+        return string.Concat(order);
+    }
+
     private async Task RejectAsync(Pod pod, string plugin)
     {
         Queue.AddOrUpdate(Make.Info(pod));

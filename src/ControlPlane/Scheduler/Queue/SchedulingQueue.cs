@@ -10,7 +10,7 @@ public sealed partial class SchedulingQueue : IDisposable
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, QueuedPod> _pods = new(StringComparer.Ordinal);
-    private readonly SortedSet<QueuedPod> _active;
+    private readonly ActivePods _active;
     private readonly HashSet<QueuedPod> _inFlight = [];
     private readonly UnschedulablePods _unschedulable = new();
     private readonly PriorityQueue<QueuedPod, DateTimeOffset> _backoff = new();
@@ -24,7 +24,7 @@ public sealed partial class SchedulingQueue : IDisposable
     public SchedulingQueue(IQueueSortPlugin order, Func<PodInfo, Profile?> profileOf, QueueOptions options, TimeProvider time)
     {
         (_profileOf, _options, _time) = (profileOf, options, time);
-        _active = new SortedSet<QueuedPod>(new QueueOrder(order));
+        _active = new ActivePods(new QueueOrder(order), time);
         _timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
@@ -68,7 +68,7 @@ public sealed partial class SchedulingQueue : IDisposable
         {
             lock (_gate)
             {
-                if (_active.Min is { } first)
+                if (_active.BeginNext() is { } first)
                 {
                     first.Attempts++;
                     first.PoppedAt = _lastEvent;

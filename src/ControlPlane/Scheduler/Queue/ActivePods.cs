@@ -1,0 +1,64 @@
+using MiniKube.Machinery.Api.Meta;
+
+namespace MiniKube.ControlPlane.Scheduler.Queue;
+
+/// <summary>The pods that are ready to be scheduled. Among pods of the same priority, the namespace that has used the least of the
+/// scheduler's time goes first, because an attempt for a pod with large selectors can take as long as a thousand others.</summary>
+internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
+{
+    /// <summary>A longer attempt has probably waited for the API server, which must not count against its namespace.</summary>
+    private static readonly TimeSpan MaxCharge = TimeSpan.FromSeconds(1);
+
+    private readonly Dictionary<string, Share> _shares = new(StringComparer.Ordinal);
+    private Share? _current;
+    private long _began;
+
+    public void Add(QueuedPod pod)
+    {
+        if (!_shares.TryGetValue(pod.Pod.Namespace, out var share)) _shares[pod.Pod.Namespace] = share = new Share(order);
+        share.Pods.Add(pod);
+    }
+
+    public bool Remove(QueuedPod pod)
+    {
+        if (!_shares.TryGetValue(pod.Pod.Namespace, out var share) || !share.Pods.Remove(pod)) return false;
+        if (IsUnused(share)) _shares.Remove(pod.Pod.Namespace);
+        return true;
+    }
+
+    /// <summary>Chooses the next pod without removing it. The time until the next call is charged to its namespace.</summary>
+    public QueuedPod? BeginNext()
+    {
+        _current?.Lead += Min(time.GetElapsedTime(_began), MaxCharge);
+        (_current, _began) = (null, time.GetTimestamp());
+        foreach (var share in _shares.Values)
+            if (share.Pods.Count > 0 && (_current is null || Compare(share, _current) < 0)) _current = share;
+
+        // Leads are relative to the chosen namespace, so an idle one cannot save up time. They are reset when no pod is waiting.
+        var baseline = _current?.Lead ?? TimeSpan.MaxValue;
+        foreach (var (ns, share) in _shares)
+        {
+            share.Lead -= Min(share.Lead, baseline);
+            if (IsUnused(share)) _shares.Remove(ns);
+        }
+        return _current?.Pods.Min;
+    }
+
+    private bool IsUnused(Share share) => share != _current && share.Pods.Count == 0 && share.Lead == TimeSpan.Zero;
+
+    private int Compare(Share a, Share b)
+    {
+        var (ofA, ofB) = (a.Pods.Min!, b.Pods.Min!);
+        return ofA.Pod.Priority == ofB.Pod.Priority && a.Lead != b.Lead ? a.Lead.CompareTo(b.Lead) : order.Compare(ofA, ofB);
+    }
+
+    private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b;
+
+    private sealed class Share(IComparer<QueuedPod> order)
+    {
+        public SortedSet<QueuedPod> Pods { get; } = new(order);
+
+        /// <summary>How much more time the namespace has used than the one that is being served.</summary>
+        public TimeSpan Lead { get; set; }
+    }
+}
