@@ -89,17 +89,19 @@ public sealed class JobPlanTests
         Assert.Contains(world.Job.Status.Conditions!, c => c.Type == "Complete");
     }
 
-    [Fact]
-    public void APodThatEndsWithTheCalendarIsCounted()
+    [Theory]
+    [InlineData(null)]
+    [InlineData(1)]
+    public void APodThatEndsInTheFarFutureIsCountedAndReplaced(int? limitPerIndex)
     {
-        var world = new JobWorld(new JobSpec { Completions = 1, Parallelism = 1, BackoffLimit = 1 });
+        var world = new JobWorld(new JobSpec { CompletionMode = "Indexed", Completions = 1, BackoffLimitPerIndex = limitPerIndex });
         world.Step();
         var now = world.Clock;
         world.Clock = DateTimeOffset.MaxValue;
         world.End("Failed");
-        world.Clock = now;
+        world.Clock = now.AddSeconds(10);
         world.Settle();
-        Assert.Equal(1, world.Job.Status!.Failed);
+        Assert.Equal((1, 1), (world.Job.Status!.Failed, world.Job.Status.Active));
     }
 
     [Fact]

@@ -13,6 +13,7 @@ public sealed record JobPlan
     private const int Burst = 500;
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     public required JobStatus Status { get; init; }
 
@@ -67,7 +68,7 @@ public sealed record JobPlan
         if (missing <= 0) return plan;
         missing = Math.Min(missing, Burst);
         if (count.Indexes is { } failures) return Retry(job, plan, count, failures, active, missing, now);
-        if (RetryAt(job, pods) is { } retry && retry > now) return plan with { CheckAgainAt = Earlier(plan.CheckAgainAt, retry) };
+        if (RetryAt(job, pods, now) is { } retry && retry > now) return plan with { CheckAgainAt = Earlier(plan.CheckAgainAt, retry) };
         return plan with
         {
             Create = JobPods.IsIndexed(job)
@@ -84,7 +85,8 @@ public sealed record JobPlan
         foreach (var index in FreeIndexes(job, count, active).Where(i => !failures.Failed.Contains(i)))
         {
             if (create.Count == missing) break;
-            if (failures.RetryAt(index, (pod, n) => EndOf(pod) + Pause(n)) is { } at && at > now) checkAgainAt = Earlier(checkAgainAt, at);
+            if (failures.RetryAt(index, (pod, n) => EndOf(pod, now) + Pause(n)) is { } at && at > now)
+                checkAgainAt = Earlier(checkAgainAt, at);
             else create.Add(index);
         }
         var pods = new LazyPods<int>(create, index => failures.Remember(JobPods.Create(job, index), index));
@@ -102,11 +104,11 @@ public sealed record JobPlan
     /// <summary>
     /// After failures, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes. A success resets the delay.
     /// </summary>
-    private static DateTimeOffset? RetryAt(Job job, IReadOnlyCollection<Pod> pods)
+    private static DateTimeOffset? RetryAt(Job job, IReadOnlyCollection<Pod> pods, DateTimeOffset now)
     {
-        var success = pods.Where(p => p.Phase == "Succeeded").Select(EndOf).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
+        var success = pods.Where(p => p.Phase == "Succeeded").Select(p => EndOf(p, now)).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
         DateTimeOffset[] failures = [.. pods.Where(p => p.Phase == "Failed" && PodFailure.Of(job, p).Action != PodFailure.Ignore)
-            .Select(EndOf)
+            .Select(p => EndOf(p, now))
             .Where(at => at > success)];
         if (failures.Length == 0) return null;
         return failures.Max().Plus(Pause(failures.Length));
@@ -118,9 +120,13 @@ public sealed record JobPlan
         return pause < LongestPause ? pause : LongestPause;
     }
 
-    private static DateTimeOffset EndOf(Pod pod) =>
-        (pod.Status?.ContainerStatuses ?? []).Select(c => c.State?.Terminated?.FinishedAt?.Value).Where(t => t is not null).Max()
-        ?? pod.Condition("Ready")?.LastTransitionTime?.Value ?? pod.Metadata?.CreationTimestamp?.Value ?? DateTimeOffset.MinValue;
+    /// <summary>When the pod ended, according to its node. A time too far in the future is ignored, since it would stall the Job.</summary>
+    private static DateTimeOffset EndOf(Pod pod, DateTimeOffset now)
+    {
+        var reported = (pod.Status?.ContainerStatuses ?? []).Max(c => c.State?.Terminated?.FinishedAt?.Value)
+            ?? pod.Condition("Ready")?.LastTransitionTime?.Value;
+        return reported is { } end && end - now <= MaxClockSkew ? end : pod.Metadata?.CreationTimestamp?.Value ?? DateTimeOffset.MinValue;
+    }
 
     private static JobStatus WithCounts(Job job, JobStatus status, IReadOnlyCollection<Pod> pods, Pod[] active) => status with
     {
