@@ -10,14 +10,19 @@ public sealed class HostilePodTests : IAsyncDisposable
 
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
-    [Fact]
-    public async Task A_registry_that_never_responds_does_not_hold_up_other_namespaces()
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    [InlineData(20)]
+    public async Task A_registry_that_never_responds_does_not_hold_up_other_namespaces(int hostile)
     {
         Task PullAsync(string ns, string image) => _world.Images.EnsureAsync(
             new Pod { Metadata = new ObjectMeta { Namespace = ns, Name = "p", Uid = ns } },
             new Container { Image = image, ImagePullPolicy = "Always" }, new(), default);
-        Task[] hanging = [.. Enumerable.Range(0, 20).Select(i => PullAsync("hostile", $"silent.example/web:{i}"))];
-        await PullAsync("other", "web:1").WaitAsync(TimeSpan.FromMinutes(1));
+        Task[] hanging = [.. Enumerable.Range(0, 20).Select(i => PullAsync($"hostile-{i % hostile}", $"silent.example/web:{i}"))];
+        var other = PullAsync("other", "web:1");
+        Assert.Contains("pull docker.io/library/web:1", _world.Runtime.Calls);
+        await other;
         Assert.DoesNotContain(hanging, pull => pull.IsCompleted);
     }
 

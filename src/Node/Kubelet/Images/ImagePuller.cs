@@ -24,8 +24,8 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 }
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
-/// <param name="pullsPerNamespace">At a time. The node has three times as many, so that a registry that never responds does not hold
-/// up the pods of other tenants.</param>
+/// <param name="pullsPerNamespace">At a time. All namespaces share twice as many slots. Each also has a slot of its own, so that
+/// registries that never respond do not hold up the pods of other tenants.</param>
 public sealed class ImagePuller(
     IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int pullsPerNamespace,
     ImageAccess access, IImagePulls pulls)
@@ -35,7 +35,8 @@ public sealed class ImagePuller(
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
     private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
-    private readonly SemaphoreSlim _slots = new(3 * pullsPerNamespace);
+    private readonly KeyedLocks _ownSlots = new();
+    private readonly SemaphoreSlim _sharedSlots = new(2 * pullsPerNamespace);
 
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
@@ -95,7 +96,8 @@ public sealed class ImagePuller(
         events.Event(pod, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
         using var share = await _ofNamespace.EnterAsync(pod.Namespace, cancellationToken);
-        await _slots.WaitAsync(cancellationToken);
+        var hasSharedSlot = await _sharedSlots.WaitAsync(TimeSpan.Zero, cancellationToken);
+        using var ownSlot = hasSharedSlot ? null : await _ownSlots.EnterAsync(pod.Namespace, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
@@ -114,11 +116,11 @@ public sealed class ImagePuller(
         }
         finally
         {
-            _slots.Release();
+            if (hasSharedSlot) _sharedSlots.Release();
         }
     }
 
-    public void Dispose() => _slots.Dispose();
+    public void Dispose() => _sharedSlots.Dispose();
 
     /// <summary>Drops what is remembered about a pod that is gone.</summary>
     public void ForgetPod(string podUid)
