@@ -14,6 +14,7 @@ public sealed class VolumeManager(
     IReadOnlyList<IVolumeType> types, ClaimResolver claims, VolumeRecords records, KubeletPaths paths, TimeProvider time)
 {
     private readonly VolumeLifecycle _lifecycle = new(types, records);
+    private readonly VolumeTurns _turns = new(time);
 
     /// <exception cref="VolumeException">A volume cannot be set up; the message names it, in the words of a FailedMount event.</exception>
     public async Task<PodVolumes> SetUpAsync(Pod pod, PodFacts facts, CancellationToken cancellationToken)
@@ -22,10 +23,8 @@ public sealed class VolumeManager(
         DateTimeOffset? refresh = null;
         foreach (var volume in pod.Spec?.Volumes ?? [])
         {
-            await Task.Yield(); // most volumes never wait, so pods with many of them would occupy all threads
-            cancellationToken.ThrowIfCancellationRequested();
             var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
-            var result = await _lifecycle.SetUpAsync(context, cancellationToken);
+            var result = await _turns.RunAsync(pod.Namespace, () => _lifecycle.SetUpAsync(context, cancellationToken), cancellationToken);
             mounted[volume.Name] = result;
             if (result.RefreshAt is { } at && (refresh is null || at < refresh)) refresh = at;
         }
@@ -42,7 +41,8 @@ public sealed class VolumeManager(
             // A kubelet that was killed may have left these, and they would keep the volumes busy.
             VolumeFolders.Unmount(paths.SubPaths(podUid));
             foreach (var record in records.List().Where(r => r.PodUid == podUid))
-                problems.AddRange(await TryTearDownAsync(record, cancellationToken));
+                problems.AddRange(
+                    await _turns.RunAsync(record.Namespace, () => TryTearDownAsync(record, cancellationToken), cancellationToken));
             if (problems.Count > 0) throw new VolumeException(string.Join("; ", problems));
             VolumeFolders.Remove(paths.Pod(podUid));
             VolumeFolders.Remove(paths.PodInMemory(podUid));
@@ -106,7 +106,6 @@ public sealed class VolumeManager(
     {
         try
         {
-            await Task.Yield();
             await _lifecycle.TearDownAsync(record, cancellationToken);
             return [];
         }

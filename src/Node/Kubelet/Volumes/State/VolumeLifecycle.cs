@@ -26,6 +26,7 @@ public sealed class VolumeLifecycle(IReadOnlyList<IVolumeType> types, VolumeReco
         var record = known ?? new VolumeRecord
         {
             PodUid = context.Pod.Uid,
+            Namespace = context.Pod.Namespace,
             Source = context.Source,
             Type = type.Name,
             Device = device,

@@ -27,6 +27,9 @@ public sealed record VolumeRecord
 {
     public required string PodUid { get; init; }
 
+    /// <summary>The namespace of the pod. Empty in the records of older kubelets.</summary>
+    public string Namespace { get; init; } = "";
+
     public required ResolvedVolume Source { get; init; }
 
     /// <summary>The name of the volume's type, such as <c>kubernetes.io/csi</c>.</summary>
@@ -46,6 +49,7 @@ public sealed record VolumeRecord
     public byte[] ToJson() => Encoding.UTF8.GetBytes(new JsonObject
     {
         ["podUid"] = PodUid,
+        ["namespace"] = Namespace,
         ["type"] = Type,
         ["device"] = Device,
         ["volume"] = ApiJson.ToDocument(Source.Volume),
@@ -60,6 +64,7 @@ public sealed record VolumeRecord
         return new VolumeRecord
         {
             PodUid = (string?)record["podUid"] ?? "",
+            Namespace = (string?)record["namespace"] ?? "",
             Type = (string?)record["type"] ?? "",
             Device = (string?)record["device"],
             Source = new ResolvedVolume(ApiJson.FromDocument<Volume>(volume),
