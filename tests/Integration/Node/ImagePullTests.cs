@@ -35,15 +35,27 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
         Assert.Equal("added\nkept\n", await other.LogAsync("c"));
     }
 
+    [Theory]
+    [InlineData(-1)]
+    [InlineData(1)]
+    [InlineData(200_000)]
+    public Task A_layer_must_have_the_size_in_the_manifest(int extraBytes)
+    {
+        byte[] Padded(int bytes) => [.. Gzip(_base), .. new byte[100_000 + bytes]];
+        var name = _registry.Publish("app", [_base], compress: _ => Padded(0));
+        _registry.Routes["/v2/app/blobs/" + Digests.Of(Padded(0))] = Sending(Padded(extraBytes));
+        return RefusesAsync(name, "the size in the manifest");
+    }
+
     [Fact]
     public async Task A_pull_survives_a_busy_registry_and_a_broken_connection()
     {
         var name = _registry.Publish("app", [_base]);
-        var requests = 0;
+        var (requests, blob) = (0, Gzip(_base));
         _registry.Routes[PathOf("app", _base)] = http =>
         {
-            (http.Response.StatusCode, http.Response.ContentLength) = (++requests == 1 ? 429 : 200, _base.Length);
-            return http.Response.Body.WriteAsync(requests == 2 ? _base[..400_000] : _base).AsTask();
+            (http.Response.StatusCode, http.Response.ContentLength) = (++requests == 1 ? 429 : 200, blob.Length);
+            return http.Response.Body.WriteAsync(requests == 2 ? blob[..^100] : blob).AsTask();
         };
         await node.PullAsync(name);
         Assert.Equal(3, requests);
@@ -62,7 +74,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     {
         await node.PullAsync(_registry.Publish("private", [_base]), Login);
         var thief = _registry.Publish("thief", [_base, _top]);
-        _registry.Routes[PathOf("thief", _base)] = Sending(NewLayer());
+        _registry.Routes[PathOf("thief", _base)] = Sending(Gzip(NewLayer()));
 
         await RefusesAsync(thief, "does not match the digest");
         await node.PullAsync(_registry.Publish("honest", [_base, _top]));
@@ -200,7 +212,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     {
         await using var storage = await StartAsync();
         var name = _registry.Publish("private", [_base]);
-        storage.Routes["/blob"] = http => Sending(http.Request.Headers.Authorization.Count == 0 ? _base : [])(http);
+        storage.Routes["/blob"] = http => Sending(http.Request.Headers.Authorization.Count == 0 ? Gzip(_base) : [])(http);
         _registry.Routes[PathOf("private", _base)] = http =>
         {
             http.Response.Redirect($"http://{storage.Address}/blob");
@@ -247,13 +259,13 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
         Assert.Null(await node.Runtime.ImageStatusAsync(name, default));
     }
 
-    /// <summary>Makes the registry send only half of a layer. The task ends when it has.</summary>
+    /// <summary>Makes the registry send only a part of a layer. The task ends when it has.</summary>
     private Task Stall(string path, byte[] layer)
     {
         var stalled = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _registry.Routes[path] = async http =>
         {
-            await http.Response.Body.WriteAsync(layer.AsMemory(0, layer.Length / 2));
+            await http.Response.Body.WriteAsync(Gzip(layer).AsMemory(..^100));
             stalled.TrySetResult();
             await Task.Delay(Timeout.Infinite, http.RequestAborted);
         };

@@ -31,7 +31,8 @@ public sealed class LayerCheckTests
     public Task A_download_releases_its_thread_even_if_data_is_available() => Task.Factory.StartNew(async () =>
     {
         using var body = new MemoryStream(Sparse);
-        var opening = LayerDownload.DecompressAsync(body, default);
+        await using var layer = new LayerBody(body, body.Length);
+        var opening = LayerDownload.DecompressAsync(layer, default);
         Assert.Equal(0, body.Position);
         await using var archive = await opening;
     }, default, TaskCreationOptions.None, new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler).Unwrap();

@@ -25,7 +25,8 @@ public static class LayerDownload
         using var response = await repository.OpenAsync(layer, cancellationToken);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(ChunkTimeout);
-        await using var archive = await DecompressAsync(await response.Content.ReadAsStreamAsync(cancellationToken), patience.Token);
+        await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size);
+        await using var archive = await DecompressAsync(body, patience.Token);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[ChunkBytes];
         while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
@@ -39,15 +40,17 @@ public static class LayerDownload
             patience.CancelAfter(ChunkTimeout);
         }
         Digests.Expect(layer.DiffId, Digests.Of(hash));
+        // This comes last, so that errors do not reveal the size of a response from a server that the registry has redirected to.
+        await body.VerifySizeAsync(patience.Token);
     }
 
     public static async Task VerifyAsync(Repository repository, Layer layer, CancellationToken cancellationToken) =>
         await ReadAsync(repository, layer, new LayerCheck(), cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Detects the compression from the first bytes, because media types are often wrong.</summary>
-    public static async Task<Stream> DecompressAsync(Stream body, CancellationToken cancellationToken)
+    public static async Task<Stream> DecompressAsync(LayerBody body, CancellationToken cancellationToken)
     {
-        var reader = PipeReader.Create(new YieldingStream(body), new StreamPipeReaderOptions(bufferSize: 64 * 1024));
+        var reader = PipeReader.Create(body, new StreamPipeReaderOptions(bufferSize: 64 * 1024));
         var start = (await reader.ReadAtLeastAsync(4, cancellationToken)).Buffer;
         var magic = start.Slice(0, Math.Min(4, start.Length)).ToArray();
         reader.AdvanceTo(start.Start);
@@ -56,27 +59,5 @@ public static class LayerDownload
         var zstd = new DecompressionStream(reader.AsStream(), leaveOpen: false);
         zstd.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, MaxWindowLog);
         return zstd;
-    }
-
-    /// <summary>A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.</summary>
-    private sealed class YieldingStream(Stream inner) : Stream
-    {
-        public override bool CanRead => true;
-        public override bool CanSeek => false;
-        public override bool CanWrite => false;
-        public override long Length => throw new NotSupportedException();
-        public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
-
-        public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
-        {
-            await Task.Yield();
-            return await inner.ReadAsync(buffer, cancellationToken);
-        }
-
-        public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
-        public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
-        public override void SetLength(long value) => throw new NotSupportedException();
-        public override void Flush() => throw new NotSupportedException();
     }
 }

@@ -1,0 +1,36 @@
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>A layer as the registry sends it. Reads at most one byte more than the size in the manifest.</summary>
+public sealed class LayerBody(Stream inner, long size) : Stream
+{
+    private long _read;
+
+    public override bool CanRead => true;
+    public override bool CanSeek => false;
+    public override bool CanWrite => false;
+    public override long Length => throw new NotSupportedException();
+    public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
+
+    public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
+    {
+        // A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.
+        await Task.Yield();
+        if (_read > size) return 0;
+        var length = await inner.ReadAsync(buffer[..(int)Math.Min(buffer.Length, size + 1 - _read)], cancellationToken);
+        _read += length;
+        return length;
+    }
+
+    /// <summary>Also counts any padding that the decompressor has not read.</summary>
+    public async Task VerifySizeAsync(CancellationToken cancellationToken)
+    {
+        await CopyToAsync(Null, cancellationToken);
+        if (_read != size) throw new InvalidDataException($"a layer does not have the size in the manifest, {size} bytes");
+    }
+
+    public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
+    public override void SetLength(long value) => throw new NotSupportedException();
+    public override void Flush() => throw new NotSupportedException();
+}
