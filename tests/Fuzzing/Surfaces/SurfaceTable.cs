@@ -23,6 +23,7 @@ internal static class SurfaceTable
             ["snapshot"] = ("the store's snapshots, etcd's and its own", Snapshots.StartAsync),
             ["pod"] = ("pod specs on a node", Of(() => new PodSpecs())),
             ["dns"] = ("queries to the DNS server, and responses of others", Of(() => new DnsMessages())),
+            ["layer"] = ("the tar archives of image layers", Of(() => new ImageLayers())),
             ["volume"] = ("keys and paths of volume contents", Of(() => new VolumeContents())),
         };
 
