@@ -16,6 +16,10 @@ public sealed partial class DialectTests
         .Where(f => !Repository.Relative(f).StartsWith("src/Machinery/", StringComparison.Ordinal))
         .Select(Repository.Relative));
 
+    [Fact]
+    public void The_namespace_header_of_containerd_is_written_once() =>
+        Assert.Single(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("\"containerd-namespace\"", StringComparison.Ordinal));
+
     [GeneratedRegex(@"^ *public (?:(?!=>)[^;{])*\bCancellationToken (?!cancellationToken\b)[a-z]", RegexOptions.Multiline)]
     private static partial Regex OtherTokenName();
 }

@@ -9,7 +9,7 @@ public sealed class ImageNameTests
 {
     private const string Busybox = "docker.io/library/busybox:1.35";
     private const string Spec = "  containers: [{name: c, image: 'busybox:1.35', command: [sleep, '600']}]";
-    private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
+    private static readonly Metadata Headers = [ContainerdNamespace.Header];
 
     /// <summary>containerd records the ID of an image after its name, so a pull that is cancelled can leave only the name.</summary>
     [Fact]

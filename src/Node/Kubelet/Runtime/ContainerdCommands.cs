@@ -35,7 +35,6 @@ public sealed class ContainerdCommands(
     /// <summary>Extra time for runtime calls, added to the command's timeout.</summary>
     private static readonly TimeSpan Allowance = TimeSpan.FromSeconds(10);
 
-    private static readonly Metadata Namespace = new() { { "containerd-namespace", "k8s.io" } };
     private readonly Records.Containers.ContainersClient _containers = new(channel);
     private readonly Tasks.TasksClient _tasks = new(channel);
 
@@ -142,5 +141,5 @@ public sealed class ContainerdCommands(
     }
 
     private CallOptions Options(TimeSpan timeout = default, CancellationToken cancellationToken = default) =>
-        new(Namespace, (time.GetUtcNow() + timeout + Allowance).UtcDateTime, cancellationToken);
+        new([ContainerdNamespace.Header], (time.GetUtcNow() + timeout + Allowance).UtcDateTime, cancellationToken);
 }

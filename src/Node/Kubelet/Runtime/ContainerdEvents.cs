@@ -12,7 +12,6 @@ namespace MiniKube.Node.Kubelet.Runtime;
 /// counts: processes of exec sessions and probes come and go unseen.</summary>
 public sealed class ContainerdEvents(GrpcChannel channel, TimeProvider time) : IRuntimeEvents
 {
-    private const string Namespace = "k8s.io";
     private const string Greeting = "/kubelet/subscribed";
     private static readonly string[] Topics = ["/tasks/start", "/tasks/exit", "/tasks/oom", Greeting];
     private static readonly TimeSpan GreetingPause = TimeSpan.FromMilliseconds(100);
@@ -21,7 +20,7 @@ public sealed class ContainerdEvents(GrpcChannel channel, TimeProvider time) : I
     public async IAsyncEnumerable<RuntimeEvent> SubscribeAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var request = new SubscribeRequest();
-        request.Filters.AddRange(Topics.Select(t => $"namespace=={Namespace},topic==\"{t}\""));
+        request.Filters.AddRange(Topics.Select(t => $"namespace=={ContainerdNamespace.Name},topic==\"{t}\""));
         using var call = _client.Subscribe(request, new CallOptions(cancellationToken: cancellationToken));
         using var heard = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var greeting = GreetAsync(heard.Token);
@@ -68,10 +67,9 @@ public sealed class ContainerdEvents(GrpcChannel channel, TimeProvider time) : I
     private async Task GreetAsync(CancellationToken heard)
     {
         var request = new PublishRequest { Topic = Greeting, Event = Any.Pack(new Empty()) };
-        var headers = new Metadata { { "containerd-namespace", Namespace } };
         while (!heard.IsCancellationRequested)
         {
-            using var call = _client.PublishAsync(request, new CallOptions(headers, cancellationToken: heard));
+            using var call = _client.PublishAsync(request, new CallOptions([ContainerdNamespace.Header], cancellationToken: heard));
             await ((Task)call.ResponseAsync).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await Task.Delay(GreetingPause, time, heard);
         }

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Grpc.Core;
 using Names = Containerd.Images.V1;
 
 namespace MiniKube.Node.Kubelet.Runtime;
@@ -10,7 +9,6 @@ namespace MiniKube.Node.Kubelet.Runtime;
 public sealed partial class CriRuntime
 {
     private const string NoRepository = "mk.invalid/image@";
-    private static readonly Metadata Namespace = new() { { "containerd-namespace", "k8s.io" } };
     private static readonly TimeSpan NamePollInterval = TimeSpan.FromMilliseconds(20);
     private readonly Names.Images.ImagesClient _names = new(channel);
 

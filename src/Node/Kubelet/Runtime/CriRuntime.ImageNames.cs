@@ -54,5 +54,6 @@ public sealed partial class CriRuntime
         }
     }
 
-    private Grpc.Core.CallOptions NameOptions(CancellationToken cancellationToken) => Options(cancellationToken).WithHeaders(Namespace);
+    private Grpc.Core.CallOptions NameOptions(CancellationToken cancellationToken) =>
+        Options(cancellationToken).WithHeaders([ContainerdNamespace.Header]);
 }

@@ -7,6 +7,7 @@ using Containerd.Snapshots.V1;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 
 namespace MiniKube.Node.Kubelet.Images.Registries;
@@ -152,7 +153,7 @@ public sealed class ContainerdLease : IAsyncDisposable
     private static IAsyncEnumerable<ReadOnlyMemory<byte>> Whole(ReadOnlyMemory<byte> content) => AsyncEnumerable.Repeat(content, 1);
 
     private CallOptions Options(CancellationToken cancellationToken) =>
-        new([new("containerd-namespace", "k8s.io"), new("containerd-lease", _id)], cancellationToken: cancellationToken);
+        new([ContainerdNamespace.Header, new("containerd-lease", _id)], cancellationToken: cancellationToken);
 
     private static async Task IgnoreExistingAsync(Task call)
     {

@@ -4,6 +4,7 @@ using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 using Names = Containerd.Images.V1;
 
@@ -22,7 +23,7 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
 
     private const string OwnerLabel = "mk.namespace", BytesLabel = "mk.bytes", FilesLabel = "mk.files";
     private static readonly DiskUsage MaxReserve = new(8L << 30, 500_000);
-    private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
+    private static readonly Metadata Headers = [ContainerdNamespace.Header];
     private readonly ConcurrentDictionary<LayerCheck, string> _downloads = new();
 
     public static Dictionary<string, string> Labels(string owner, long bytes = 0, long files = 0) => new(StringComparer.Ordinal)

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Image;
 
@@ -15,7 +16,6 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
     public const int MaxLayers = 190;
 
     private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(30);
-    private static readonly Metadata Headers = new() { { "containerd-namespace", "k8s.io" } };
     private readonly Snapshots.SnapshotsClient _snapshots = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
 
@@ -111,7 +111,7 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
     }
 
     private CallOptions Options(CancellationToken cancellationToken) =>
-        new(Headers, (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken);
+        new([ContainerdNamespace.Header], (time.GetUtcNow() + CallTimeout).UtcDateTime, cancellationToken);
 
     private static VolumeException Failure(RpcException e, CancellationToken cancellationToken)
     {
