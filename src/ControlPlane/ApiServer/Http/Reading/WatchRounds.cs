@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 internal sealed class WatchRounds(TimeProvider time)
 {
     internal const int SendsPerRound = 200;
-    internal static readonly TimeSpan Round = TimeSpan.FromMilliseconds(60);
+    internal static readonly TimeSpan Round = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _gate = new();
     private long _began = time.GetTimestamp();
