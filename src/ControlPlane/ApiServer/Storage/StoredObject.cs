@@ -46,10 +46,10 @@ public sealed class StoredObject : ITypedObject
     /// <summary>Values of the kind's selectable fields, in the order of their names; empty if it has none.</summary>
     public required string[] Fields { get => field ?? _deferred!.Value.Fields; init; }
 
-    public required byte[] Json { get => field ?? _deferred!.Value.Json; init => (field, Size) = (value, value?.Length ?? Size); }
+    public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }
 
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
-    public int Size { get; private init; }
+    public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
     /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }

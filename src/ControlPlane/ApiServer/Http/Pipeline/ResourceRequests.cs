@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -66,12 +67,9 @@ public sealed class ResourceRequests(
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
 
-    private Task WriteInTurnAsync(ApiRequest request, WriteQuery? query, bool isLarge)
-    {
-        string user = RequestShares.KeyOf(request.Context.User);
-        (LimitedTurns turns, string key) = isLarge ? (_largeWrites, $"{request.Context.Namespace} {user}") : (_writes, user);
-        return turns.RunAsync(key, () => DispatchAsync(request, query), request.Aborted);
-    }
+    /// <summary>Turns are per namespace, so that one tenant's slow webhook does not delay an operator that serves all tenants.</summary>
+    private Task WriteInTurnAsync(ApiRequest request, WriteQuery? query, bool isLarge) => (isLarge ? _largeWrites : _writes).RunAsync(
+        $"{request.Context.Namespace} {RequestShares.KeyOf(request.Context.User)}", () => DispatchAsync(request, query), request.Aborted);
 
     private Task DispatchAsync(ApiRequest request, WriteQuery? query)
     {

@@ -1,22 +1,20 @@
-using MiniKube.Machinery.Hosting.Loops;
-
-namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+namespace MiniKube.Machinery.Hosting.Loops;
 
 /// <summary>Limits how many operations with the same key run at a time. An operation that takes longer than
-/// <paramref name="longestTurn"/>, because it waits for a webhook or a client, continues but lets the next one start.</summary>
-internal sealed class LimitedTurns(int atOnce, TimeSpan longestTurn, TimeProvider time)
+/// <paramref name="longestTurn"/> continues, but lets the next one start.</summary>
+public sealed class LimitedTurns(int atOnce, TimeSpan longestTurn, TimeProvider time)
 {
     private readonly KeyedLocks _turns = new(atOnce);
 
     public async Task RunAsync(string key, Func<Task> operation, CancellationToken cancellationToken)
     {
         Task running;
-        using (await _turns.EnterAsync(key, cancellationToken))
+        using (await _turns.EnterAsync(key, cancellationToken).ConfigureAwait(false))
         {
             running = operation();
             await running.WaitAsync(longestTurn, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        await running;
+        await running.ConfigureAwait(false);
     }
 }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Time.Testing;
-using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.Machinery.Hosting.Loops;
 
-namespace MiniKube.ApiServer.Tests.FlowControl;
+namespace MiniKube.Hosting.Tests.Loops;
 
 public sealed class LimitedTurnsTests
 {
