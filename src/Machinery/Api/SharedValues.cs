@@ -20,8 +20,9 @@ public static class SharedValues
     public static T? Of<T>(T? value)
         where T : class, IEquatable<T> => value is null ? null : Find(value, HashCode.Combine(value), static (a, b) => a.Equals(b));
 
-    /// <summary>A list with equal items in the same order. Lists in the items are compared by reference, so share them first.</summary>
-    public static IReadOnlyList<T> List<T>(T[] items)
+    /// <summary>An array with equal items in the same order, which must not be modified. Lists in the items are compared by reference,
+    /// so share them first.</summary>
+    public static T[] List<T>(T[] items)
     {
         var hash = default(HashCode);
         hash.Add(typeof(T));

@@ -7,7 +7,7 @@ namespace MiniKube.Benchmarks.Api;
 /// servers are loaded in turns of a few seconds, because the speed of a shared machine changes from one minute to the next.</summary>
 internal static class ApiBenchmark
 {
-    private const int StorePort = 21900;
+    private const int StorePort = 21930;
     private const int ServerPort = 21990;
 
     private delegate IAsyncEnumerable<ApiResult[]> Workload(ApiWorkloads workloads);
@@ -15,9 +15,10 @@ internal static class ApiBenchmark
     public static async Task<int> RunAsync(ApiBenchmarkOptions options)
     {
         List<Column> columns = options.Peer is { } peer ? [new("peer on etcd", peer, "etcd")] : [];
-        columns.AddRange(from program in options.Ours
-                         from store in options.Stores
-                         select new Column($"ours on {store}", program, store == "etcd" ? store : $"{options.Bundle}/{store}"));
+        columns.AddRange(from store in options.Stores
+                         from build in options.Ours.Index()
+                         let name = options.Ours.Length == 1 ? "ours" : $"build {build.Index + 1}"
+                         select new Column($"{name} on {store}", build.Item, store == "etcd" ? store : $"{options.Bundle}/{store}"));
         if (options.Rows is not ["crds"]) await MeasureInTurnsAsync(columns, options, w => w.OfPodsAsync());
         // The definitions get new stores, because a faster server has created more pods by now.
         if (options.Rows.Contains("crds")) await MeasureInTurnsAsync(columns, options, w => w.OfDefinitionsAsync());
@@ -57,7 +58,7 @@ internal static class ApiBenchmark
         var folder = Directory.CreateTempSubdirectory("mk-bench-");
         try
         {
-            await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (10 * index), members: 1);
+            await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1);
             await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls);
             await foreach (var turn in workload(new ApiWorkloads(server, store, options))) yield return turn;
         }

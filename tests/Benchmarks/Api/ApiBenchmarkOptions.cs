@@ -6,7 +6,7 @@ namespace MiniKube.Benchmarks.Api;
 /// <param name="Ours">One or more builds of our API server.</param>
 /// <param name="Peer">A kube-apiserver; null for none.</param>
 /// <param name="WarmUp">How long each rate runs before it is measured.</param>
-/// <param name="Duration">Of each round.</param>
+/// <param name="Duration">The length of each round.</param>
 /// <param name="Stores">The stores that our API server is measured on.</param>
 internal sealed record ApiBenchmarkOptions(
     string Bundle, string[] Ours, string? Peer, TimeSpan WarmUp, TimeSpan Duration, string[] Rows, string[] Stores)

@@ -44,7 +44,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
         byte[] Padded(int bytes) => [.. Gzip(_base), .. new byte[100_000 + bytes]];
         var name = _registry.Publish("app", [_base], compress: _ => Padded(0));
         _registry.Routes["/v2/app/blobs/" + Digests.Of(Padded(0))] = Sending(Padded(extraBytes));
-        return RefusesAsync(name, "the size in the manifest");
+        return RefusesAsync(name, "size does not match the manifest");
     }
 
     [Fact]

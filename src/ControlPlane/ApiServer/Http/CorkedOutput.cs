@@ -34,7 +34,7 @@ internal sealed class CorkedOutput(PipeWriter socket) : PipeWriter
         }
 
         if (socket.UnflushedBytes == 0)
-            socket.GetSpan(Math.Min(_expected + OverheadBytes, GatheredOutput.BufferBytes));
+            socket.GetSpan(Math.Min(_expected + OverheadBytes, GatheredOutput.BufferBytes)); // one buffer for all records
         socket.Write(source.Span);
         _expected -= source.Length;
         return default;

@@ -80,8 +80,8 @@ public sealed class GatheredOutput(TimeProvider time)
         }
     }
 
-    /// <summary>A large write is usually followed by another. That needs no gathering, so it is encrypted on the thread that wrote it,
-    /// whose processor has the bytes in its cache.</summary>
+    /// <summary>After a large write, the next one is probably large too. It is encrypted on the writer's thread, whose processor has
+    /// the bytes in its cache.</summary>
     private sealed class SenderScheduler : PipeScheduler
     {
         public bool IsInline { get; set; }

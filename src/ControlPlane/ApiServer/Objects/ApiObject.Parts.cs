@@ -48,14 +48,14 @@ public sealed partial class ApiObject
             Metadata.CopyFrom(old.Metadata, name);
     }
 
-    /// <summary>Whether everything but metadata and status is equal.</summary>
+    /// <summary>Whether everything but metadata and status is equal. If so, both objects remember it until one changes.</summary>
     public bool HasSameBody(ApiObject other)
     {
-        if (_body is not null && _body == other._body)
+        if (_bodyToken is not null && _bodyToken == other._bodyToken)
             return true;
         if (!BodyMembers(other).TrueForAll(name => JsonNode.DeepEquals(Document[name], other.Document[name])))
             return false;
-        _body = other._body ??= new object();
+        _bodyToken = other._bodyToken ??= new object();
         return true;
     }
 

@@ -15,11 +15,11 @@ public sealed partial class ApiObject : ITypedObject
     private JsonObject? _document;
     private object? _record;
 
-    /// <summary>The last record, while only the metadata of the document has changed since.</summary>
+    /// <summary>A record that matches the document in everything but the metadata.</summary>
     private ApiRecord? _earlier;
 
     /// <summary>Objects that share this token are known to differ only in metadata and status.</summary>
-    private object? _body;
+    private object? _bodyToken;
     private (int Changes, JsonExtent Value)? _extent;
     private int? _normalizedAt;
 
@@ -84,7 +84,7 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (ReferenceEquals(record, _record))
             return;
-        (_json, _document, _record, _earlier, _body) = (null, null, record, null, null);
+        (_json, _document, _record, _earlier, _bodyToken) = (null, null, record, null, null);
         Changes++;
     }
 
@@ -92,7 +92,7 @@ public sealed partial class ApiObject : ITypedObject
     /// <param name="json">The complete object. The array is never modified.</param>
     public void Set(byte[] json)
     {
-        (_json, _document, _record, _earlier, _body) = (json, null, null, null, null);
+        (_json, _document, _record, _earlier, _bodyToken) = (json, null, null, null, null);
         Changes++;
     }
 
@@ -100,7 +100,7 @@ public sealed partial class ApiObject : ITypedObject
     public JsonObject Edit()
     {
         JsonObject document = Document;
-        (_json, _record, _earlier, _body) = (null, null, null, null);
+        (_json, _record, _earlier, _bodyToken) = (null, null, null, null);
         Changes++;
         return document;
     }
@@ -108,9 +108,9 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>As <see cref="Edit"/>, for the metadata alone. The rest of the record is not converted again.</summary>
     internal JsonObject EditMetadata()
     {
-        var kept = (_record as ApiRecord ?? _earlier, _body);
+        var kept = (_record as ApiRecord ?? _earlier, _bodyToken);
         JsonObject document = Edit();
-        (_earlier, _body) = kept;
+        (_earlier, _bodyToken) = kept;
         if (document["metadata"] is not JsonObject metadata)
             document["metadata"] = metadata = [];
         return metadata;
@@ -120,10 +120,10 @@ public sealed partial class ApiObject : ITypedObject
     /// request waits.</summary>
     public void Compact() => (_json, _document, _record, _earlier) = (Json, null, null, null);
 
-    /// <summary>Returns an independent object with the same content.</summary>
+    /// <summary>Returns an independent object with the same content. The text is parsed once for both.</summary>
     public ApiObject Copy() => new() { _json = _json, _record = _record, _document = (JsonObject?)Document.DeepClone() };
 
-    /// <summary>Restores the zero values, some of which are lost when an object is written from its record.</summary>
+    /// <summary>Adds and removes zero values as a Go client would. Does nothing if the object has not changed since.</summary>
     public void Normalize(SchemaNode schema)
     {
         if (_normalizedAt != Changes && ZeroValues.Normalize(Document, schema))

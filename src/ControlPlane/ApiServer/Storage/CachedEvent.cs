@@ -21,7 +21,7 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 
     /// <summary>Whether labels and selectable fields are known to be unchanged. Equal ones usually share an instance.</summary>
     public bool KeepsSelection { get; } = previous is { IsDeferred: false } && !obj.IsDeferred
-        && ReferenceEquals(previous.Labels, obj.Labels) && previous.Fields == obj.Fields;
+        && ReferenceEquals(previous.Labels, obj.Labels) && ReferenceEquals(previous.Fields, obj.Fields);
 
     public long Revision => Object.ResourceVersion;
 

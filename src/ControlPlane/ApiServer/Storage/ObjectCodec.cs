@@ -72,7 +72,7 @@ public static class ObjectCodec
     }
 
     /// <summary>Like <see cref="Read"/>, for the result of <see cref="Encode"/>, which needs no checks.</summary>
-    public static byte[] Written(ResourceDescriptor resource, byte[] value, long revision) => resource.StoredAs is null
+    public static byte[] ReadEncoded(ResourceDescriptor resource, byte[] value, long revision) => resource.StoredAs is null
         ? Splice(value, (int)FindMetadata(value).BytesConsumed, empty: false, revision)
         : Read(resource, value, revision).Json;
 
@@ -160,7 +160,7 @@ public static class ObjectCodec
         int i = 0;
         foreach (Func<JsonObject, string> read in fields.Values)
             values[i++] = read(obj) ?? "";
-        return (string[])SharedValues.List(values);
+        return SharedValues.List(values);
     }
 
     private static byte[] Splice(ReadOnlySpan<byte> value, int at, bool empty, long revision)

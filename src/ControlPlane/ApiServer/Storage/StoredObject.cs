@@ -43,7 +43,7 @@ public sealed class StoredObject : ITypedObject
 
     public required IReadOnlyDictionary<string, string> Labels { get; init; }
 
-    /// <summary>Values of the kind's selectable fields, in the order of their names; empty if it has none.</summary>
+    /// <summary>Values of the kind's selectable fields, in the order of their names. Objects can share the array.</summary>
     public required string[] Fields { get => field ?? _deferred!.Value.Fields; init; }
 
     public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }

@@ -10,7 +10,8 @@ public interface IPlugin
     string Name { get; }
 }
 
-/// <summary>Sorts the queue. A profile has exactly one such plugin, and it is the same in all profiles.</summary>
+/// <summary>Sorts the queue, except that namespaces take turns within a priority. A profile has exactly one such plugin,
+/// and it is the same in all profiles.</summary>
 public interface IQueueSortPlugin : IPlugin
 {
     /// <summary>Less than zero if <paramref name="a"/> is scheduled first.</summary>

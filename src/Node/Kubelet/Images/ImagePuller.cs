@@ -24,8 +24,8 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 }
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
-/// <param name="pullsPerNamespace">At a time. All namespaces share twice as many slots. Each also has a slot of its own, so that
-/// registries that never respond do not hold up the pods of other tenants.</param>
+/// <param name="pullsPerNamespace">The maximum number of concurrent pulls per namespace. All namespaces share twice as many slots. Each
+/// also has a slot of its own, so that registries that never respond do not hold up the pods of other tenants.</param>
 public sealed class ImagePuller(
     IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int pullsPerNamespace,
     ImageAccess access, IImagePulls pulls)

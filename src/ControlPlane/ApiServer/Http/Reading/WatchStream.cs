@@ -75,7 +75,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         {
             await BodySender.WriteAsync(request.Http, Frame(_protobuf, Name(item.Type), served.Json));
         }
-        else if (format.Form == ObjectForm.Full && served.Json.Length < BodySender.PieceBytes / 4)
+        else if (format.Form == ObjectForm.Full && served.Json.Length < BodySender.PieceBytes / 4) // larger ones may have to be split
         {
             WriteLine(Prefix(item.Type), served.Json);
         }

@@ -147,6 +147,7 @@ public static class DocumentRules
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
         if (c.Subresource.Length == 0)
         {
+            // The schema of a built-in kind checks neither metadata nor status, and errors in an unchanged body would be dropped.
             IReadOnlyList<FieldError> ofSchema = !c.Resource.Schema.IsStructural && obj.HasSameBody(old)
                 ? []
                 : ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);

@@ -97,7 +97,7 @@ public sealed partial class ObjectRegistry(
                 ? await PutInNamespaceAsync(c, key, value, lease)
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
-                obj.Set(ObjectCodec.Written(resource, bytes, result.Revision));
+                obj.Set(ObjectCodec.ReadEncoded(resource, bytes, result.Revision));
             else if (result.Written)
                 obj.Metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
             return result.Written;

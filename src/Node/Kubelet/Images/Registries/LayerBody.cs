@@ -25,7 +25,7 @@ public sealed class LayerBody(Stream inner, long size) : Stream
     public async Task VerifySizeAsync(CancellationToken cancellationToken)
     {
         await CopyToAsync(Null, cancellationToken);
-        if (_read != size) throw new InvalidDataException($"a layer does not have the size in the manifest, {size} bytes");
+        if (_read != size) throw new InvalidDataException($"layer size does not match the manifest: expected {size} bytes");
     }
 
     public override int Read(byte[] buffer, int offset, int count) => throw new NotSupportedException();
