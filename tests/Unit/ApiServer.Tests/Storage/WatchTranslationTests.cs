@@ -24,6 +24,33 @@ public sealed class WatchTranslationTests
             Assert.Equal(5, told.Object!.ResourceVersion);
     }
 
+    [Theory]
+    [InlineData("""{"app":"db"}""", """{"app":"web"}""", WatchItemType.Added)]
+    [InlineData("""{"app":"web"}""", """{"app":"web"}""", WatchItemType.Modified)]
+    [InlineData("""{"app":"web"}""", """{"tier":"web"}""", WatchItemType.Deleted)]
+    [InlineData("""{"app":"web"}""", "null", WatchItemType.Deleted)]
+    [InlineData("null", "null", null)]
+    public void ChangedLabelsAreMatchedAgain(string before, string after, WatchItemType? expected)
+    {
+        var filter = new ObjectFilter(StoredObjects.ConfigMaps, "n", Selector.Parse("app=web"), FieldSelector.Parse(""));
+        var change = new CachedEvent(ChangeType.Modified, StoredObjects.ConfigMap("n", "c", 5, after),
+            StoredObjects.ConfigMap("n", "c", 4, before));
+
+        Assert.Equal(expected, CacheWatcher.Translate(change, filter)?.Type);
+    }
+
+    [Fact]
+    public void TheSelectionIsKeptOnlyIfBothStatesAreKnown()
+    {
+        StoredObject pod = StoredObjects.Pod("p", "a");
+        var deferred = new StoredObject(pod.Key, true, 2, pod.Labels, pod.Size, () => throw new InvalidOperationException("read"));
+
+        Assert.True(new CachedEvent(ChangeType.Modified, ObjectCodec.AtRevision(pod, 2), pod).KeepsSelection);
+        Assert.False(new CachedEvent(ChangeType.Added, pod, null).KeepsSelection);
+        Assert.False(new CachedEvent(ChangeType.Modified, deferred, pod).KeepsSelection);
+        Assert.False(new CachedEvent(ChangeType.Modified, pod, deferred).KeepsSelection);
+    }
+
     [Fact]
     public void AnObjectThatLeavesIsShownAsItWas()
     {
