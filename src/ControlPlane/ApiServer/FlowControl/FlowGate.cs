@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// <summary>Admits requests: finds the flow schema of each, and waits until its priority level has seats for it.</summary>
 public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dispatcher, TimeProvider time)
 {
-    private const int SeatsOfLargeRequest = 4;
+    internal const int SeatsOfLargeRequest = 4;
 
     /// <summary>Returns when the request may be served. Its seats are in use until the result is disposed.</summary>
     /// <param name="extraWork">Work that the request causes after its response, such as events for watches.</param>
@@ -29,7 +29,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         }
         series.Dispatched.Increment();
         series.Executing.Increment();
-        return new AdmittedRequest(seat, series, isLarge: seat is not null && seats >= SeatsOfLargeRequest);
+        return new AdmittedRequest(seat, series, seat is null ? 0 : seats);
     }
 
     private static CompiledSchema Find(IReadOnlyList<CompiledSchema> schemas, in FlowRequest request)
@@ -69,16 +69,17 @@ public sealed class AdmittedRequest : IDisposable
     private readonly Seat? _seat;
     private FlowSeries? _series;
 
-    internal AdmittedRequest(Seat? seat, FlowSeries series, bool isLarge = false)
+    internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0)
     {
-        (_seat, _series, IsLarge) = (seat, series, isLarge);
-        if (isLarge)
+        (_seat, _series, Seats) = (seat, series, seats);
+        if (IsLarge)
             SpareThreads.Add(1);
     }
 
-    public bool IsLarge { get; }
+    /// <summary>The estimated cost; zero if the request is exempt.</summary>
+    public int Seats { get; }
 
-    public bool IsExempt => _seat is null;
+    private bool IsLarge => Seats >= FlowGate.SeatsOfLargeRequest;
 
     /// <summary>Waits for work that another server does, and makes the seats free if that takes long. Otherwise a server that never
     /// responds would occupy all seats of its clients, such as the controller manager.</summary>

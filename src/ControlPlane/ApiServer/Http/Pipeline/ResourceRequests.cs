@@ -21,13 +21,7 @@ public sealed class ResourceRequests(
 {
     private const string ControllerManager = "system:kube-controller-manager";
 
-    /// <summary>The large writes of a user in a namespace take turns. The size of a body with aliases or copies is unknown until it has
-    /// been expanded, and expanding more bodies than there are processors would only waste memory and delay other users.</summary>
-    private readonly LimitedTurns _largeWrites = new((Environment.ProcessorCount + 1) / 2, TimeSpan.FromSeconds(1), reach.Time);
-
-    /// <summary>A user has more than a hundred seats. With that many writes in the queue of the thread pool, every step of another user's
-    /// request would wait for all of them.</summary>
-    private readonly LimitedTurns _writes = new(8 * Environment.ProcessorCount, TimeSpan.FromMilliseconds(250), reach.Time);
+    private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
@@ -60,17 +54,10 @@ public sealed class ResourceRequests(
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
-        Task handled = write && admitted is { IsExempt: false } && !RequestShares.IsComponent(user)
-            ? WriteInTurnAsync(request, query, admitted.IsLarge)
+        Task handled = write && admitted is not null
+            ? _writes.RunAsync(context, admitted.Seats, () => DispatchAsync(request, query))
             : DispatchAsync(request, query);
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
-    }
-
-    private Task WriteInTurnAsync(ApiRequest request, WriteQuery? query, bool isLarge)
-    {
-        string user = RequestShares.KeyOf(request.Context.User);
-        (LimitedTurns turns, string key) = isLarge ? (_largeWrites, $"{request.Context.Namespace} {user}") : (_writes, user);
-        return turns.RunAsync(key, () => DispatchAsync(request, query), request.Aborted);
     }
 
     private Task DispatchAsync(ApiRequest request, WriteQuery? query)

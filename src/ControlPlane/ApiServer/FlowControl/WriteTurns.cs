@@ -1,0 +1,34 @@
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Resources;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Limits how many writes of a user run at a time. A user has more than a hundred seats. With that many writes in the queue of the
+/// thread pool, every step of another user's request would wait for all of them.</summary>
+internal sealed class WriteTurns(int processors, TimeProvider time)
+{
+    private static readonly TimeSpan Turn = TimeSpan.FromMilliseconds(250);
+
+    private readonly LimitedTurns _small = new(8 * processors, Turn, time);
+
+    /// <summary>Writes that run together must finish within a turn. Otherwise more would start, and slow them down further.</summary>
+    private readonly LimitedTurns _medium = new(processors, Turn, time);
+
+    /// <summary>The size of a body with aliases or copies is unknown until it has been expanded, and expanding more bodies than there are
+    /// processors would only waste memory and delay other users.</summary>
+    private readonly LimitedTurns _large = new((processors + 1) / 2, TimeSpan.FromSeconds(1), time);
+
+    /// <param name="seats">Zero if the request is exempt from flow control.</param>
+    public Task RunAsync(RequestContext c, int seats, Func<Task> write)
+    {
+        if (seats == 0 || RequestShares.IsComponent(c.User))
+            return write();
+        string user = RequestShares.KeyOf(c.User);
+        return seats switch
+        {
+            1 => _small.RunAsync(user, write, c.Cancellation),
+            < FlowGate.SeatsOfLargeRequest => _medium.RunAsync(user, write, c.Cancellation),
+            _ => _large.RunAsync($"{c.Namespace} {user}", write, c.Cancellation),
+        };
+    }
+}
