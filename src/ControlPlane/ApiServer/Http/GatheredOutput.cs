@@ -64,7 +64,7 @@ public sealed class GatheredOutput(TimeProvider time)
         var (input, socket) = (connection.Features.Get<PacedInput>(), connection.Features.Get<CorkedOutput>());
         for (ReadResult read = default; !read.IsCompleted; buffer.AdvanceTo(read.Buffer.End))
         {
-            read = await buffer.ReadAsync();
+            read = await buffer.ReadAsync(CancellationToken.None);
             sender.IsInline = read.Buffer.Length >= BufferBytes / 2;
             foreach (ReadOnlyMemory<byte> segment in read.Buffer)
             {
@@ -72,7 +72,7 @@ public sealed class GatheredOutput(TimeProvider time)
                     continue;
                 input?.Streams.Sent(segment.Span);
                 socket?.Expect(segment.Length);
-                Task write = tls.WriteAsync(segment).AsTask();
+                Task write = tls.WriteAsync(segment, CancellationToken.None).AsTask();
                 if (!write.IsCompleted)
                     input?.HoldUntil(write);
                 await write;
