@@ -20,16 +20,17 @@ public sealed partial class WriteAheadLog
     /// <summary>Whether the folder holds a log.</summary>
     public static bool Exists(IWalDisk disk) => WalSegment.Among(disk.List()).Count > 0;
 
-    /// <summary>Creates a log with an initial state, which is durable when this returns.</summary>
+    /// <summary>Creates a log atomically. The initial state must fit into one segment, and is durable when this returns.</summary>
     public static WriteAheadLog Create(IWalDisk disk, WalOptions options, WalOwner owner, RecoveredState initial)
     {
         var log = new WriteAheadLog(disk, options, owner) { _nextIndex = initial.Snapshot.Index + 1, _mark = initial.Snapshot };
         log.PrepareSpare(options.FirstSegmentBytes, throttled: false);
         if (log.SpaceShortage is { } shortage) throw shortage;
         log._hardState = initial.HardState;
-        log.StartSegment(new WalSegment(1));
+        log.StartSegment(new WalSegment(1), WalSegment.UnfinishedFirst);
         foreach (Entry entry in initial.Entries) log.Append([entry]);
         log.Flush(sync: true);
+        disk.Rename(WalSegment.UnfinishedFirst, log._current.Name);
         return log;
     }
 

@@ -145,7 +145,7 @@ public sealed partial class WriteAheadLog
         StartSegment(new WalSegment(_current.Sequence + 1));
     }
 
-    private void StartSegment(WalSegment segment)
+    private void StartSegment(WalSegment segment, string? temporaryName = null)
     {
         lock (_spareLock)
         {
@@ -153,7 +153,7 @@ public sealed partial class WriteAheadLog
             _spare = null;
         }
 
-        _disk.Rename(WalSegment.Spare, segment.Name);
+        _disk.Rename(WalSegment.Spare, temporaryName ?? segment.Name);
         _current = segment;
         uint previous = _checksum;
         _written = _durable = 0;
