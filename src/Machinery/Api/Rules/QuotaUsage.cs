@@ -82,6 +82,7 @@ public static class QuotaUsage
         // A pod that has ended uses no more than its record.
         if (pod.IsTerminal || IsOverdue(pod, now) || pod.Spec is null) return;
         usage["pods"] = One;
+        pod = ResizePeaks.CapStatus(pod);
         foreach (var (resource, quantity) in PodResources.Requests(pod))
         {
             usage[$"requests.{resource}"] = quantity;

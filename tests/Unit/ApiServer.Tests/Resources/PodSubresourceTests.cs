@@ -4,6 +4,8 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 
@@ -125,6 +127,37 @@ public sealed class PodSubresourceTests
             spec.containers[0].resources.requests: Forbidden: resource requests cannot be removed
             """,
             errors);
+    }
+
+    [Theory]
+    [InlineData("200m", "9", "200m")]
+    [InlineData("50m", "9", "100m")]
+    [InlineData("50m", "80m", "80m")]
+    public async Task A_node_cannot_charge_a_quota_more_than_the_spec_has_had(string resized, string reported, string charged)
+    {
+        (JsonObject obj, string errors) = await UpdateAsync(
+            "resize", $$"""{"spec": {"containers": [{"name": "a", "resources": {"requests": {"cpu": "{{resized}}"} } }]} }""");
+        string amounts = $$"""{"cpu": "{{reported}}", "memory": "1Ti"}""";
+        string resources = $$"""{"requests": {{amounts}}, "limits": {{amounts}} }""";
+        obj["status"] = JsonNode.Parse($$"""
+            {"resources": {{resources}},
+             "containerStatuses": [{"name": "a", "allocatedResources": {{amounts}}, "resources": {{resources}}}]}
+            """);
+
+        var usage = QuotaUsage.Of(new("", "pods"), new ApiObject(obj).As<Pod>(), DateTimeOffset.UnixEpoch);
+
+        Assert.Equal("", errors);
+        Assert.Equal([$"requests.cpu={charged}"], usage.Where(u => u.Key.Contains('.')).Select(u => $"{u.Key}={u.Value.Text}"));
+    }
+
+    [Theory]
+    [InlineData("status")]
+    [InlineData("")]
+    public async Task Clients_cannot_change_the_peak_of_a_pod(string subresource)
+    {
+        (_, string errors) = await UpdateAsync(subresource, """{"metadata": {"annotations": {"resize.mk.dev/peak-cpu": "9"}}}""");
+
+        Assert.Equal("metadata.annotations[resize.mk.dev/peak-cpu]: Forbidden: may not add resize peak annotations", errors);
     }
 
     private static async Task<(JsonObject Object, string Errors)> UpdateAsync(string subresource, string patch, string before = "{}")
