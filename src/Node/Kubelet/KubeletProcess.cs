@@ -86,6 +86,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("pod CIDR", cidr.RunAsync)
             .AddTask("first list of pods", _source.RunAsync)
             .Add("plugins", Plugins().RunAsync)
+            .Add("subPaths", new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log).RunAsync)
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 
@@ -31,7 +32,7 @@ internal sealed class SmallDisk(string folder, string image, int? container)
 
     private string Copy => image + ".copy";
 
-    public bool IsMounted => File.ReadLines(_process + "/mountinfo").Any(l => l.Split(' ')[4] == folder);
+    public bool IsMounted => MountTable.Read(_process + "/mountinfo").Any(m => m.Point == folder);
 
     /// <summary>False if the contents of the folder are on the disk, and that is not mounted.</summary>
     public bool HasContents => !File.Exists(image) || IsMounted;

@@ -8,6 +8,10 @@ BEGIN { FS = "[ ]" }
 
 FILENAME == ARGV[1] { read_config($0); next }
 
+# A pod can make the paths of its mounts arbitrarily long. Such a mount is not kept in memory, and its container is refused.
+FILENAME == ARGV[2] && length($4) > 20000 { next }
+FILENAME == ARGV[3] && (size += length($0)) > 8000000 { is_too_large = 1; exit }
+
 {
   shows = $3 ($4 == "/" ? "" : $4)
   sub(/\/\/deleted$/, "", shows)
@@ -37,6 +41,7 @@ END {
     wanted[shows]++
     if (!is_read_only[i]) may_write[shows] = 1
   }
+  if (is_too_large) exit 1
   # A pod can hide a mount from the list by moving the folder around it.
   # Runtimes make copies of mounts in /proc and /sys, which could be counted instead.
   for (shows in wanted) {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
@@ -80,8 +81,8 @@ internal static partial class Leftovers
 
     private static int Unmount(ClusterPaths paths)
     {
-        var mounts = File.ReadLines("/proc/self/mountinfo")
-            .Select(l => l.Split(' ')[4])
+        var mounts = MountTable.Read()
+            .Select(m => m.Point)
             .Where(m => m.StartsWith(paths.Root + "/", StringComparison.Ordinal))
             .Reverse()
             .ToList();

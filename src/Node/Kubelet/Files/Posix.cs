@@ -54,15 +54,12 @@ internal static partial class Posix
     /// <summary>Sends SIGKILL. A process that has ended is not an error.</summary>
     public static void Kill(int pid) => _ = KillCall(pid, 9);
 
-    public static bool IsMountPoint(string path) =>
-        File.ReadLines("/proc/self/mountinfo").Any(line => line.Split(' ') is { Length: > 4 } fields && Unescape(fields[4]) == path);
+    public static bool IsMountPoint(string path) => MountTable.Read().Any(m => m.Point == path);
 
     /// <summary>Every mount at or below the folder, deepest first.</summary>
     public static IReadOnlyList<string> MountsBelow(string folder) =>
-        [.. File.ReadLines("/proc/self/mountinfo").Select(line => Unescape(line.Split(' ')[4]))
+        [.. MountTable.Read().Select(m => m.Point)
             .Where(m => m == folder || m.StartsWith(folder + "/", StringComparison.Ordinal)).OrderByDescending(m => m.Length)];
-
-    private static string Unescape(string mount) => mount.Replace("\\040", " ", StringComparison.Ordinal);
 
     private static void Check(int result, string call, string path)
     {

@@ -7,6 +7,8 @@ public sealed class KubeletPaths(string root, string logRoot)
     public const UnixFileMode PrivateFolder = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute
         | UnixFileMode.GroupRead | UnixFileMode.GroupExecute;
 
+    public const string SubPathsFolder = "volume-subpaths";
+
     public string Root => root;
 
     public string Logs => logRoot;
@@ -59,7 +61,7 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Where an image of the pod is mounted while it is checked.</summary>
     public string CheckedImage(string uid) => Path.Combine(Pod(uid), "image");
 
-    public string SubPaths(string uid) => Path.Combine(Pod(uid), "volume-subpaths");
+    public string SubPaths(string uid) => Path.Combine(Pod(uid), SubPathsFolder);
 
     public string SubPaths(string uid, string container) => Path.Combine(SubPaths(uid), Step(container));
 

@@ -9,8 +9,12 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// next start, or with the pod.</summary>
 public sealed class SubPathMounts(KubeletPaths paths, string podUid, string container, ILogger log) : IDisposable
 {
+    /// <summary>Of all paths on the node, after links are resolved. The node's mount table lists them.</summary>
+    public const int MaxTotalLength = 256 * 1024;
+
     private const int LongestPath = 4096;
-    private readonly List<string> _mounted = [];
+    private int _count;
+    private int _totalLength;
 
     /// <summary>Where the runtime finds the subPath. Folders that do not exist yet are made, with the mode of the volume's own.</summary>
     /// <exception cref="ContainerConfigException">The subPath leads out of the volume, or cannot be opened or mounted.</exception>
@@ -24,7 +28,11 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
         {
             using var root = Inode.At(volume.HostPath);
             using var found = InnerPath.Open(root, subPath, root.Mode);
-            return Show(found);
+            // The kernel does not return a path that is longer than 4,096 bytes.
+            _totalLength += new FileInfo(found.Path).LinkTarget?.Length ?? MaxTotalLength;
+            return _totalLength < MaxTotalLength
+                ? Show(found)
+                : throw new ContainerConfigException($"the subPaths of container \"{container}\" are too long");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -36,18 +44,27 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
 
     public void Dispose()
     {
-        foreach (var target in _mounted) Discard(target);
+        if (_count > 0) DiscardAll(paths.SubPaths(podUid, container));
+    }
+
+    /// <summary>Removes the mounts in the folder of a container, without reading the mount table.</summary>
+    /// <exception cref="IOException">A mount point cannot be deleted. All of them have been unmounted.</exception>
+    public static void DiscardAll(string folder)
+    {
+        var targets = Directory.GetFileSystemEntries(folder);
+        foreach (var target in targets) Posix.Unmount(target);
+        foreach (var target in targets) Discard(target);
     }
 
     private string Show(Inode found)
     {
         var folder = paths.SubPaths(podUid, container);
-        var target = Path.Combine(folder, _mounted.Count.ToString(CultureInfo.InvariantCulture));
+        var target = Path.Combine(folder, _count.ToString(CultureInfo.InvariantCulture));
         KubeletPaths.MakePrivate(folder);
         Discard(target);
         if (found.Kind == InodeKind.Folder) Directory.CreateDirectory(target);
         else File.WriteAllBytes(target, []);
-        _mounted.Add(target);
+        _count++;
         Posix.Bind(found.Path, target);
         return target;
     }
