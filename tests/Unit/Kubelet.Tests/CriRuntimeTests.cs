@@ -26,11 +26,15 @@ public sealed class CriRuntimeTests
         Assert.Equal([("good", true), ("huge", false)], images.Select(i => (i.Id, i.Pinned)));
     }
 
-    [Fact]
-    public async Task A_pod_whose_statistics_hang_does_not_hide_those_of_the_others()
+    [Theory]
+    [InlineData(StatusCode.DeadlineExceeded)]
+    [InlineData(StatusCode.OK)]
+    public async Task A_pod_whose_statistics_hang_does_not_hide_those_of_the_others(StatusCode atDeadline)
     {
-        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HangingRuntime() });
-        var stats = await new CriRuntime(channel, TimeProvider.System).ListContainerStatsAsync(default);
+        var time = new ElapsedTime();
+        using var runtime = new HangingRuntime(time, atDeadline);
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = runtime });
+        var stats = await new CriRuntime(channel, time).ListContainerStatsAsync(default);
         Assert.Equal("good", Assert.Single(stats).Attributes.Id);
     }
 
@@ -52,8 +56,15 @@ public sealed class CriRuntimeTests
         }
     }
 
+    private sealed class ElapsedTime : TimeProvider
+    {
+        public long Seconds { get; set; }
+
+        public override long GetTimestamp() => Seconds * TimestampFrequency;
+    }
+
     /// <summary>Has two sandboxes. Every call for statistics that include the second one exceeds its deadline.</summary>
-    private sealed class HangingRuntime : HttpMessageHandler
+    private sealed class HangingRuntime(ElapsedTime time, StatusCode atDeadline) : HttpMessageHandler
     {
         private const int PrefixLength = 5;
 
@@ -63,7 +74,8 @@ public sealed class CriRuntimeTests
                 return Response(StatusCode.OK, new Cri.ListPodSandboxResponse { Items = { Sandbox("good"), Sandbox("bad") } });
             var body = await request.Content!.ReadAsByteArrayAsync(cancellationToken);
             var id = Cri.ListContainerStatsRequest.Parser.ParseFrom(body[PrefixLength..]).Filter.PodSandboxId;
-            return Response(id == "good" ? StatusCode.OK : StatusCode.DeadlineExceeded,
+            if (id == "") time.Seconds += 4;
+            return Response(id switch { "good" => StatusCode.OK, "" => atDeadline, _ => StatusCode.DeadlineExceeded },
                 new Cri.ListContainerStatsResponse { Stats = { new Cri.ContainerStats { Attributes = new() { Id = id } } } });
         }
 

@@ -51,7 +51,10 @@ public sealed partial class CriRuntime
         try
         {
             var options = Options(cancellationToken, StatsTimeout);
-            return (await Call(_runtime.ListContainerStatsAsync(request, options), cancellationToken)).Stats;
+            var started = time.GetTimestamp();
+            var response = await Call(_runtime.ListContainerStatsAsync(request, options), cancellationToken);
+            // At the deadline, containerd reports success with what it has collected so far.
+            return time.GetElapsedTime(started) < StatsTimeout * 0.9 ? response.Stats : null;
         }
         catch (RuntimeException e) when (e.Code == "DeadlineExceeded" || e.IsTooLarge)
         {
