@@ -223,7 +223,8 @@ public sealed class KubeletProcess : IAsyncDisposable
         _unusedImages, podsKnown, () => Pressures().HasFullDisk, _parts.Time, _parts.Log);
 
     private EvictionLoop Eviction() => new(
-        _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log), Pressures,
+        _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log,
+            new ContainerdSnapshots(_parts.Channel, _parts.Time).WritableLayerAsync), Pressures,
         cancellationToken => _unusedImages.RunOnceAsync(() => Pressures().HasFullDisk, cancellationToken), _parts.Time, _parts.Log,
         new OverfullVolumes(_pods, _volumes, new StorageObjects(_parts.Client)));
 

@@ -75,6 +75,18 @@ public sealed class EvictionTests
     }
 
     [Fact]
+    public void A_deleted_file_counts_even_if_its_path_is_too_long_to_read()
+    {
+        var folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
+        using var root = Inode.At(folder);
+        using var deep = InnerPath.Open(root, string.Join('/', Enumerable.Repeat(new string('d', 250), 20)), root.Mode);
+        using var open = File.Create($"{deep.Path}/deleted");
+        open.Write(new byte[4 << 20]);
+        FolderRemoval.Remove(folder);
+        Assert.True(DiskUsage.OfDeletedFiles(["self"], Path.GetTempPath()).Bytes >= 4 << 20);
+    }
+
+    [Fact]
     public void What_a_pod_has_deleted_or_hidden_in_deep_folders_counts_too()
     {
         var folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;

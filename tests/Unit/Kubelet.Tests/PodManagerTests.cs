@@ -106,6 +106,20 @@ public sealed class PodManagerTests : IAsyncDisposable
         Assert.Single(_world.Events, killing);
     }
 
+    private PodUsageReader Usages(string? layer) =>
+        new(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance, (_, _) => Task.FromResult(layer));
+
+    [Fact]
+    public async Task A_writable_layer_counts_even_if_the_runtime_has_not_measured_it()
+    {
+        var layer = Directory.CreateDirectory(Path.Combine(_services.Paths.Root, "layer")).FullName;
+        await File.WriteAllBytesAsync(Path.Combine(layer, "file"), new byte[1 << 20]);
+        _pods.Apply(Pod());
+        await _world.SeeLaterAsync((s, _) => s.Phase == "Running");
+        var usages = await Usages(layer).ReadAsync([Pod()], hasDisks: true, CancellationToken.None);
+        Assert.InRange(Assert.Single(usages).Disk, 1 << 20, 2 << 20);
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
@@ -114,7 +128,7 @@ public sealed class PodManagerTests : IAsyncDisposable
         var hasImages = true;
         Task<bool> FreeDisk(CancellationToken _) =>
             listFails && !hasImages ? throw new RuntimeException("ResourceExhausted", "too large") : Task.FromResult(hasImages);
-        var eviction = new EvictionLoop(_pods, new PodUsageReader(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance),
+        var eviction = new EvictionLoop(_pods, Usages(layer: null),
             () => new NodePressures(Memory: false, Disk: true, Pids: false), FreeDisk, _world.Time,
             NullLogger.Instance);
         _pods.Apply(Pod());

@@ -25,7 +25,9 @@ public sealed record PodUsage(
 }
 
 /// <summary>Measures what pods use: writable layers by the runtime, everything else by the kernel.</summary>
-public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log)
+/// <param name="findLayer">Returns the folder of a container's writable layer, given its ID, or null.</param>
+public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log,
+    Func<string, CancellationToken, Task<string?>> findLayer)
 {
     private const string EmptyDir = "kubernetes.io/empty-dir";
 
@@ -35,17 +37,39 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
     {
         var stats = (await runtime.ListContainerStatsAsync(cancellationToken))
             .ToLookup(s => s.Attributes?.Labels.GetValueOrDefault(RuntimeLabels.PodUid) ?? "", StringComparer.Ordinal);
-        return [.. pods.Select(p => Read(p, [.. stats[p.Uid]], hasDisks))];
+        var containers = (hasDisks ? await runtime.ListContainersAsync(null, cancellationToken) : [])
+            .ToLookup(c => c.Labels.GetValueOrDefault(RuntimeLabels.PodUid, ""), StringComparer.Ordinal);
+        var usages = new List<PodUsage>();
+        foreach (var pod in pods)
+        {
+            var unmeasured = await UnmeasuredAsync(containers[pod.Uid], stats[pod.Uid], cancellationToken);
+            usages.Add(Read(pod, [.. stats[pod.Uid]], unmeasured, hasDisks));
+        }
+        return usages;
     }
 
-    private PodUsage Read(Pod pod, IReadOnlyList<Cri.ContainerStats> stats, bool hasDisks)
+    /// <summary>The folders of the layers that the runtime has not measured, by container name. A pod can cause that with very deep
+    /// folders, or with a container whose start hangs.</summary>
+    private async Task<ILookup<string, string>> UnmeasuredAsync(IEnumerable<Cri.Container> containers,
+        IEnumerable<Cri.ContainerStats> stats, CancellationToken cancellationToken)
+    {
+        var measured = stats.Where(s => s.WritableLayer?.InodesUsed?.Value > 0).Select(s => s.Attributes.Id);
+        var layers = new List<(string Name, string Folder)>();
+        foreach (var container in containers.ExceptBy(measured, c => c.Id))
+        {
+            if (await findLayer(container.Id, cancellationToken) is { } folder) layers.Add((container.Metadata.Name, folder));
+        }
+        return layers.ToLookup(l => l.Name, l => l.Folder, StringComparer.Ordinal);
+    }
+
+    private PodUsage Read(Pod pod, IReadOnlyList<Cri.ContainerStats> stats, ILookup<string, string> unmeasured, bool hasDisks)
     {
         var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
         var memory = Math.Max(now.MemoryBytes, stats.Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)));
         var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
         try
         {
-            return hasDisks ? WithDisks(usage, stats, now.Processes) : usage;
+            return hasDisks ? WithDisks(usage, stats, unmeasured, now.Processes) : usage;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -55,13 +79,14 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         }
     }
 
-    private PodUsage WithDisks(PodUsage usage, IReadOnlyList<Cri.ContainerStats> stats, IEnumerable<string> processes)
+    private PodUsage WithDisks(PodUsage usage, IReadOnlyList<Cri.ContainerStats> stats, ILookup<string, string> unmeasured,
+        IEnumerable<string> processes)
     {
         var pod = usage.Pod;
         var logs = SandboxConfig.LogDirectory(paths.Logs, pod);
         var containers = pod.Spec.AllContainers().ToDictionary(c => c.Name, c => DiskUsage.Of(Path.Combine(logs, c.Name))
-            + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name)),
-            StringComparer.Ordinal);
+            + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name))
+            + unmeasured[c.Name].Aggregate(default(DiskUsage), (sum, folder) => sum + DiskUsage.Of(folder)), StringComparer.Ordinal);
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
             .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.Volume(pod.Uid, EmptyDir, v.Name)), StringComparer.Ordinal);
         var others = SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))

@@ -37,7 +37,8 @@ public readonly record struct DiskUsage(long Bytes, long Files)
             if (left-- == 0) return Immeasurable;
             try
             {
-                if (new FileInfo(file).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) != true) continue;
+                // The kernel does not return a path that is too long.
+                if (new FileInfo(file).LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) == false) continue;
                 using var inode = Inode.At(file);
                 var identity = inode.Identity;
                 if (inode.Kind == InodeKind.File && identity.Names == 0

@@ -57,6 +57,23 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
         }
     }
 
+    /// <summary>The folder with the files that a container has written; null if the runtime does not name one.</summary>
+    public async Task<string?> WritableLayerAsync(string containerId, CancellationToken cancellationToken)
+    {
+        const string prefix = "upperdir=";
+        try
+        {
+            var response = await _snapshots.MountsAsync(new() { Snapshotter = Snapshotter, Key = containerId }, Options(cancellationToken));
+            var options = response.Mounts.SelectMany(m => m.Options);
+            return options.FirstOrDefault(o => o.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+        }
+        catch (RpcException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
     /// <summary>Mounts an overlay without a writable layer. A bind mount can be made writable again, and layers are shared.</summary>
     /// <param name="source">The only layer, unless the options list them.</param>
     /// <param name="folder">Must be empty.</param>
