@@ -234,7 +234,8 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         var lookup = new ContainerLookup(_pods, _services.State);
         var endpoints = new KubeletEndpoints(
-            _pods, _parts.Health, _parts.Metrics, new ContainerLogs(lookup, _parts.Runtime, new LogReader(_parts.Time), _parts.Time),
+            _pods, _parts.Health, _parts.Metrics,
+            new ContainerLogs(lookup, _parts.Runtime, new LogReader(new KeyedLocks(), _parts.Time), _parts.Time),
             new Sessions(lookup, _parts.Runtime, _parts.Time, _parts.Log), new PortForwarding(lookup),
             new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),

@@ -1,5 +1,6 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Server;
 
 namespace MiniKube.Kubelet.Tests;
@@ -8,11 +9,28 @@ public sealed class ServerTests : IDisposable
 {
     private const string Log =
         "2026-01-01T00:00:00.1Z stdout F one\n2026-01-01T00:00:01.1Z stderr F two\n2026-01-01T00:00:02.1Z stdout P thr\n2026-01-01T00:00:02.2Z stdout F ee\n2026-01-01T00:00:03.1Z stdout F four\n";
+    private readonly KeyedLocks _turns = new();
     private readonly string _file = Path.GetTempFileName();
 
     public ServerTests() => File.WriteAllText(_file, Log);
 
     public void Dispose() => File.Delete(_file);
+
+    private LogReader Reader => new(_turns, TimeProvider.System);
+
+    [Fact]
+    public async Task The_readers_of_a_namespace_take_turns()
+    {
+        Task Read(string ns) => Reader.CopyAsync(ns, _file, new LogOptions(), _ => Task.FromResult(false), Stream.Null, default);
+        Task waiting;
+        using (await _turns.EnterAsync("busy", default))
+        {
+            waiting = Read("busy");
+            await Read("other");
+            Assert.False(waiting.IsCompleted);
+        }
+        await waiting;
+    }
 
     [Theory]
     [InlineData("", "one\ntwo\nthree\nfour\n")]
@@ -29,7 +47,7 @@ public sealed class ServerTests : IDisposable
     {
         var options = LogOptions.Parse(Query(query), DateTimeOffset.UnixEpoch);
         using var output = new MemoryStream();
-        await new LogReader(TimeProvider.System).CopyAsync(_file, options, _ => Task.FromResult(false), output, CancellationToken.None);
+        await Reader.CopyAsync("ns", _file, options, _ => Task.FromResult(false), output, CancellationToken.None);
         Assert.Equal(expected, Encoding.UTF8.GetString(output.ToArray()));
     }
 
@@ -42,7 +60,7 @@ public sealed class ServerTests : IDisposable
             File.AppendAllText(_file, "2026-01-01T00:00:04.1Z stdout F last\n");
             return Task.FromResult(false);
         }
-        await new LogReader(TimeProvider.System).CopyAsync(_file, new LogOptions { Follow = true, TailLines = 1 }, Running, output,
+        await Reader.CopyAsync("ns", _file, new LogOptions { Follow = true, TailLines = 1 }, Running, output,
             CancellationToken.None);
         Assert.StartsWith("four\nlast\n", Encoding.UTF8.GetString(output.ToArray()), StringComparison.Ordinal);
     }

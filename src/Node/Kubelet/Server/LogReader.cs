@@ -1,39 +1,43 @@
 using System.Buffers;
 using System.Text;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Writes the wanted part of a container's log to a stream, and goes on with what is added while it runs. A log
 /// that is rotated meanwhile is followed into its new file.</summary>
-public sealed class LogReader(TimeProvider time)
+/// <param name="turns">By namespace, so that hundreds of readers cannot occupy all threads. Not held while waiting for a client.</param>
+public sealed class LogReader(KeyedLocks turns, TimeProvider time)
 {
     private static readonly TimeSpan FollowPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Each check is a call to the runtime, and there may be thousands of readers.</summary>
     private static readonly TimeSpan RunningPause = TimeSpan.FromSeconds(1);
-    private const int BufferSize = 64 * 1024;
+    private const int BufferSize = 32 * 1024;
     private const int MaxLine = 256 * 1024;
 
     /// <param name="path">The log file of the container's current run.</param>
     /// <param name="running">Whether the container still runs; asked at the end of the file.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
-    public async Task CopyAsync(string path, LogOptions options, Func<CancellationToken, Task<bool>> running, Stream output,
+    public async Task CopyAsync(string ns, string path, LogOptions options, Func<CancellationToken, Task<bool>> running, Stream output,
         CancellationToken cancellationToken)
     {
-        var sink = new LogSink(output, options);
+        var filter = new LogFilter(options);
         var file = ContainerFile.OpenRead(path);
         try
         {
-            if (options.TailLines is { } lines) file.Position = FindTail(file, lines);
-            var pending = new MemoryStream();
+            if (options.TailLines is { } lines) file.Position = await FindTailAsync(ns, file, lines, cancellationToken);
             var last = false;
             long? asked = null;
-            while (!sink.Full)
+            while (!filter.Full)
             {
-                var read = await PumpAsync(file, pending, sink, cancellationToken);
+                if (await InTurnAsync(ns, () => filter.Read(file), cancellationToken) is { } text)
+                {
+                    await output.WriteAsync(text.WrittenMemory, cancellationToken);
+                    continue;
+                }
                 await output.FlushAsync(cancellationToken);
-                if (!options.Follow || (last && !read)) break;
-                if (read) continue;
+                if (!options.Follow || last) break;
                 if (Replaced(file, path))
                 {
                     await file.DisposeAsync();
@@ -52,85 +56,82 @@ public sealed class LogReader(TimeProvider time)
         }
     }
 
-    /// <returns>Whether anything was read.</returns>
-    private static async Task<bool> PumpAsync(FileStream file, MemoryStream pending, LogSink sink, CancellationToken cancellationToken)
+    private async Task<T> InTurnAsync<T>(string ns, Func<T> work, CancellationToken cancellationToken)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(BufferSize);
-        try
-        {
-            var any = false;
-            while (!sink.Full && await file.ReadAsync(buffer, cancellationToken) is var length and > 0)
-            {
-                any = true;
-                var start = 0;
-                while (start < length)
-                {
-                    var end = Array.IndexOf(buffer, (byte)'\n', start, length - start);
-                    var stop = end < 0 ? length : end + 1;
-                    // The runtime cuts lines at 16 KiB: what is longer is not its writing.
-                    if (pending.Length <= MaxLine) pending.Write(buffer, start, stop - start);
-                    start = stop;
-                    if (end < 0) break;
-                    await sink.WriteAsync(pending.ToArray(), cancellationToken);
-                    pending.SetLength(0);
-                }
-            }
-            return any;
-        }
-        finally
-        {
-            ArrayPool<byte>.Shared.Return(buffer);
-        }
+        using var turn = await turns.EnterAsync(ns, cancellationToken);
+        await Task.Yield();
+        return work();
     }
 
     // Counts line ends backwards; a partial line counts as a line, as in Kubernetes.
-    private static long FindTail(FileStream file, long lines)
+    private async Task<long> FindTailAsync(string ns, FileStream file, long lines, CancellationToken cancellationToken)
     {
         if (lines == 0) return file.Length;
         var buffer = new byte[BufferSize];
-        var position = file.Length;
-        var seen = 0L;
-        while (position > 0)
+        for (var position = file.Length - 1; position > 0;)
         {
             var size = (int)Math.Min(BufferSize, position);
-            position -= size;
-            file.Position = position;
+            file.Position = position -= size;
+            if (await InTurnAsync(ns, () => Search(size), cancellationToken) is { } found) return position + found;
+        }
+        return 0;
+
+        int? Search(int size)
+        {
             file.ReadExactly(buffer, 0, size);
             for (var i = size - 1; i >= 0; i--)
             {
-                if (buffer[i] != '\n' || position + i == file.Length - 1) continue;
-                if (++seen == lines) return position + i + 1;
+                if (buffer[i] == '\n' && --lines == 0) return i + 1;
             }
+            return null;
         }
-        return 0;
     }
 
     private static bool Replaced(FileStream file, string path) => File.Exists(path) && new FileInfo(path).Length < file.Position;
 
     /// <summary>Filters lines and counts bytes.</summary>
-    private sealed class LogSink(Stream output, LogOptions options)
+    private sealed class LogFilter(LogOptions options)
     {
+        private readonly ArrayBufferWriter<byte> _pending = new();
         private long _left = options.LimitBytes ?? long.MaxValue;
         private bool _middle;
 
         public bool Full => _left <= 0;
 
-        public async Task WriteAsync(ReadOnlyMemory<byte> raw, CancellationToken cancellationToken)
+        /// <returns>The output for the next part of the file, which may be empty; null at the end of the file.</returns>
+        public ArrayBufferWriter<byte>? Read(FileStream file)
+        {
+            Span<byte> rest = stackalloc byte[BufferSize];
+            rest = rest[..file.Read(rest)];
+            if (rest.IsEmpty) return null;
+            var output = new ArrayBufferWriter<byte>();
+            while (true)
+            {
+                var length = rest.IndexOf((byte)'\n') + 1;
+                // The runtime cuts lines at 16 KiB: what is longer is not its writing.
+                if (_pending.WrittenCount <= MaxLine) _pending.Write(length == 0 ? rest : rest[..length]);
+                if (length == 0) return output;
+                WriteLine(_pending.WrittenMemory, output);
+                _pending.ResetWrittenCount();
+                rest = rest[length..];
+            }
+        }
+
+        private void WriteLine(ReadOnlyMemory<byte> raw, ArrayBufferWriter<byte> output)
         {
             if (LogLine.Parse(raw) is not { } line) return;
             if (options.Since is { } since && line.When is { } when && when < since) return;
             if (options.Stream != "All" && !line.Stream.Equals(options.Stream, StringComparison.OrdinalIgnoreCase)) return;
-            if (options.Timestamps && !_middle) await PutAsync(Encoding.ASCII.GetBytes(line.Time + " "), cancellationToken);
-            await PutAsync(line.Text, cancellationToken);
+            if (options.Timestamps && !_middle) Put(Encoding.ASCII.GetBytes(line.Time + " "), output);
+            Put(line.Text.Span, output);
             _middle = line.Partial;
         }
 
-        private async Task PutAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+        private void Put(ReadOnlySpan<byte> bytes, ArrayBufferWriter<byte> output)
         {
-            if (Full) return;
             if (bytes.Length > _left) bytes = bytes[..(int)_left];
             _left -= bytes.Length;
-            await output.WriteAsync(bytes, cancellationToken);
+            output.Write(bytes);
         }
     }
 }
