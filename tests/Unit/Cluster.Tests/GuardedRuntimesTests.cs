@@ -73,9 +73,12 @@ public sealed class GuardedRuntimesTests : IDisposable
         Assert.Equal(expected, result.Output.Trim());
     }
 
-    [Fact]
-    public Task A_container_with_a_huge_mount_table_is_refused() => Read_only_volumes_must_be_read_only_wherever_they_are(
-        false, "/k/empty,rw", string.Join(' ', Enumerable.Repeat($"8:1,/data/empty,/{new string('e', 4000)},rw", 2000)));
+    [Theory]
+    [InlineData(2000, 4000)]
+    [InlineData(1, 33_000)]
+    public Task A_container_with_a_huge_mount_table_is_refused(int count, int length) =>
+        Read_only_volumes_must_be_read_only_wherever_they_are(
+            false, "/k/empty,rw", string.Join(' ', Enumerable.Repeat($"8:1,/data/empty,/{new string('e', length)},rw", count)));
 
     /// <param name="volumes">The source and the mode of each volume.</param>
     /// <param name="mounts">The device, root, place and mode of each mount of the container.</param>

@@ -1,5 +1,5 @@
 # Checks that a container, which has been created but not started, cannot write to its read-only volumes.
-# Arguments: its OCI configuration, the mountinfo of the node, and its own mountinfo.
+# Arguments: its OCI configuration, the mountinfo of the node, and its own mountinfo. Lines are cut off after 32,768 bytes.
 #
 # Runtimes mount a volume, look up its path again, and make what they find read-only. With links, a pod can make that another mount.
 # So mounts are compared by what they show, a device and a path on it, and not by where they are.
@@ -10,7 +10,7 @@ FILENAME == ARGV[1] { read_config($0); next }
 
 # A pod can make the paths of its mounts arbitrarily long. Such a mount is not kept in memory, and its container is refused.
 FILENAME == ARGV[2] && length($4) > 20000 { next }
-FILENAME == ARGV[3] && (size += length($0)) > 8000000 { is_too_large = 1; exit }
+FILENAME == ARGV[3] && (length($0) >= 32768 || (size += length($0)) > 8000000) { is_too_large = 1; exit }
 
 {
   shows = $3 ($4 == "/" ? "" : $4)

@@ -51,6 +51,7 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
     /// <exception cref="IOException">A mount point cannot be deleted. All of them have been unmounted.</exception>
     public static void DiscardAll(string folder)
     {
+        Posix.Unmount(folder);
         var targets = Directory.GetFileSystemEntries(folder);
         foreach (var target in targets) Posix.Unmount(target);
         foreach (var target in targets) Discard(target);
@@ -61,10 +62,14 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
         var folder = paths.SubPaths(podUid, container);
         var target = Path.Combine(folder, _count.ToString(CultureInfo.InvariantCulture));
         KubeletPaths.MakePrivate(folder);
-        Discard(target);
+        if (_count++ == 0)
+        {
+            // The folder becomes a mount, so that one call detaches all subPaths. Each call may wait for readers of the mount table.
+            DiscardAll(folder);
+            Posix.MountMemory(folder, sizeBytes: 1, KubeletPaths.PrivateFolder, group: 0);
+        }
         if (found.Kind == InodeKind.Folder) Directory.CreateDirectory(target);
         else File.WriteAllBytes(target, []);
-        _count++;
         Posix.Bind(found.Path, target);
         return target;
     }
