@@ -86,6 +86,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("pod CIDR", cidr.RunAsync)
             .AddTask("first list of pods", _source.RunAsync)
             .Add("plugins", Plugins().RunAsync)
+            .Add("subPaths", new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log).RunAsync)
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
@@ -222,7 +223,8 @@ public sealed class KubeletProcess : IAsyncDisposable
         _unusedImages, podsKnown, () => Pressures().HasFullDisk, _parts.Time, _parts.Log);
 
     private EvictionLoop Eviction() => new(
-        _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log), Pressures,
+        _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log,
+            new ContainerdSnapshots(_parts.Channel, _parts.Time).WritableLayerAsync), Pressures,
         cancellationToken => _unusedImages.RunOnceAsync(() => Pressures().HasFullDisk, cancellationToken), _parts.Time, _parts.Log,
         new OverfullVolumes(_pods, _volumes, new StorageObjects(_parts.Client)));
 
@@ -232,7 +234,8 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         var lookup = new ContainerLookup(_pods, _services.State);
         var endpoints = new KubeletEndpoints(
-            _pods, _parts.Health, _parts.Metrics, new ContainerLogs(lookup, _parts.Runtime, new LogReader(_parts.Time), _parts.Time),
+            _pods, _parts.Health, _parts.Metrics,
+            new ContainerLogs(lookup, _parts.Runtime, new LogReader(new KeyedLocks(), _parts.Time), _parts.Time),
             new Sessions(lookup, _parts.Runtime, _parts.Time, _parts.Log), new PortForwarding(lookup),
             new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
