@@ -28,6 +28,8 @@ public sealed class MutatedUpdateTests
                 "[JSONPatch{op: 'copy', from: '/metadata/ownerReferences/0', path: '/metadata/ownerReferences/-'}]"}}]}}
             """);
         await PostAsync($"{Admission}/mutatingadmissionpolicybindings", """{"metadata":{"name":"b"},"spec":{"policyName":"p"}}""");
+        // Admission reads the cache. A list waits until that is up to date.
+        await server.SendAsync(HttpMethod.Get, $"{Admission}/mutatingadmissionpolicybindings");
 
         JsonObject after = await ReplaceAsync("/metadata/labels/team", "b");
 
