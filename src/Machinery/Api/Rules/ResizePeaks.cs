@@ -6,7 +6,7 @@ using ResourceList = System.Collections.Generic.IReadOnlyDictionary<string, Mini
 namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>Bounds what a node can charge to a quota. A kubelet may report any amount that the pod's spec has ever had, so the API server
-/// records the largest request or limit that a resize has lowered, in one annotation for each resource.</summary>
+/// records the highest request or limit before a downward resize, in one annotation for each resource.</summary>
 public static class ResizePeaks
 {
     public const string AnnotationPrefix = "resize.mk.dev/peak-";
@@ -26,7 +26,17 @@ public static class ResizePeaks
         return pod;
     }
 
-    /// <summary>The pod with each amount in its status capped at that in its spec or at the recorded peak, whichever is larger.</summary>
+    /// <summary>Restores the annotations that an update omits, because clients that replace a pod do not know about them.</summary>
+    public static Pod Keep(Pod pod, Pod old)
+    {
+        var omitted = old.Annotations
+            .Where(a => a.Key.StartsWith(AnnotationPrefix, StringComparison.Ordinal) && !pod.Annotations.ContainsKey(a.Key)).ToList();
+        return omitted.Count == 0
+            ? pod
+            : pod with { Metadata = pod.Metadata! with { Annotations = pod.Annotations.Concat(omitted).ToDictionary() } };
+    }
+
+    /// <summary>Caps each amount in the pod's status at the value in its spec or the recorded peak, whichever is larger.</summary>
     public static Pod CapStatus(Pod pod)
     {
         if (pod is not { Metadata.Generation: not 1, Spec: { } spec, Status: { } status }) return pod;

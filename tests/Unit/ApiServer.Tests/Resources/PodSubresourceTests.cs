@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -148,6 +149,18 @@ public sealed class PodSubresourceTests
 
         Assert.Equal("", errors);
         Assert.Equal([$"requests.cpu={charged}"], usage.Where(u => u.Key.Contains('.')).Select(u => $"{u.Key}={u.Value.Text}"));
+    }
+
+    [Fact]
+    public void An_update_that_omits_the_peak_keeps_it()
+    {
+        var context = Requests.Context(new InMemoryObjects(), "", "pods", "update");
+        var old = new ApiObject(Requests.Json("""{"metadata": {"annotations": {"resize.mk.dev/peak-cpu": "9", "a": "b"}}}"""));
+        var obj = new ApiObject(Requests.Json("""{"metadata": {}}"""));
+
+        context.Resource.Strategy.PrepareForUpdate(context, obj, old);
+
+        Assert.Equal(["resize.mk.dev/peak-cpu"], obj.As<Pod>().Metadata!.Annotations!.Keys);
     }
 
     [Theory]
