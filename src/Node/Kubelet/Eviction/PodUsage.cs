@@ -35,7 +35,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<IReadOnlyList<PodUsage>> ReadAsync(IReadOnlyList<Pod> pods, bool hasDisks, CancellationToken cancellationToken)
     {
-        var stats = (await runtime.ListContainerStatsAsync(cancellationToken))
+        var stats = (await StatsAsync(cancellationToken))
             .ToLookup(s => s.Attributes?.Labels.GetValueOrDefault(RuntimeLabels.PodUid) ?? "", StringComparer.Ordinal);
         var containers = (hasDisks ? await runtime.ListContainersAsync(null, cancellationToken) : [])
             .ToLookup(c => c.Labels.GetValueOrDefault(RuntimeLabels.PodUid, ""), StringComparer.Ordinal);
@@ -46,6 +46,19 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             usages.Add(Read(pod, [.. stats[pod.Uid]], unmeasured, hasDisks));
         }
         return usages;
+    }
+
+    /// <summary>Empty if the runtime takes too long, which a pod can cause. Its usage is then measured without the runtime.</summary>
+    private async Task<IReadOnlyList<Cri.ContainerStats>> StatsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await runtime.ListContainerStatsAsync(cancellationToken);
+        }
+        catch (RuntimeException e) when (e.Code == "DeadlineExceeded")
+        {
+            return [];
+        }
     }
 
     /// <summary>The folders of the layers that the runtime has not measured, by container name. A pod can cause that with very deep
