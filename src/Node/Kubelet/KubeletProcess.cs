@@ -33,6 +33,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     private readonly ImagePuller _images;
     private readonly ConfigBudget _configs;
     private readonly CsiDrivers _drivers = new();
+    private readonly SubPathMonitor _subPaths;
     private readonly VolumeManager _volumes;
     private readonly StatusManager _status;
     private readonly PodCheckpoint _checkpoint;
@@ -55,6 +56,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             access, parts.ImagePulls(access, _unusedImages));
         _configs = new ConfigBudget(parts.Node.MemoryBytes);
         _volumes = Volumes();
+        _subPaths = new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log);
         _services = Services();
         _agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, _volumes.InUse,
             parts.Events, parts.Time, parts.Log);
@@ -86,7 +88,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("pod CIDR", cidr.RunAsync)
             .AddTask("first list of pods", _source.RunAsync)
             .Add("plugins", Plugins().RunAsync)
-            .Add("subPaths", new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log).RunAsync)
+            .Add("subPaths", _subPaths.RunAsync)
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
@@ -142,7 +144,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         var starter = new ContainerStarter(
             runtime, _images, new ImageCheck(new ContainerdSnapshots(_parts.Channel, time), _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,
-            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _parts.Log);
+            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths);
         return new PodServices
         {
             Runtime = runtime,

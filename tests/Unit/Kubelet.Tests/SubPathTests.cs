@@ -7,14 +7,16 @@ public sealed class SubPathTests : IDisposable
 {
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
 
-    public void Dispose() => FolderRemoval.Remove(_folder);
+    private SubPathMonitor Monitor => field ??= new(new KubeletPaths(_folder, _folder), TimeProvider.System, NullLogger.Instance);
+
+    public void Dispose() => VolumeFolders.Remove(_folder);
 
     [Fact]
     public void The_root_of_a_mount_can_have_any_length_and_carriage_returns()
     {
         File.WriteAllText($"{_folder}/table", $"1 0 8:0 /a\rb /k/x\\040y rw\n2 0 8:0 {new string('a', 100_000)} /z rw\n");
 
-        Assert.Equal([new("/k/x y", 4), new MountEntry("/z", 100_000)], MountTable.Read($"{_folder}/table"));
+        Assert.Equal([new("/k/x y", 4, "8:0"), new MountEntry("/z", 100_000, "8:0")], MountTable.Read($"{_folder}/table"));
     }
 
     [Fact]
@@ -22,12 +24,27 @@ public sealed class SubPathTests : IDisposable
     {
         var deep = string.Join('/', Enumerable.Repeat(new string('a', 250), 10));
         File.CreateSymbolicLink($"{_folder}/link", deep);
-        using var mounts = new SubPathMounts(new KubeletPaths(_folder, _folder), "uid", "c", NullLogger.Instance);
+        using var mounts = Monitor.Begin("uid", "c");
 
         var refused = Assert.Throws<ContainerConfigException>(
             () => mounts.Mount(new VolumeMount { Name = "v" }, new MountedVolume(_folder), $"link/{deep}"));
 
         Assert.Contains("too long", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_runtime_cannot_recreate_a_detached_subPath_on_the_disk_of_the_node()
+    {
+        using (var mounts = Monitor.Begin("uid", "c"))
+        {
+            var target = mounts.Mount(new VolumeMount { Name = "v" }, new MountedVolume(_folder), "data");
+
+            Monitor.Detach(Path.GetDirectoryName(target)!);
+            Monitor.Detach(Path.GetDirectoryName(target)!);
+
+            Assert.Throws<IOException>(() => Directory.CreateDirectory(target));
+        }
+        Assert.DoesNotContain(MountTable.Read(), m => m.Point.StartsWith(_folder, StringComparison.Ordinal));
     }
 
     [Fact]
@@ -38,6 +55,6 @@ public sealed class SubPathTests : IDisposable
         string[] points = [$"{large}/0", $"{small}/0", $"{large}/1", "/k/pods/b/volumes/x/0", "/k/pods/b/volumes/x/1", "/", "/"];
         var monitor = new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance);
 
-        Assert.Equal([large], monitor.Oversized(points.Select(p => new MountEntry(p, 600_000))));
+        Assert.Equal([large], monitor.Oversized(points.Select(p => new MountEntry(p, 600_000, "8:0"))));
     }
 }

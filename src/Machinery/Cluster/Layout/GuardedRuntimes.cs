@@ -44,7 +44,7 @@ public static class GuardedRuntimes
         read -r pid <"$file"
         [ -c "/proc/$pid/fd/1" ] || [ "/proc/$pid/fd/1" -ef /proc/$$/fd/1 ] ||
           discard "/dev/null and /dev/pts must not be replaced by a volume"
-        # A pod can create very long lines, which mawk reads in quadratic time. The check refuses a container above 8 MB.
+        # A pod can create very long lines, which mawk reads in quadratic time. The check refuses a mount table above 8 MB.
         shorten() { cut -b -32768 "$@"; }
         head -c 16000000 "/proc/$pid/mountinfo" | shorten |
           { shorten /proc/self/mountinfo | LC_ALL=C awk -f "${0%/*}/{{MountCheck}}" "$bundle/config.json" /dev/fd/0 /dev/fd/3; } 3<&0 ||

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Hosting.Files;
+
 namespace MiniKube.Machinery.Cluster.Status;
 
 /// <summary>Finds the block device that a folder is on.</summary>
@@ -6,12 +8,10 @@ public static class DiskDevice
     private const string NoDevice = "0:";
 
     /// <returns>Its number, such as <c>8:1</c>; null if the folder is not on a block device, as with tmpfs.</returns>
-    public static string? Of(string folder) => Find(folder, File.ReadLines("/proc/self/mountinfo"));
+    public static string? Of(string folder) => Find(folder, MountTable.Read());
 
-    /// <param name="mounts">Lines of <c>/proc/self/mountinfo</c> (proc(5)).</param>
-    internal static string? Find(string folder, IEnumerable<string> mounts) => mounts
-        .Select(l => l.Split(' '))
-        .Where(f => f[4] == "/" || folder == f[4] || folder.StartsWith(f[4] + "/", StringComparison.Ordinal))
-        .OrderBy(f => f[4].Length)
-        .LastOrDefault()?[2] is { } device && !device.StartsWith(NoDevice, StringComparison.Ordinal) ? device : null;
+    internal static string? Find(string folder, IEnumerable<MountEntry> mounts) => mounts
+        .Where(m => m.Point == "/" || folder == m.Point || folder.StartsWith(m.Point + "/", StringComparison.Ordinal))
+        .OrderBy(m => m.Point.Length)
+        .LastOrDefault().Device is { } device && !device.StartsWith(NoDevice, StringComparison.Ordinal) ? device : null;
 }

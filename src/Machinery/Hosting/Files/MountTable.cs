@@ -3,31 +3,35 @@ using System.Text;
 namespace MiniKube.Machinery.Hosting.Files;
 
 /// <param name="Point">Where it is mounted.</param>
-/// <param name="RootBytes">The size of its path in the file system that it shows, as the table lists it.</param>
-public readonly record struct MountEntry(string Point, long RootBytes);
+/// <param name="RootBytes">The length of the root field, including escapes.</param>
+/// <param name="Device">Its number, such as <c>8:1</c>.</param>
+public readonly record struct MountEntry(string Point, long RootBytes, string Device);
 
 /// <summary>Reads <c>mountinfo</c> (proc(5)). A pod chooses the root of a subPath mount, so that field can have any length, and can
 /// contain carriage returns, which the kernel does not escape and .NET treats as line breaks.</summary>
 public static class MountTable
 {
+    private const int DeviceField = 2;
     private const int RootField = 3;
     private const int PointField = 4;
 
     public static IEnumerable<MountEntry> Read(string path = "/proc/self/mountinfo")
     {
         using var file = File.OpenRead(path);
-        var (buffer, point, field, rootBytes) = (new byte[16 * 1024], new List<byte>(), 0, 0L);
+        var (buffer, point, device, field, rootBytes) = (new byte[16 * 1024], new List<byte>(), "", 0, 0L);
         while (file.Read(buffer) is > 0 and var length)
         {
             for (var i = 0; i < length; i++)
             {
                 if (buffer[i] == '\n')
                 {
-                    yield return new(Encoding.UTF8.GetString([.. point]).Replace("\\040", " ", StringComparison.Ordinal), rootBytes);
+                    var folder = Encoding.UTF8.GetString([.. point]).Replace("\\040", " ", StringComparison.Ordinal);
+                    yield return new(folder, rootBytes, device);
                     point.Clear();
-                    (field, rootBytes) = (0, 0);
+                    (field, rootBytes, device) = (0, 0, "");
                 }
                 else if (buffer[i] == ' ') field++;
+                else if (field == DeviceField) device += (char)buffer[i];
                 else if (field == RootField) rootBytes++;
                 else if (field == PointField) point.Add(buffer[i]);
             }

@@ -35,7 +35,8 @@ public interface IServiceSource
 public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
     ConfigBudget budget, EnvironmentCheckpoint checkpoint, StartQueue queue,
-    HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids, ILogger log)
+    HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids,
+    SubPathMonitor subPathMonitor)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
@@ -50,7 +51,7 @@ public sealed class ContainerStarter(
     private async Task<string> CreateAndStartAsync(StartContext context, Container container, int restartCount, PresentImage image,
         CancellationToken cancellationToken)
     {
-        using var subPaths = new SubPathMounts(paths, context.Pod.Uid, container.Name, log);
+        using var subPaths = subPathMonitor.Begin(context.Pod.Uid, container.Name);
         var config = await ConfigureAsync(context, container, restartCount, image, subPaths, cancellationToken);
         var id = await CreateAsync(context, container, config, cancellationToken);
         ids.Add(id, context.Pod.Uid);

@@ -23,6 +23,9 @@ internal static partial class Posix
             $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}"),
         "mount", path);
 
+    /// <summary>Covers a folder with an empty one in which nothing can be created.</summary>
+    public static void MountEmpty(string path) => Check(Mount("tmpfs", CheckPath(path), "tmpfs", ReadOnlyMount, "mode=700"), "mount", path);
+
     /// <summary>Mounts an overlay file system that can only be read.</summary>
     public static void MountOverlay(string target, IEnumerable<string> options) =>
         Check(Mount("overlay", CheckPath(target), "overlay", ReadOnlyMount, string.Join(',', options)), "mount", target);

@@ -6,7 +6,7 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Writes the wanted part of a container's log to a stream, and goes on with what is added while it runs. A log
 /// that is rotated meanwhile is followed into its new file.</summary>
-/// <param name="turns">By namespace, so that hundreds of readers cannot occupy all threads. Not held while waiting for a client.</param>
+/// <param name="turns">One lock per namespace, so that its readers cannot occupy all threads. Not held while waiting for a client.</param>
 public sealed class LogReader(KeyedLocks turns, TimeProvider time)
 {
     private static readonly TimeSpan FollowPause = TimeSpan.FromMilliseconds(200);
@@ -104,11 +104,11 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
             Span<byte> rest = stackalloc byte[BufferSize];
             rest = rest[..file.Read(rest)];
             if (rest.IsEmpty) return null;
-            var output = new ArrayBufferWriter<byte>();
+            var output = new ArrayBufferWriter<byte>(rest.Length);
             while (true)
             {
                 var length = rest.IndexOf((byte)'\n') + 1;
-                // The runtime cuts lines at 16 KiB: what is longer is not its writing.
+                // The runtime cuts lines at 16 KiB: longer lines were not written by it.
                 if (_pending.WrittenCount <= MaxLine) _pending.Write(length == 0 ? rest : rest[..length]);
                 if (length == 0) return output;
                 WriteLine(_pending.WrittenMemory, output);

@@ -7,9 +7,9 @@ namespace MiniKube.Node.Kubelet.Volumes;
 /// write to it, so a subPath is opened once, and what was opened is mounted at a place that only the kubelet can write to; that place is
 /// what the runtime is told. A started container has mounts of its own, so these end with the start. What a killed kubelet left goes at the
 /// next start, or with the pod.</summary>
-public sealed class SubPathMounts(KubeletPaths paths, string podUid, string container, ILogger log) : IDisposable
+public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string container, ILogger log) : IDisposable
 {
-    /// <summary>Of all paths on the node, after links are resolved. The node's mount table lists them.</summary>
+    /// <summary>The maximum total length of one container's resolved subPaths, which the node's mount table lists.</summary>
     public const int MaxTotalLength = 256 * 1024;
 
     private const int LongestPath = 4096;
@@ -28,7 +28,7 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
         {
             using var root = Inode.At(volume.HostPath);
             using var found = InnerPath.Open(root, subPath, root.Mode);
-            // The kernel does not return a path that is longer than 4,096 bytes.
+            // LinkTarget is null if the path exceeds 4,096 bytes, so such a path is refused.
             _totalLength += new FileInfo(found.Path).LinkTarget?.Length ?? MaxTotalLength;
             return _totalLength < MaxTotalLength
                 ? Show(found)
@@ -44,30 +44,35 @@ public sealed class SubPathMounts(KubeletPaths paths, string podUid, string cont
 
     public void Dispose()
     {
-        if (_count > 0) DiscardAll(paths.SubPaths(podUid, container));
+        if (_count == 0) return;
+        monitor.Forget(folder);
+        DiscardAll();
     }
 
-    /// <summary>Removes the mounts in the folder of a container, without reading the mount table.</summary>
-    /// <exception cref="IOException">A mount point cannot be deleted. All of them have been unmounted.</exception>
-    public static void DiscardAll(string folder)
+    /// <summary>Removes both layers of <see cref="Prepare"/> without reading the mount table, and what an older kubelet has left.</summary>
+    private void DiscardAll()
     {
         Posix.Unmount(folder);
-        var targets = Directory.GetFileSystemEntries(folder);
-        foreach (var target in targets) Posix.Unmount(target);
-        foreach (var target in targets) Discard(target);
+        Posix.Unmount(folder);
+        foreach (var target in Directory.GetFileSystemEntries(folder)) Discard(target);
+    }
+
+    /// <summary>The folder becomes a mount, so that the monitor can detach all subPaths with one call. The read-only layer below it then
+    /// makes the start fail. Without it, the runtime would create the missing paths on the node's disk.</summary>
+    private void Prepare()
+    {
+        KubeletPaths.MakePrivate(Path.GetDirectoryName(folder)!);
+        Directory.CreateDirectory(folder);
+        DiscardAll();
+        Posix.MountEmpty(folder);
+        Posix.MountMemory(folder, sizeBytes: 1, KubeletPaths.PrivateFolder, group: 0);
+        monitor.Watch(folder);
     }
 
     private string Show(Inode found)
     {
-        var folder = paths.SubPaths(podUid, container);
         var target = Path.Combine(folder, _count.ToString(CultureInfo.InvariantCulture));
-        KubeletPaths.MakePrivate(folder);
-        if (_count++ == 0)
-        {
-            // The folder becomes a mount, so that one call detaches all subPaths. Each call may wait for readers of the mount table.
-            DiscardAll(folder);
-            Posix.MountMemory(folder, sizeBytes: 1, KubeletPaths.PrivateFolder, group: 0);
-        }
+        if (_count++ == 0) Prepare();
         if (found.Kind == InodeKind.Folder) Directory.CreateDirectory(target);
         else File.WriteAllBytes(target, []);
         Posix.Bind(found.Path, target);
