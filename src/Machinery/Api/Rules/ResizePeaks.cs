@@ -11,7 +11,7 @@ public static class ResizePeaks
 {
     public const string AnnotationPrefix = "resize.mk.dev/peak-";
 
-    /// <summary>Adds the amounts that a resize lowers to the annotations. Both pods must have the same containers.</summary>
+    /// <summary>Records the previous value of each lowered amount. Both pods must have the same main and init containers.</summary>
     public static Pod Record(Pod pod, Pod old)
     {
         foreach (var (now, before) in Amounts(pod).Zip(Amounts(old)))
@@ -40,7 +40,7 @@ public static class ResizePeaks
     public static Pod CapStatus(Pod pod)
     {
         if (pod is not { Metadata.Generation: not 1, Spec: { } spec, Status: { } status }) return pod;
-        var wanted = Containers(pod).ToLookup(c => c.Name, c => c.Resources);
+        var wanted = spec.AllContainers().ToLookup(c => c.Name, c => c.Resources);
         ContainerStatus Capped(ContainerStatus s) => s with
         {
             Resources = Cap(pod, s.Resources, wanted[s.Name].FirstOrDefault()),
@@ -77,8 +77,6 @@ public static class ResizePeaks
             : amount;
     }
 
-    private static IEnumerable<Container> Containers(Pod pod) => (pod.Spec?.Containers ?? []).Concat(pod.Spec?.InitContainers ?? []);
-
-    private static IEnumerable<ResourceList> Amounts(Pod pod) => Containers(pod).Select(c => c.Resources).Append(pod.Spec?.Resources)
+    private static IEnumerable<ResourceList> Amounts(Pod pod) => pod.Spec.AllContainers().Select(c => c.Resources).Prepend(pod.Spec?.Resources)
         .SelectMany(r => new[] { r?.Requests, r?.Limits }).Select(PodResources.Valid);
 }
