@@ -22,7 +22,7 @@ internal sealed class CorkedOutput(PipeWriter socket) : PipeWriter
         return next(connection);
     };
 
-    /// <summary>Holds back records until they add up to this length. That always happens, because encryption only adds bytes.</summary>
+    /// <summary>Defers flushing until this many bytes are written. Ciphertext is never shorter than its plaintext.</summary>
     public void Expect(int plainBytes) => _expected = plainBytes;
 
     public override ValueTask<FlushResult> WriteAsync(ReadOnlyMemory<byte> source, CancellationToken cancellationToken = default)

@@ -48,7 +48,7 @@ public sealed partial class ApiObject
             Metadata.CopyFrom(old.Metadata, name);
     }
 
-    /// <summary>Whether everything but metadata and status is equal. If so, both objects remember it until one changes.</summary>
+    /// <summary>Whether the objects are equal except for metadata and status. A match is cached until either changes.</summary>
     public bool HasSameBody(ApiObject other)
     {
         if (_bodyToken is not null && _bodyToken == other._bodyToken)

@@ -120,7 +120,7 @@ public sealed partial class ApiObject : ITypedObject
     /// request waits.</summary>
     public void Compact() => (_json, _document, _record, _earlier) = (Json, null, null, null);
 
-    /// <summary>Returns an independent object with the same content. The text is parsed once for both.</summary>
+    /// <summary>Returns a deep copy. Cloning the document avoids parsing the JSON twice.</summary>
     public ApiObject Copy() => new() { _json = _json, _record = _record, _document = (JsonObject?)Document.DeepClone() };
 
     /// <summary>Adds and removes zero values as a Go client would. Does nothing if the object has not changed since.</summary>

@@ -58,7 +58,7 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
     {
         public SortedSet<QueuedPod> Pods { get; } = new(order);
 
-        /// <summary>How much more time the namespace has used than the one that is being served.</summary>
+        /// <summary>The scheduling time that this namespace has used in excess of the current namespace.</summary>
         public TimeSpan Lead { get; set; }
     }
 }

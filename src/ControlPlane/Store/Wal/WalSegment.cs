@@ -13,7 +13,7 @@ internal readonly record struct WalSegment(ulong Sequence)
     /// <summary>A spare file that is still being filled.</summary>
     public const string UnfinishedSpare = "spare.tmp";
 
-    /// <summary>The first segment, until the initial state is durable.</summary>
+    /// <summary>The temporary name of the first segment, used until the initial state is durable.</summary>
     public const string UnfinishedFirst = "first.tmp";
 
     public string Name => Sequence.ToString("x16", CultureInfo.InvariantCulture) + Suffix;

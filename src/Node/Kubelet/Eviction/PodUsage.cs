@@ -48,7 +48,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         return usages;
     }
 
-    /// <summary>Empty if the runtime takes too long, which a pod can cause. Its usage is then measured without the runtime.</summary>
+    /// <summary>Returns an empty list if the runtime times out. The kubelet then measures usage directly.</summary>
     private async Task<IReadOnlyList<Cri.ContainerStats>> StatsAsync(CancellationToken cancellationToken)
     {
         try

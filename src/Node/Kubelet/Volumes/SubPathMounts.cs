@@ -49,7 +49,7 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string 
         DiscardAll();
     }
 
-    /// <summary>Removes both layers of <see cref="Prepare"/> without reading the mount table, and what an older kubelet has left.</summary>
+    /// <summary>Unmounts the two file systems that <see cref="Prepare"/> mounts, and removes any leftover mount points.</summary>
     private void DiscardAll()
     {
         Posix.Unmount(folder);
@@ -57,8 +57,8 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string 
         foreach (var target in Directory.GetFileSystemEntries(folder)) Discard(target);
     }
 
-    /// <summary>The folder becomes a mount, so that the monitor can detach all subPaths with one call. The read-only layer below it then
-    /// makes the start fail. Without it, the runtime would create the missing paths on the node's disk.</summary>
+    /// <summary>Mounts a tmpfs on the folder, so that all subPaths can be detached with one call. A read-only tmpfs underneath prevents
+    /// the runtime from recreating detached paths on the node's disk.</summary>
     private void Prepare()
     {
         KubeletPaths.MakePrivate(Path.GetDirectoryName(folder)!);

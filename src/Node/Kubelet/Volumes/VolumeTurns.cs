@@ -2,7 +2,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 
-/// <summary>Makes the volumes of a namespace take turns. Most volumes are set up and removed with blocking system calls, so
+/// <summary>Limits concurrent volume operations per namespace. Most volumes are set up and removed with blocking system calls, so
 /// pods with many of them would occupy all threads of the kubelet.</summary>
 internal sealed class VolumeTurns(TimeProvider time)
 {

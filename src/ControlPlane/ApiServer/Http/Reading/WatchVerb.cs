@@ -18,8 +18,8 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 
     private readonly WatchRounds _rounds = new(time);
 
-    /// <summary>Only a few watches of a connection write at a time. A queued event is shared by all watches, but a written one is a copy
-    /// that waits for the connection.</summary>
+    /// <summary>Limits concurrent writes per connection to save memory: queued events are shared, but each watch buffers its own copy
+    /// of the events that it has written.</summary>
     private readonly LimitedTurns _turns = new(atOnce: 8, TimeSpan.FromMilliseconds(20), time);
 
     public async Task HandleAsync(ApiRequest request, ListQuery query)

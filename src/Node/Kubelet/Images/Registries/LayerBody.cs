@@ -21,7 +21,7 @@ public sealed class LayerBody(Stream inner, long size) : Stream
         return length;
     }
 
-    /// <summary>Also counts any padding that the decompressor has not read.</summary>
+    /// <summary>Reads the rest of the layer, including any padding, and checks its size against the manifest.</summary>
     public async Task VerifySizeAsync(CancellationToken cancellationToken)
     {
         await CopyToAsync(Null, cancellationToken);
