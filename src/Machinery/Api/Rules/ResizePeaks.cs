@@ -77,6 +77,6 @@ public static class ResizePeaks
             : amount;
     }
 
-    private static IEnumerable<ResourceList> Amounts(Pod pod) => pod.Spec.AllContainers().Select(c => c.Resources).Prepend(pod.Spec?.Resources)
-        .SelectMany(r => new[] { r?.Requests, r?.Limits }).Select(PodResources.Valid);
+    private static IEnumerable<ResourceList> Amounts(Pod pod) => pod.Spec.AllContainers().Select(c => c.Resources)
+        .Prepend(pod.Spec?.Resources).SelectMany(r => new[] { r?.Requests, r?.Limits }).Select(PodResources.Valid);
 }
