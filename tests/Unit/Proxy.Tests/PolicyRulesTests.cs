@@ -58,8 +58,12 @@ public sealed class PolicyRulesTests
     public void WithoutPoliciesEveryPacketPasses() => Assert.Empty(Rules([], Web, Client).Mangle["MK-NETPOL"]!);
 
     [Fact]
-    public void PodsCannotSendWithTheAddressesOfOthersWhateverTheKernelsSettings() =>
-        Assert.Equal(["-i veth+ -m rpfilter --invert -j DROP"], Rules([], Web).Mangle["MK-NETPOL-SENDERS"]);
+    public void PacketsWithForgedSendersAreDroppedBeforeConnectionTracking()
+    {
+        var rules = Rules([], Web);
+        Assert.Equal(["-i veth+ -m rpfilter --invert -j DROP"], rules.Table("raw")["MK-NETPOL-SENDERS"]);
+        Assert.Contains(rules.Jumps, j => j is { Table: "raw", Chain: "PREROUTING" });
+    }
 
     [Fact]
     public void SelectedPodsAreClosedOthersAreOpenAndUnknownOnesWait()

@@ -73,8 +73,9 @@ public sealed class RealKernelTests : IAsyncLifetime
                 .Select(i => PolicyRulesTests.Pod(i == 2 ? "web" : $"p{i}", null).At([$"10.244.1.{i}", $"fd00:1::{i}"]));
             var namespaces = new Dictionary<string, IReadOnlyDictionary<string, string>> { ["default"] = new Dictionary<string, string>() };
             var wanted = PolicyRules.Build([policy], new PolicyObjects(family, pods, namespaces), "node-1", [network]);
-            Assert.InRange(await new IptablesSync(new ProcessIptables(_node, family), ["mangle"]).ApplyAsync(wanted, default), 10, 30);
-            Assert.Equal(0, await new IptablesSync(new ProcessIptables(_node, family), ["mangle"]).ApplyAsync(wanted, default));
+            var iptables = new ProcessIptables(_node, family);
+            Assert.InRange(await new IptablesSync(iptables, ["raw", "mangle"]).ApplyAsync(wanted, default), 10, 30);
+            Assert.Equal(0, await new IptablesSync(iptables, ["raw", "mangle"]).ApplyAsync(wanted, default));
         }
     }
 
@@ -87,7 +88,7 @@ public sealed class RealKernelTests : IAsyncLifetime
         var rules = Rules(services, slices);
         var script = RestoreScript.For("nat", rules.Nat, rules.Jumps, new SavedTable());
         Assert.InRange(script.Text.Split("COMMIT").Length - 1, 2, 10);
-        Assert.Equal(rules.Nat.Chains.Count() + rules.Filter.Chains.Count() + rules.Mangle.Chains.Count(),
+        Assert.Equal(rules.Nat.Chains.Count() + rules.Filter.Chains.Count() + rules.Mangle.Chains.Count() + rules.Raw.Chains.Count(),
             await new IptablesSync(new ProcessIptables(_node)).ApplyAsync(rules, CancellationToken.None));
         Assert.Equal(0, await new IptablesSync(new ProcessIptables(_node)).ApplyAsync(rules, CancellationToken.None));
     }

@@ -8,7 +8,7 @@ namespace MiniKube.Node.Proxy.Iptables;
 /// <param name="tables">The tables to write; null for all.</param>
 public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null)
 {
-    private readonly IReadOnlyList<string> _tables = tables ?? ["filter", "nat", "mangle"];
+    private readonly IReadOnlyList<string> _tables = tables ?? ["filter", "nat", "mangle", "raw"];
     private readonly Dictionary<string, SavedTable> _held = new(StringComparer.Ordinal);
 
     /// <summary>Chains in the tables now, as far as known.</summary>

@@ -42,7 +42,8 @@ public sealed class PolicyLoop : IDisposable
     public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log)
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
-        _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), ["mangle"]));
+        _iptables = KernelSettings.Families
+            .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), ["raw", "mangle"]));
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();

@@ -53,7 +53,7 @@ public sealed class PolicyRules
     {
         var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
         var rules = builder._rules;
-        Enter(rules, "FORWARD", Entry);
+        Enter(rules, "mangle", "FORWARD", Entry);
         if (podCidrs.Count > 0) CheckSenders(rules);
         if (policies.Count == 0) return rules;
         if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
@@ -74,17 +74,18 @@ public sealed class PolicyRules
     }
 
     /// <summary>Pods must not send with the address of another pod. The setting <c>rp_filter</c> is not enough: IPv6 does not have it, and
-    /// many distributions set its loose mode, which overrides the strict one.</summary>
+    /// many distributions set its loose mode, which overrides the strict one. The check precedes connection tracking, where a forged
+    /// packet would change the state of another pod's connection even if it is dropped later.</summary>
     private static void CheckSenders(RuleSet rules)
     {
-        Enter(rules, "PREROUTING", Senders);
-        rules.Mangle.Add(Senders, new Rule { Match = "-i veth+ -m rpfilter --invert", Target = "DROP" });
+        Enter(rules, "raw", "PREROUTING", Senders);
+        rules.Raw.Add(Senders, new Rule { Match = "-i veth+ -m rpfilter --invert", Target = "DROP" });
     }
 
-    private static void Enter(RuleSet rules, string from, string chain)
+    private static void Enter(RuleSet rules, string table, string from, string chain)
     {
-        rules.Mangle.Declare(chain);
-        rules.Jumps.Add(new Jump("mangle", from, new Rule { Comment = "network policies", Target = chain }.ToString()));
+        rules.Table(table).Declare(chain);
+        rules.Jumps.Add(new Jump(table, from, new Rule { Comment = "network policies", Target = chain }.ToString()));
     }
 
     /// <summary>The network of the usual size for a node that an address is in.</summary>

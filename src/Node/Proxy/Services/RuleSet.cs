@@ -55,7 +55,7 @@ public sealed class RuleSet
     public RuleSet(IpFamily family)
     {
         Family = family;
-        foreach (var table in (TableRules[])[Nat, Filter, Mangle]) table.Declare(Canary);
+        foreach (var table in (TableRules[])[Nat, Filter, Mangle, Raw]) table.Declare(Canary);
     }
 
     private RuleSet() => Family = IpFamily.V4;
@@ -74,9 +74,11 @@ public sealed class RuleSet
 
     public TableRules Mangle { get; } = new();
 
+    public TableRules Raw { get; } = new();
+
     public List<Jump> Jumps { get; } = [];
 
-    public TableRules Table(string name) => name switch { "nat" => Nat, "mangle" => Mangle, _ => Filter };
+    public TableRules Table(string name) => name switch { "nat" => Nat, "mangle" => Mangle, "raw" => Raw, _ => Filter };
 
     /// <summary>True for chains that this program creates, and may therefore rewrite and remove.</summary>
     public static bool Owns(string chain) => Prefixes.Any(p => chain.StartsWith(p, StringComparison.Ordinal)) || Named.Contains(chain);
