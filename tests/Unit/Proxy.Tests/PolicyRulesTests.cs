@@ -157,8 +157,17 @@ public sealed class PolicyRulesTests
         Assert.Equal("-m mark ! --mark 0x20000/0x20000 -j DROP", rules.Mangle[PolicyDirection.Ingress.PodChain(Web)]![^1]);
     }
 
+    [Fact]
+    public void APodOfAnotherNamespaceCannotMultiplyTheRulesOfANamedPort()
+    {
+        var stranger = Pod("stranger", Stranger.Ip, "other",
+            ports: [.. Enumerable.Range(1, 250).Select(n => new ContainerPort { Name = "dns", ContainerPortValue = n })]);
+        var policy = Policy(new() { Egress = [new() { Ports = [new() { Port = "dns" }] }] });
+        Assert.Equal(4, PolicyChains(Rules([policy], Web, stranger)).Length);
+    }
+
     [Theory]
-    [InlineData("http", 1)]
+    [InlineData("http", 20)]
     [InlineData("unknown", 200)]
     public void NamedPortsCannotCauseUnlimitedWork(string name, int rules)
     {
