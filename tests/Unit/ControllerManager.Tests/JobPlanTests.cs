@@ -36,7 +36,7 @@ public sealed class JobPlanTests
             Metadata = new ObjectMeta { Namespace = "default", Name = "job", Uid = "job" },
             Spec = new JobSpec { Parallelism = int.MaxValue, Template = Template("v1") },
         };
-        Assert.Equal(500, JobPlan.For(job, [], settled: true, Now).Create.Count);
+        Assert.Equal(500, JobPlan.For(job, [], new PodEndTimes(), settled: true, Now).Create.Count);
     }
 
     [Theory]
@@ -50,7 +50,7 @@ public sealed class JobPlanTests
         var job = new Job { Metadata = new ObjectMeta { Name = "job", Uid = "job" }, Spec = spec with { Template = template } };
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        var plan = JobPlan.For(job, [], settled: true, Now);
+        var plan = JobPlan.For(job, [], new PodEndTimes(), settled: true, Now);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
         Assert.Equal(499, JobPods.IndexOf(plan.Create[^1]));
@@ -90,15 +90,19 @@ public sealed class JobPlanTests
     }
 
     [Theory]
-    [InlineData(null)]
-    [InlineData(1)]
-    public void APodThatEndsInTheFarFutureIsCountedAndReplaced(int? limitPerIndex)
+    [InlineData(null, 5)]
+    [InlineData(1, 5)]
+    [InlineData(null, null)]
+    [InlineData(1, null)]
+    public void AFalseEndTimeDoesNotExtendTheBackoff(int? limitPerIndex, int? secondsLater)
     {
         var world = new JobWorld(new JobSpec { CompletionMode = "Indexed", Completions = 1, BackoffLimitPerIndex = limitPerIndex });
         world.Step();
         var now = world.Clock;
-        world.Clock = DateTimeOffset.MaxValue;
+        world.Clock = secondsLater is { } seconds ? now.AddSeconds(seconds) : DateTimeOffset.MaxValue;
         world.End("Failed");
+        world.Clock = now;
+        world.Settle();
         world.Clock = now.AddSeconds(10);
         world.Settle();
         Assert.Equal((1, 1), (world.Job.Status!.Failed, world.Job.Status.Active));
@@ -313,6 +317,7 @@ public sealed class JobPlanTests
     /// <summary>A world that does what plans ask for.</summary>
     private sealed class JobWorld(JobSpec spec)
     {
+        private readonly PodEndTimes _ends = new();
         private int _names;
 
         public Job Job { get; set; } = new()
@@ -331,7 +336,8 @@ public sealed class JobPlanTests
 
         public void Step(bool release = true)
         {
-            Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], settled: true, Clock);
+            foreach (var pod in Pods) _ends.Observe(pod, Clock);
+            Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], _ends, settled: true, Clock);
             Job = Job with { Status = Last.Status };
             Events.AddRange(Last.Events);
             foreach (var pod in Last.Release.Where(_ => release).Select(Whole))

@@ -21,6 +21,7 @@ public sealed class JobController : KeyedController
 
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
+    private readonly PodEndTimes _ends = new();
 
     public JobController(ControllerContext context)
         : base(context, "job-controller")
@@ -31,6 +32,7 @@ public sealed class JobController : KeyedController
         EnqueueOnChange(jobs);
         jobs.AddHandler(updated: (_, job) => { if (job.IsBeingDeleted) EnqueueOrphans(job); }, deleted: EnqueueOrphans);
         Watch<Pod>().AddHandler(EnqueueIfOrphan, (_, pod) => EnqueueIfOrphan(pod));
+        Watch<Pod>().AddHandler(pod => _ends.Observe(pod, Now), (_, pod) => _ends.Observe(pod, Now), _ends.Forget);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
@@ -42,7 +44,7 @@ public sealed class JobController : KeyedController
         }
         if (_jobs.Get(key) is not { } job || !IsManagedHere(job)) return;
         var (pods, upToDate) = await _pods.ClaimAsync(job, cancellationToken);
-        var plan = JobPlan.For(job, pods, upToDate, Now);
+        var plan = JobPlan.For(job, pods, _ends, upToDate, Now);
         if (!Statuses.Same(job.Status, plan.Status))
             await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);

@@ -13,7 +13,6 @@ public sealed record JobPlan
     private const int Burst = 500;
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     public required JobStatus Status { get; init; }
 
@@ -31,7 +30,7 @@ public sealed record JobPlan
     /// <param name="pods">The pods of the Job.</param>
     /// <param name="settled">Whether the pods include everything that was created and deleted so far. If not, the plan creates and deletes
     /// nothing.</param>
-    public static JobPlan For(Job job, IReadOnlyCollection<Pod> pods, bool settled, DateTimeOffset now)
+    public static JobPlan For(Job job, IReadOnlyCollection<Pod> pods, PodEndTimes ends, bool settled, DateTimeOffset now)
     {
         if (JobVerdict.IsFinished(job.Status))
             return new JobPlan { Status = job.Status!, Release = [.. pods.Where(p => p.HasFinalizer(JobPods.TrackingFinalizer))] };
@@ -50,10 +49,11 @@ public sealed record JobPlan
             CheckAgainAt = JobVerdict.Deadline(job with { Status = status }),
         };
         if (!settled || job.IsBeingDeleted) return plan;
-        return job.Spec?.Suspend == true ? plan with { Delete = active } : Manage(job, plan, count, pods, active, now);
+        return job.Spec?.Suspend == true ? plan with { Delete = active } : Manage(job, plan, count, pods, active, ends, now);
     }
 
-    private static JobPlan Manage(Job job, JobPlan plan, JobCount count, IReadOnlyCollection<Pod> pods, Pod[] active, DateTimeOffset now)
+    private static JobPlan Manage(Job job, JobPlan plan, JobCount count, IReadOnlyCollection<Pod> pods, Pod[] active, PodEndTimes ends,
+        DateTimeOffset now)
     {
         var parallelism = job.Spec?.Parallelism ?? 1;
         var wanted = job.Spec?.Completions is { } completions
@@ -67,8 +67,9 @@ public sealed record JobPlan
         if (JobCount.WaitsForEnd(job)) missing -= pods.Count(p => p.IsBeingDeleted && !p.IsTerminal);
         if (missing <= 0) return plan;
         missing = Math.Min(missing, Burst);
-        if (count.Indexes is { } failures) return Retry(job, plan, count, failures, active, missing, now);
-        if (RetryAt(job, pods, now) is { } retry && retry > now) return plan with { CheckAgainAt = Earlier(plan.CheckAgainAt, retry) };
+        if (count.Indexes is { } failures) return Retry(job, plan, count, failures, active, missing, ends, now);
+        if (RetryAt(job, pods, ends, now) is { } retry && retry > now)
+            return plan with { CheckAgainAt = Earlier(plan.CheckAgainAt, retry) };
         return plan with
         {
             Create = JobPods.IsIndexed(job)
@@ -79,13 +80,13 @@ public sealed record JobPlan
 
     /// <summary>Each index has its own back-off, which does not delay others.</summary>
     private static JobPlan Retry(Job job, JobPlan plan, JobCount count, IndexFailures failures, Pod[] active, int missing,
-        DateTimeOffset now)
+        PodEndTimes ends, DateTimeOffset now)
     {
         var (create, checkAgainAt) = (new List<int>(), plan.CheckAgainAt);
         foreach (var index in FreeIndexes(job, count, active).Where(i => !failures.Failed.Contains(i)))
         {
             if (create.Count == missing) break;
-            if (failures.RetryAt(index, (pod, n) => EndOf(pod, now) + Pause(n)) is { } at && at > now)
+            if (failures.RetryAt(index, (pod, n) => ends.Of(pod, now).Plus(Pause(n))) is { } at && at > now)
                 checkAgainAt = Earlier(checkAgainAt, at);
             else create.Add(index);
         }
@@ -104,11 +105,11 @@ public sealed record JobPlan
     /// <summary>
     /// After failures, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes. A success resets the delay.
     /// </summary>
-    private static DateTimeOffset? RetryAt(Job job, IReadOnlyCollection<Pod> pods, DateTimeOffset now)
+    private static DateTimeOffset? RetryAt(Job job, IReadOnlyCollection<Pod> pods, PodEndTimes ends, DateTimeOffset now)
     {
-        var success = pods.Where(p => p.Phase == "Succeeded").Select(p => EndOf(p, now)).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
+        var success = pods.Where(p => p.Phase == "Succeeded").Select(p => ends.Of(p, now)).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
         DateTimeOffset[] failures = [.. pods.Where(p => p.Phase == "Failed" && PodFailure.Of(job, p).Action != PodFailure.Ignore)
-            .Select(p => EndOf(p, now))
+            .Select(p => ends.Of(p, now))
             .Where(at => at > success)];
         if (failures.Length == 0) return null;
         return failures.Max().Plus(Pause(failures.Length));
@@ -118,14 +119,6 @@ public sealed record JobPlan
     {
         var pause = FirstPause * Math.Pow(2, Math.Min(failures - 1, 10));
         return pause < LongestPause ? pause : LongestPause;
-    }
-
-    /// <summary>When the pod ended, according to its node. A time too far in the future is ignored, since it would stall the Job.</summary>
-    private static DateTimeOffset EndOf(Pod pod, DateTimeOffset now)
-    {
-        var reported = (pod.Status?.ContainerStatuses ?? []).Max(c => c.State?.Terminated?.FinishedAt?.Value)
-            ?? pod.Condition("Ready")?.LastTransitionTime?.Value;
-        return reported is { } end && end - now <= MaxClockSkew ? end : pod.Metadata?.CreationTimestamp?.Value ?? DateTimeOffset.MinValue;
     }
 
     private static JobStatus WithCounts(Job job, JobStatus status, IReadOnlyCollection<Pod> pods, Pod[] active) => status with
