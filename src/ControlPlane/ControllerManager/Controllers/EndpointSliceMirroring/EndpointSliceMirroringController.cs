@@ -26,9 +26,13 @@ public sealed class EndpointSliceMirroringController : KeyedController
         slices.AddHandler(Enqueue, (_, now) => Enqueue(now), Enqueue);
     }
 
-    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
-        EndpointSliceController.WriteAsync(Client.Resource<EndpointSlice>(),
-            MirrorPlan.For(_endpoints.Get(key), _services.Get(key), _slices.ByIndex(ByEndpoints, key)), cancellationToken);
+    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    {
+        var plan = MirrorPlan.For(_endpoints.Get(key), _services.Get(key), _slices.ByIndex(ByEndpoints, key));
+        // Old addresses have to be removed even if a quota refuses new slices.
+        return ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
+            part => EndpointSliceController.WriteAsync(Client.Resource<EndpointSlice>(), part, cancellationToken));
+    }
 
     private void Enqueue(EndpointSlice slice)
     {

@@ -30,6 +30,7 @@ public sealed class EndpointSliceController : KeyedController
         var pods = Watch<Pod>().IndexByNode();
         slices.AddIndex(ByService,
             s => s.Labels.GetValueOrDefault(EndpointSlicePlan.ManagedByLabel) == EndpointSlicePlan.ManagedBy ? [KeyOfService(s)] : []);
+        slices.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
         _maxPerSlice = maxPerSlice;
         EnqueueOnChange(services);
@@ -41,12 +42,28 @@ public sealed class EndpointSliceController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         // Slices of a deleted Service are garbage collected.
-        if (_services.Get(key) is not { } service || service.IsBeingDeleted || !ServicePods.IsManaged(service)) return;
+        if (_services.Get(key) is not { } service || service.IsBeingDeleted || !ServicePods.IsManaged(service))
+        {
+            await RemoveStaleAsync(key, cancellationToken);
+            return;
+        }
         var selector = Selector.From(service.Spec!.Selector);
         var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
-        await WriteAsync(Client.Resource<EndpointSlice>(), plan, cancellationToken);
+        try
+        {
+            await WriteAsync(Client.Resource<EndpointSlice>(), plan, cancellationToken);
+        }
+        catch (StatusException e) when (!e.IsConflict)
+        {
+            await RemoveStaleAsync(key, cancellationToken);
+            throw;
+        }
     }
+
+    private Task RemoveStaleAsync(string key, CancellationToken cancellationToken) => ForEachAsync(
+        _slices.ByIndex(ByService, key).Select(new StaleEndpoints(_pods).RemoveFrom).OfType<EndpointSlice>(),
+        slice => Client.Resource<EndpointSlice>().UpdateAsync(slice, cancellationToken));
 
     internal static async Task WriteAsync(ResourceClient<EndpointSlice> client, EndpointSlicePlan plan, CancellationToken cancellationToken)
     {
@@ -86,6 +103,7 @@ public sealed class EndpointSliceController : KeyedController
 
     private void EnqueueServices(Pod pod)
     {
+        foreach (var slice in _slices.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Queue.Add(KeyOfService(slice));
         foreach (var service in _services.InNamespace(pod.Namespace))
         {
             if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);

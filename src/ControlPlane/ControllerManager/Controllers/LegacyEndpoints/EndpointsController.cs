@@ -21,6 +21,7 @@ public sealed class EndpointsController : KeyedController
         var services = Watch<Service>();
         var endpoints = Watch<Endpoints>();
         var pods = Watch<Pod>();
+        endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _endpoints, _pods) = (services.Lister, endpoints.Lister, pods.Lister);
         EnqueueOnChange(services);
         EnqueueOnChange(endpoints);
@@ -32,16 +33,36 @@ public sealed class EndpointsController : KeyedController
         var existing = _endpoints.Get(key);
         if (_services.Get(key) is not { } service)
         {
-            if (existing is not null && existing.Labels.GetValueOrDefault("endpoints.kubernetes.io/managed-by") == "endpoint-controller")
-                await DeleteAsync(existing, cancellationToken);
+            if (existing is not null && IsManaged(existing)) await DeleteAsync(existing, cancellationToken);
             return;
         }
-        if (service.IsBeingDeleted || !ServicePods.IsManaged(service)) return;
+        if (service.IsBeingDeleted || !ServicePods.IsManaged(service))
+        {
+            await RemoveStaleAsync(existing, cancellationToken);
+            return;
+        }
         var selector = Selector.From(service.Spec!.Selector);
         var wanted = EndpointsPlan.For(service, _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)), existing);
         if (wanted is null) return;
-        if (existing is null) await Client.Resource<Endpoints>().CreateAsync(wanted, cancellationToken);
-        else await Client.Resource<Endpoints>().UpdateAsync(wanted, cancellationToken);
+        try
+        {
+            if (existing is null) await Client.Resource<Endpoints>().CreateAsync(wanted, cancellationToken);
+            else await Client.Resource<Endpoints>().UpdateAsync(wanted, cancellationToken);
+        }
+        catch (StatusException e) when (!e.IsConflict)
+        {
+            await RemoveStaleAsync(existing, cancellationToken);
+            throw;
+        }
+    }
+
+    private static bool IsManaged(Endpoints endpoints) =>
+        endpoints.Labels.GetValueOrDefault("endpoints.kubernetes.io/managed-by") == "endpoint-controller";
+
+    private async Task RemoveStaleAsync(Endpoints? existing, CancellationToken cancellationToken)
+    {
+        if (existing is not null && IsManaged(existing) && new StaleEndpoints(_pods).RemoveFrom(existing) is { } current)
+            await Client.Resource<Endpoints>().UpdateAsync(current, cancellationToken);
     }
 
     private async Task DeleteAsync(Endpoints endpoints, CancellationToken cancellationToken)
@@ -65,6 +86,7 @@ public sealed class EndpointsController : KeyedController
 
     private void EnqueueServices(Pod pod)
     {
+        foreach (var endpoints in _endpoints.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Queue.Add(endpoints.Key);
         foreach (var service in _services.InNamespace(pod.Namespace))
         {
             if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);

@@ -1,0 +1,46 @@
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+using MiniKube.Machinery.Client.Informers;
+
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
+
+/// <summary>Removes endpoints whose pod no longer has their address. The owner of a Service can stop the regular updates of its endpoints,
+/// for example by removing the selector. The Service would then lead to whichever pods get these addresses next, in any namespace.
+/// </summary>
+internal sealed class StaleEndpoints(ILister<Pod> pods)
+{
+    /// <summary>The name of the index by <c>PodUids</c>.</summary>
+    public const string ByPod = "pod";
+
+    public static IEnumerable<string> PodUids(EndpointSlice slice) =>
+        (slice.Endpoints ?? []).Select(e => e.TargetRef?.Uid).OfType<string>().Distinct();
+
+    public static IEnumerable<string> PodUids(Endpoints endpoints) =>
+        Addresses(endpoints).Select(a => a.TargetRef?.Uid).OfType<string>().Distinct();
+
+    /// <returns>Null if nothing is stale.</returns>
+    public EndpointSlice? RemoveFrom(EndpointSlice slice)
+    {
+        Endpoint[] current = [.. (slice.Endpoints ?? []).Where(e => e.Addresses.All(ip => IsCurrent(e.TargetRef, ip)))];
+        return current.Length < slice.Endpoints?.Count ? slice with { Endpoints = current } : null;
+    }
+
+    /// <returns>Null if nothing is stale.</returns>
+    public Endpoints? RemoveFrom(Endpoints endpoints)
+    {
+        if (Addresses(endpoints).All(a => IsCurrent(a.TargetRef, a.Ip))) return null;
+        var subsets = endpoints.Subsets!
+            .Select(s => s with { Addresses = Current(s.Addresses), NotReadyAddresses = Current(s.NotReadyAddresses) });
+        return endpoints with { Subsets = [.. subsets.Where(s => s.Addresses?.Count + s.NotReadyAddresses?.Count > 0)] };
+    }
+
+    private static IEnumerable<EndpointAddress> Addresses(Endpoints endpoints) =>
+        (endpoints.Subsets ?? []).SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? []));
+
+    private EndpointAddress[] Current(IReadOnlyList<EndpointAddress>? all) => [.. (all ?? []).Where(a => IsCurrent(a.TargetRef, a.Ip))];
+
+    private bool IsCurrent(ObjectReference? target, string ip) => target is not { Kind: "Pod", Name: { } name, Uid: not null }
+        || (pods.Get(target.Namespace, name) is { IsTerminal: false } pod && pod.Metadata?.Uid == target.Uid
+            && IpFamily.All.Any(f => f.AddressOf(pod) == ip));
+}

@@ -1,0 +1,60 @@
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Discovery;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class StaleEndpointsTests
+{
+    [Theory]
+    [InlineData("""{"spec":{"selector":null}}""", false)]
+    [InlineData("""{"spec":{"type":"ExternalName"}}""", false)]
+    [InlineData("""{"metadata":{"finalizers":["example.com/keep"]}}""", true)]
+    [InlineData("""{"metadata":{"labels":{"refused":"true"}},"spec":{"selector":{"app":"other"}}}""", false)]
+    public async Task AServiceCannotKeepTheAddressOfADeletedPod(string patch, bool deletes)
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite += (type, o) =>
+        {
+            if (type.Kind != "Service" && o["metadata"]!["labels"]?["refused"] is not null) throw ApiErrors.BadRequest("refused");
+        };
+        var service = await world.CreateAsync(
+            new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App, Ports = [new ServicePort { Port = 80 }] } });
+        var pod = await world.CreateAsync(new Pod { Metadata = Named("gone"), Spec = Template("v1").Spec });
+        await world.CreateAsync(new Pod { Metadata = Named("kept"), Spec = Template("v1").Spec });
+        await UntilEndpointsAsync(world, "gone", "kept");
+
+        await world.PatchAsync(service, patch);
+        if (deletes) await world.DeleteAsync(service);
+        var version = world.All<Service>().Single().ResourceVersion;
+        await world.UntilCachedAsync<Service>(s => s.ResourceVersion == version);
+        await world.DeleteAsync(pod);
+        await UntilEndpointsAsync(world, "kept");
+    }
+
+    [Fact]
+    public async Task MirroredSlicesAreUpdatedEvenIfNewOnesAreRefused()
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite += (_, o) =>
+        {
+            if ((string?)o["addressType"] == "IPv6") throw ApiErrors.BadRequest("refused");
+        };
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec() });
+        var endpoints = await world.CreateAsync(
+            new Endpoints { Metadata = Named("web"), Subsets = [new() { Addresses = [new() { Ip = "10.0.0.1" }] }] });
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>().Count > 0, "the slice");
+        await world.PatchAsync(endpoints, """{"subsets":[{"addresses":[{"ip":"10.0.0.2"},{"ip":"fd00::2"}]}]}""");
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>() is [{ Endpoints: [{ Addresses: ["10.0.0.2"] }] }], "the new address");
+    }
+
+    private static ObjectMeta Named(string name) => new() { Namespace = "default", Name = name, Labels = App };
+
+    private static Task UntilEndpointsAsync(ControllerWorld world, params string[] pods) => world.Api.UntilAsync(
+        () => world.All<EndpointSlice>().SelectMany(s => s.Endpoints ?? []).Select(e => e.TargetRef!.Name).ToHashSet().SetEquals(pods)
+            && world.All<Endpoints>().SelectMany(e => e.Subsets ?? []).Sum(s => s.Addresses?.Count) == pods.Length,
+        $"the endpoints {string.Join(", ", pods)}");
+}
