@@ -59,6 +59,8 @@ internal static class ServiceCarryOver
             spec = spec with { ExternalTrafficPolicy = null };
         if (spec.Type != "LoadBalancer" && spec.AllocateLoadBalancerNodePorts == old.AllocateLoadBalancerNodePorts)
             spec = spec with { AllocateLoadBalancerNodePorts = null };
+        if (spec.Type != "LoadBalancer" && spec.LoadBalancerClass == old.LoadBalancerClass)
+            spec = spec with { LoadBalancerClass = null };
         return spec;
     }
 

@@ -44,6 +44,11 @@ internal static class ServiceRules
 
     public static void CheckUpdate(ServiceSpec spec, ServiceSpec old, FieldErrors errors)
     {
+        if (spec.Type == "LoadBalancer" && old.Type == "LoadBalancer" && spec.LoadBalancerClass != old.LoadBalancerClass)
+            errors.Invalid(FieldPath.Of("spec", "loadBalancerClass"), spec.LoadBalancerClass, "may not change once set");
+        if (ServiceTypes.NeedsHealthCheckPort(spec) && ServiceTypes.NeedsHealthCheckPort(old)
+            && spec.HealthCheckNodePort != old.HealthCheckNodePort)
+            errors.Forbidden(FieldPath.Of("spec", "healthCheckNodePort"), "field is immutable");
         if (!ServiceTypes.NeedsClusterIp(spec) || !ServiceTypes.NeedsClusterIp(old) || string.IsNullOrEmpty(old.ClusterIP))
             return;
         ServiceFamilies.CheckUpdate(spec, old, errors);
@@ -124,7 +129,9 @@ internal static class ServiceRules
                 "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'");
         if (spec.AllocateLoadBalancerNodePorts is not null && spec.Type != "LoadBalancer")
             errors.Forbidden(path.Child("allocateLoadBalancerNodePorts"), "may only be used when `type` is 'LoadBalancer'");
-        if (!string.IsNullOrEmpty(spec.LoadBalancerClass) && spec.Type != "LoadBalancer")
+        if (spec.Type == "LoadBalancer")
+            errors.IfPresent(path.Child("loadBalancerClass"), spec.LoadBalancerClass, NameRules.QualifiedName);
+        else if (spec.LoadBalancerClass is not null)
             errors.Forbidden(path.Child("loadBalancerClass"), "may only be used when `type` is 'LoadBalancer'");
         FieldPath ranges = path.Child("LoadBalancerSourceRanges"); // spelled as in Kubernetes' messages
         if (spec.LoadBalancerSourceRanges?.Count > 0 && spec.Type != "LoadBalancer")
