@@ -36,6 +36,22 @@ public sealed class StaleEndpointsTests
     }
 
     [Fact]
+    public async Task AMirroredSliceLosesOldAddressesEvenIfItsUpdateIsRefused()
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite += (type, o) =>
+        {
+            if (type.Kind == "EndpointSlice" && o["ports"]?.AsArray().Count > 0) throw ApiErrors.BadRequest("too large");
+        };
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec() });
+        var subset = new EndpointSubset { Addresses = [new() { Ip = "10.0.0.1" }, new() { Ip = "10.0.0.2" }] };
+        var endpoints = await world.CreateAsync(new Endpoints { Metadata = Named("web"), Subsets = [subset] });
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>().Count > 0, "the slice");
+        await world.PatchAsync(endpoints, """{"subsets":[{"addresses":[{"ip":"10.0.0.2"}],"ports":[{"port":80}]}]}""");
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>() is [{ Endpoints: [{ Addresses: ["10.0.0.2"] }] }], "one address");
+    }
+
+    [Fact]
     public async Task MirroredSlicesAreUpdatedEvenIfNewOnesAreRefused()
     {
         await using var world = new ControllerWorld();

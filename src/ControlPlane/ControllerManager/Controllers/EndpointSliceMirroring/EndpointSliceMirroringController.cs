@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
@@ -26,12 +27,23 @@ public sealed class EndpointSliceMirroringController : KeyedController
         slices.AddHandler(Enqueue, (_, now) => Enqueue(now), Enqueue);
     }
 
-    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         var plan = MirrorPlan.For(_endpoints.Get(key), _services.Get(key), _slices.ByIndex(ByEndpoints, key));
-        // Old addresses have to be removed even if a quota refuses new slices.
-        return ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
-            part => EndpointSliceController.WriteAsync(Client.Resource<EndpointSlice>(), part, cancellationToken));
+        var client = Client.Resource<EndpointSlice>();
+        try
+        {
+            // Existing slices are updated even if a quota refuses new ones.
+            await ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
+                part => EndpointSliceController.WriteAsync(client, part, cancellationToken));
+        }
+        catch (StatusException e) when (!e.IsConflict)
+        {
+            // Other pods can get the old addresses, so they have to be removed even if an updated slice would be too large.
+            await ForEachAsync(MirrorPlan.WithoutOldAddresses(_endpoints.Get(key), _slices.ByIndex(ByEndpoints, key)),
+                slice => client.UpdateAsync(slice, cancellationToken));
+            throw;
+        }
     }
 
     private void Enqueue(EndpointSlice slice)

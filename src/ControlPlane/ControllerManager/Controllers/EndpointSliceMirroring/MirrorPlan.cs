@@ -46,6 +46,18 @@ public static class MirrorPlan
         return new EndpointSlicePlan(create, update, left);
     }
 
+    /// <summary>Removes the addresses that the Endpoints object no longer has, and adds nothing.</summary>
+    /// <returns>The slices that change.</returns>
+    public static IEnumerable<EndpointSlice> WithoutOldAddresses(Endpoints? endpoints, IEnumerable<EndpointSlice> existing)
+    {
+        HashSet<string> current = [.. (endpoints?.Subsets ?? []).SelectMany(EndpointsOf).SelectMany(e => e.Addresses)];
+        foreach (var slice in existing)
+        {
+            Endpoint[] kept = [.. (slice.Endpoints ?? []).Where(e => current.IsSupersetOf(e.Addresses))];
+            if (kept.Length < slice.Endpoints?.Count) yield return slice with { Endpoints = kept };
+        }
+    }
+
     /// <summary>One slice for each set of ports and address family.</summary>
     private static IEnumerable<EndpointSlice> Slices(Endpoints endpoints) =>
         from subset in endpoints.Subsets ?? []
