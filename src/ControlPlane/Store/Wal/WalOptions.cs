@@ -9,7 +9,7 @@ public sealed record WalOptions
     /// </summary>
     public int SegmentBytes { get; init; } = 64 << 20;
 
-    /// <summary>Size of the very first segment, which is smaller so that a new member starts faster.</summary>
+    /// <summary>The minimum size of the first segment, even on a nearly full disk. The initial state must fit into it.</summary>
     public int FirstSegmentBytes { get; init; } = 8 << 20;
 
     /// <summary>Receives the duration of every sync.</summary>
