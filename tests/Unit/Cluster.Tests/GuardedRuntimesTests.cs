@@ -25,6 +25,8 @@ public sealed class GuardedRuntimesTests : IDisposable
     [InlineData("ln -s /bin/false mk", "", "1 could not arrange the mounts in /dev; with a terminal, they must not be nested", "--console-socket s")]
     [InlineData("""echo '{"type":"bind","source":"/not-mounted"}' >config.json""", "",
         "create delete 1 volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount")]
+    [InlineData("echo exit 3 >awk; chmod +x awk", "",
+        "create delete 1 the mount table of the container is too large: it has too many mounts, or their paths are too long")]
     [InlineData("ln -s /bin/true mk", "", "create 0", "", "runc")]
     [InlineData("ln -s /etc rootfs/dev", "", "1 /dev must not be a symbolic link in the image", "", "runc")]
     [InlineData("ln -s /bin/false mk", "",
@@ -78,24 +80,24 @@ public sealed class GuardedRuntimesTests : IDisposable
     [InlineData(1, 33_000)]
     public Task A_container_with_a_huge_mount_table_is_refused(int count, int length) =>
         Read_only_volumes_must_be_read_only_wherever_they_are(
-            false, "/k/empty,rw", string.Join(' ', Enumerable.Repeat($"8:1,/data/empty,/{new string('e', length)},rw", count)));
+            3, "/k/empty,rw", string.Join(' ', Enumerable.Repeat($"8:1,/data/empty,/{new string('e', length)},rw", count)));
 
     /// <param name="volumes">The source and the mode of each volume.</param>
     /// <param name="mounts">The device, root, place and mode of each mount of the container.</param>
     [Theory]
-    [InlineData(true, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,ro 8:1,/data/empty,/e,rw")]
-    [InlineData(false, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,rw 8:1,/data/empty,/e,ro")]
-    [InlineData(true, "/k/empty,ro /k/empty,rw", "8:1,/data/empty,/a,ro 8:1,/data/empty,/b,rw")]
-    [InlineData(true, "/k/image,ro", "8:1,/layer,/i,ro")]
-    [InlineData(false, "/k/image,ro", "8:1,/layer,/i,rw")]
-    [InlineData(false, "/k/secret,ro /k/secret,ro", "8:1,/data/secret,/s,ro")]
-    [InlineData(false, "/k/empty,rw", "8:1,/data/empty,/proc,rw")]
-    [InlineData(true, "/k/covered/x,ro", "8:1,/data/covered/x,/x,ro")]
-    [InlineData(true, "/k/file,ro", "8:1,/data/file//deleted,/f,ro")]
-    [InlineData(true, "/k,ro /k/image,ro", "8:1,/data,/k,ro 8:1,/layer,/k/image,rw 8:1,/layer,/i,ro")]
-    [InlineData(true, "/,ro /k/secret,ro", "8:0,/,/host,ro 8:1,/data/secret,/s,ro 8:1,/data/secret,/host/rootfs/s,rw")]
-    [InlineData(true, "/sys,ro /dev/null,ro", "")]
-    public async Task Read_only_volumes_must_be_read_only_wherever_they_are(bool isAccepted, string volumes, string mounts)
+    [InlineData(0, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,ro 8:1,/data/empty,/e,rw")]
+    [InlineData(1, "/k/secret,ro /k/empty,rw", "8:1,/data/secret,/s,rw 8:1,/data/empty,/e,ro")]
+    [InlineData(0, "/k/empty,ro /k/empty,rw", "8:1,/data/empty,/a,ro 8:1,/data/empty,/b,rw")]
+    [InlineData(0, "/k/image,ro", "8:1,/layer,/i,ro")]
+    [InlineData(1, "/k/image,ro", "8:1,/layer,/i,rw")]
+    [InlineData(1, "/k/secret,ro /k/secret,ro", "8:1,/data/secret,/s,ro")]
+    [InlineData(1, "/k/empty,rw", "8:1,/data/empty,/proc,rw")]
+    [InlineData(0, "/k/covered/x,ro", "8:1,/data/covered/x,/x,ro")]
+    [InlineData(0, "/k/file,ro", "8:1,/data/file//deleted,/f,ro")]
+    [InlineData(0, "/k,ro /k/image,ro", "8:1,/data,/k,ro 8:1,/layer,/k/image,rw 8:1,/layer,/i,ro")]
+    [InlineData(0, "/,ro /k/secret,ro", "8:0,/,/host,ro 8:1,/data/secret,/s,ro 8:1,/data/secret,/host/rootfs/s,rw")]
+    [InlineData(0, "/sys,ro /dev/null,ro", "")]
+    public async Task Read_only_volumes_must_be_read_only_wherever_they_are(int exitCode, string volumes, string mounts)
     {
         GuardedRuntimes.Write(1, _paths);
         var (config, node, container) = ($"{_paths.Root}/config", $"{_paths.Root}/node", $"{_paths.Root}/own");
@@ -110,7 +112,7 @@ public sealed class GuardedRuntimesTests : IDisposable
         {
             var result = await Tool.RunAsync("sh",
                 ["-c", $"{awk} -f {_paths.Node(1)}/bin/check-mounts.awk {config} {node} {container}; echo $?"]);
-            Assert.Equal(isAccepted ? "0" : "1", result.Output.Trim());
+            Assert.Equal($"{exitCode}", result.Output.Trim());
         }
 
         static IEnumerable<string[]> Items(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(i => i.Split(','));

@@ -47,8 +47,10 @@ public static class GuardedRuntimes
         # A pod can create very long lines, which mawk reads in quadratic time. The check refuses a mount table above 8 MB.
         shorten() { cut -b -32768 "$@"; }
         head -c 16000000 "/proc/$pid/mountinfo" | shorten |
-          { shorten /proc/self/mountinfo | LC_ALL=C awk -f "${0%/*}/{{MountCheck}}" "$bundle/config.json" /dev/fd/0 /dev/fd/3; } 3<&0 ||
-          discard "volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount"
+          { shorten /proc/self/mountinfo | LC_ALL=C awk -f "${0%/*}/{{MountCheck}}" "$bundle/config.json" /dev/fd/0 /dev/fd/3; } 3<&0 &&
+          exit
+        [ $? != 3 ] || discard "the mount table of the container is too large: it has too many mounts, or their paths are too long"
+        discard "volumes must not be mounted at /, in /proc or /sys, or through symbolic links that change during the mount"
 
         """;
 

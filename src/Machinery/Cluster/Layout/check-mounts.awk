@@ -1,5 +1,6 @@
 # Checks that a container, which has been created but not started, cannot write to its read-only volumes.
 # Arguments: its OCI configuration, the mountinfo of the node, and its own mountinfo. Lines are cut off after 32,768 bytes.
+# The exit code is 1 if the check fails, and 3 if the mount table is too large to check.
 #
 # Runtimes mount a volume, look up its path again, and make what they find read-only. With links, a pod can make that another mount.
 # So mounts are compared by what they show, a device and a path on it, and not by where they are.
@@ -41,7 +42,7 @@ END {
     wanted[shows]++
     if (!is_read_only[i]) may_write[shows] = 1
   }
-  if (is_too_large) exit 1
+  if (is_too_large) exit 3
   # A pod can hide a mount from the list by moving the folder around it.
   # Runtimes make copies of mounts in /proc and /sys, which could be counted instead.
   for (shows in wanted) {
