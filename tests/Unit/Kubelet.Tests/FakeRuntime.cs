@@ -18,6 +18,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
     /// <summary>Why images cannot be pulled; null when they can.</summary>
     public string? PullError { get; set; }
 
+    public RuntimeException? StatsError { get; set; }
+
     public string SandboxAddress { get; init; } = "10.244.1.5";
 
     public string? ExecError { get; set; }
@@ -230,7 +232,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         await File.AppendAllTextAsync((await ContainerStatusAsync(id, cancellationToken))!.LogPath, "", cancellationToken);
 
     public Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<Cri.ContainerStats>>([]);
+        StatsError is null ? Task.FromResult<IReadOnlyList<Cri.ContainerStats>>([]) : throw StatsError;
 
     public Task<IReadOnlyList<Cri.FilesystemUsage>> ImageFileSystemsAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<Cri.FilesystemUsage>>([]);

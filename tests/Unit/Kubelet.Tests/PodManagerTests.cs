@@ -109,9 +109,12 @@ public sealed class PodManagerTests : IAsyncDisposable
     private PodUsageReader Usages(string? layer) =>
         new(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance, (_, _) => Task.FromResult(layer));
 
-    [Fact]
-    public async Task A_writable_layer_counts_even_if_the_runtime_has_not_measured_it()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_writable_layer_counts_even_if_the_runtime_has_not_measured_it(bool statsTimeOut)
     {
+        if (statsTimeOut) _world.Runtime.StatsError = new RuntimeException("DeadlineExceeded", "timed out");
         var layer = Directory.CreateDirectory(Path.Combine(_services.Paths.Root, "layer")).FullName;
         await File.WriteAllBytesAsync(Path.Combine(layer, "file"), new byte[1 << 20]);
         _pods.Apply(Pod());
