@@ -10,14 +10,15 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
     public ValueTask DisposeAsync() => _world.DisposeAsync();
 
     [Fact]
-    public void A_full_namespace_affects_neither_small_pods_nor_restarts_nor_other_namespaces()
+    public void A_full_namespace_leaves_room_for_small_pods_restarts_and_other_namespaces()
     {
         var budget = new PodBudget("it", guaranteed: 1, perPod: 10, perNamespace: 9);
         Assert.Null(budget.Reserve(Named("a"), "main", 10));
         Assert.NotNull(budget.Reserve(Named("b"), "main", 2));
         Assert.Null(budget.Reserve(Named("b"), "main", 1));
         Assert.Null(budget.Reserve(Named("a"), "main", 10));
-        Assert.Null(budget.Reserve(new Pod { Metadata = new() { Namespace = "other", Uid = "c" } }, "main", 10));
+        Assert.Null(budget.Reserve(In("other"), "main", 5));
+        budget.Release("other");
         budget.Release("a");
         Assert.Null(budget.Reserve(Named("b"), "main", 10));
     }
@@ -61,6 +62,30 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
         }
         Assert.Equal("a", Assert.Single(removed));
     }
+
+    [Fact]
+    public void Many_namespaces_get_at_most_twice_the_limit_and_small_pods_still_start()
+    {
+        var budget = new PodBudget("it", guaranteed: 1, perPod: 100, perNamespace: 100);
+        Assert.Null(budget.Reserve(Named("large"), "main", 91));
+        Assert.Equal(10, Enumerable.Range(0, 50).Count(i => budget.Reserve(In($"{i}"), "main", 11) is null));
+        Assert.Null(budget.Reserve(Named("small"), "main", 1));
+    }
+
+    [Fact]
+    public void The_ended_pods_of_many_namespaces_are_limited_at_the_expense_of_the_largest()
+    {
+        var removed = new List<string>();
+        _world.Configs.End(In("small"), PodRuntimeState.Empty, () => removed.Add("small"));
+        foreach (var ns in "abcdefghi".Select(c => $"{c}"))
+        {
+            _world.Configs.Reserve(In(ns), Large);
+            _world.Configs.End(In(ns), PodRuntimeState.Empty, () => removed.Add(ns));
+        }
+        Assert.Equal(["a", "b"], removed);
+    }
+
+    private static Pod In(string ns) => new() { Metadata = new() { Namespace = ns, Uid = ns } };
 
     private static Pod Named(string uid) => Pod() with { Metadata = Pod().Metadata! with { Uid = uid } };
 }

@@ -23,6 +23,7 @@ public sealed class ObjectWatchesTests
         Assert.NotNull(await GetAsync("shop", "a"));
         Assert.True((await Assert.ThrowsAsync<ObjectUnavailableException>(() => GetAsync("shop", "b"))).IsOverLimit);
         Assert.NotNull(await GetAsync("other", "c"));
+        await Assert.ThrowsAsync<ObjectUnavailableException>(() => GetAsync("third", "d"));
         watches.ForgetPod("a");
         Assert.NotNull(await GetAsync("shop", "b"));
     }
@@ -45,6 +46,18 @@ public sealed class ObjectWatchesTests
 
         await notified.Task.WaitAsync(TimeSpan.FromSeconds(20));
         Assert.Null(await watches.GetAsync(Samples.Pod(), "m", default));
+    }
+
+    [Fact]
+    public async Task A_few_namespaces_cannot_take_all_watches_of_the_node()
+    {
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://127.0.0.1:1") });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { });
+        int Fill(char ns) => Enumerable.Range(0, 1000)
+            .TakeWhile(i => !watches.GetAsync(new Pod { Metadata = new() { Namespace = $"{ns}", Uid = "u" } }, $"m{i}", default).IsFaulted)
+            .Count();
+
+        Assert.Equal([600, 150, 38, 9, 4, 4], "abcdef".Select(Fill).ToList());
     }
 
     private static async Task<WebApplication> ServeAsync(Task<string> events)

@@ -33,7 +33,8 @@ public sealed class ConfigBudget
         if (_running.Reserve(pod, config.Metadata.Name, SizeOf(config)) is { } problem) throw new ContainerConfigException(problem);
     }
 
-    /// <summary>Terminated pods have a separate limit, so they never block new pods. Above it, the oldest are cleaned up.</summary>
+    /// <summary>Terminated pods have a separate limit, so they never block new pods. Above it, the oldest pods of the namespace
+    /// that uses the most are cleaned up.</summary>
     /// <param name="remove">Called when the containers of this pod have to be removed. It must not block.</param>
     public void End(Pod pod, PodRuntimeState state, Action remove)
     {
@@ -42,9 +43,11 @@ public sealed class ConfigBudget
         {
             if (_ended.Exists(p => p.Uid == pod.Uid)) return;
             _ended.Add((pod.Uid, pod.Namespace, bytes, remove));
-            var left = _perNamespace;
-            foreach (var old in _ended.Where(p => p.Namespace == pod.Namespace).Reverse().SkipWhile(p => (left -= p.Bytes) >= 0).ToArray())
+            var usage = _ended.Select(p => (p.Namespace, p.Bytes));
+            while (usage.GroupBy(p => p.Namespace, p => p.Bytes).MaxBy(sizes => sizes.Sum()) is { Key: var largest }
+                && !NamespaceLimit.Allows(_perNamespace, largest, usage))
             {
+                var old = _ended.Find(p => p.Namespace == largest);
                 _ended.Remove(old);
                 old.Remove();
             }

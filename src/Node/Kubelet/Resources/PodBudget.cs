@@ -18,9 +18,9 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
             if (bytes <= own.Items.GetValueOrDefault(item)) return null;
             var total = own.Total - own.Items.GetValueOrDefault(item) + bytes;
             if (total > perPod) return $"{what} is larger than {perPod} bytes";
-            var others = _pods.Values.Where(a => a.Namespace == pod.Namespace).Sum(a => Excess(a.Total)) - Excess(own.Total);
-            if (others + Excess(total) > perNamespace)
-                return $"{what} would exceed the limit of {perNamespace} bytes that the namespace's pods share on this node";
+            var usage = _pods.Where(p => p.Key != pod.Uid).Select(p => (p.Value.Namespace, Excess(p.Value.Total)));
+            if (total > guaranteed && !NamespaceLimit.Allows(perNamespace, pod.Namespace, usage.Append((pod.Namespace, Excess(total)))))
+                return $"{what} would exceed the namespace's share of this node, which is at most {perNamespace} bytes";
             own.Items[item] = bytes;
             _pods[pod.Uid] = own with { Total = total };
             return null;

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 
@@ -15,6 +16,9 @@ public sealed class ObjectWatches<T>(
     /// must leave the kubelet some of the watches that a user may have, and one namespace must leave some to the others.</summary>
     private const int MaxPerNode = ApiLimits.UserStreams * 45 / 100;
     private const int MaxPerNamespace = MaxPerNode * 2 / 3;
+
+    /// <summary>A namespace's share shrinks to this number as others use more, while a ninth of the watches is still free.</summary>
+    private const int MinPerNamespace = 4;
 
     /// <summary>Objects up to this size are kept even if their namespace has reached its limit.</summary>
     private const long SmallBytes = 32 * 1024;
@@ -46,7 +50,7 @@ public sealed class ObjectWatches<T>(
         lock (_gate)
         {
             return !watch.IsRefused ? watch.Current
-                : throw OverLimit(name, $"the {kind}s that the namespace uses on this node exceed {MaxNamespaceBytes} bytes");
+                : throw OverLimit(name, $"the {kind}s that the namespace uses on this node exceed its share of memory");
         }
     }
 
@@ -100,14 +104,13 @@ public sealed class ObjectWatches<T>(
     private string? WhyFull(string ns)
     {
         if (_watches.Count >= MaxPerNode) return $"the pods of this node already refer to {MaxPerNode} {kind}s";
-        return _watches.Values.Count(w => w.Namespace == ns) >= MaxPerNamespace
-            ? $"the pods of the namespace on this node already refer to {MaxPerNamespace} {kind}s"
-            : null;
+        var own = _watches.Values.Count(w => w.Namespace == ns);
+        var share = Math.Max(MinPerNamespace, MaxPerNamespace - ((_watches.Count - own) * 3 / 4));
+        return own >= share ? $"the pods of the namespace on this node already refer to {own} {kind}s" : null;
     }
 
-    private bool Fits(Watch watch) => watch.Bytes <= SmallBytes
-        || _watches.Values.Where(w => w == watch || (w.Namespace == watch.Namespace && !w.IsRefused))
-            .Sum(w => w.Bytes) <= MaxNamespaceBytes;
+    private bool Fits(Watch watch) => watch.Bytes <= SmallBytes || NamespaceLimit.Allows(MaxNamespaceBytes, watch.Namespace,
+        _watches.Values.Where(w => w == watch || !w.IsRefused).Select(w => (w.Namespace, w.Bytes)));
 
     /// <summary>The size in JSON, plus 16 bytes for each quotation mark, because short strings take much more in memory.</summary>
     private static long SizeOf(T? value)
@@ -167,8 +170,9 @@ public sealed class ObjectWatches<T>(
             lock (owner._gate)
             {
                 var same = !IsRefused && Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
+                var needsRoom = IsRefused || bytes > Bytes;
                 Bytes = bytes;
-                IsRefused = !owner.Fits(this);
+                IsRefused = needsRoom && !owner.Fits(this);
                 Current = IsRefused ? null : value;
                 users = same || !_synced.Task.IsCompleted ? [] : [.. Users];
             }

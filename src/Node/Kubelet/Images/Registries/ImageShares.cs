@@ -4,6 +4,7 @@ using Containerd.Snapshots.V1;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Node.Kubelet.Cleanup;
+using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 using Names = Containerd.Images.V1;
@@ -20,6 +21,9 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
 
     /// <summary>Estimated bytes of memory for a name or a layer.</summary>
     public const int RecordCost = 8 * 1024;
+
+    /// <summary>A namespace can use this fraction of its limit regardless of the others.</summary>
+    private const int GuaranteedDivisor = 16;
 
     private const string OwnerLabel = "mk.namespace", BytesLabel = "mk.bytes", FilesLabel = "mk.files";
     private static readonly DiskUsage MaxReserve = new(8L << 30, 500_000);
@@ -75,13 +79,16 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
         while (true)
         {
             var records = await new Names.Images.ImagesClient(channel)
-                .ListAsync(new() { Filters = { Filter(owner) } }, Headers, cancellationToken: cancellationToken);
-            var own = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
-                .ToDictionary(record => record.Name, record => RecordCost + Number(record.Labels[BytesLabel]), StringComparer.Ordinal);
-            if (own.Values.Sum() < maxMemory) return;
+                .ListAsync(new() { Filters = { $"labels.\"{OwnerLabel}\"" } }, Headers, cancellationToken: cancellationToken);
+            var all = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
+                .ToDictionary(r => r.Name, r => (Owner: r.Labels[OwnerLabel], Bytes: RecordCost + Number(r.Labels[BytesLabel])));
+            var own = all.Values.Where(r => r.Owner == owner).Sum(r => r.Bytes);
+            if (NamespaceLimit.Allows(maxMemory, owner, all.Values) || (!canRemove && own < maxMemory / GuaranteedDivisor)) return;
             if (!canRemove) throw new IOException("the namespace has too many images on this node, or their configurations are too large");
+            // The images of other namespaces are removed only if the namespace would be within its limit without them.
+            bool MayRemove(string name) => all.TryGetValue(name, out var record) && (record.Owner == owner || own <= maxMemory);
             // Check again even if nothing is removed here, because a concurrent pull may have freed the memory.
-            canRemove = await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(own.ContainsKey), cancellationToken);
+            canRemove = await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(MayRemove), cancellationToken);
         }
     }
 
