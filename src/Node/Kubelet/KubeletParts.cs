@@ -22,8 +22,6 @@ namespace MiniKube.Node.Kubelet;
 /// <summary>What a kubelet stands on: the machine, the API server and the runtime. Made first, used by all its loops.</summary>
 public sealed class KubeletParts : IAsyncDisposable
 {
-    public const int PullsPerNamespace = 3;
-
     public KubeletParts(KubeletSettings settings, ILoggerFactory logs, TimeProvider time)
     {
         (Settings, Logs, Time) = (settings, logs, time);

@@ -44,7 +44,7 @@ public sealed class ImageTests
         world.Runtime.Images.Add(container.Image);
         if (!isImported) world.Runtime.Digests.Add("silent.example/app@sha256:2");
 
-        using var puller = restarts ? world.NewPuller() : world.Images;
+        var puller = restarts ? world.NewPuller() : world.Images;
         var refusal = await Record.ExceptionAsync(
             () => puller.EnsureAsync(Samples.Pod(), container with { ImagePullPolicy = "Never" }, new(), default));
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using MiniKube.Machinery.Client.Events;
-using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
@@ -24,19 +23,13 @@ public sealed class StartException(string reason, string message, TimeSpan? retr
 }
 
 /// <summary>Sees to it that a container's image is on the node, by its pull policy, with back-off between failures.</summary>
-/// <param name="pullsPerNamespace">The maximum number of concurrent pulls per namespace. All namespaces share twice as many slots. Each
-/// also has a slot of its own, so that registries that never respond do not hold up the pods of other tenants.</param>
 public sealed class ImagePuller(
-    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, int pullsPerNamespace,
+    IImageService images, IReferencedObjects objects, BackOff backOff, IEventRecorder events, TimeProvider time, PullSlots slots,
     ImageAccess access, IImagePulls pulls)
-        : IDisposable
 {
     private sealed record Failure(DateTimeOffset At, string Message);
 
     private readonly ConcurrentDictionary<string, Failure> _failures = new(StringComparer.Ordinal);
-    private readonly KeyedLocks _ofNamespace = new(pullsPerNamespace);
-    private readonly KeyedLocks _ownSlots = new();
-    private readonly SemaphoreSlim _sharedSlots = new(2 * pullsPerNamespace);
 
     /// <exception cref="StartException">It is not there, and why.</exception>
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
@@ -95,9 +88,7 @@ public sealed class ImagePuller(
         }
         events.Event(pod, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
-        using var share = await _ofNamespace.EnterAsync(pod.Namespace, cancellationToken);
-        var hasSharedSlot = await _sharedSlots.WaitAsync(TimeSpan.Zero, cancellationToken);
-        using var ownSlot = hasSharedSlot ? null : await _ownSlots.EnterAsync(pod.Namespace, cancellationToken);
+        using var slot = await slots.EnterAsync(pod.Namespace, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
@@ -114,13 +105,7 @@ public sealed class ImagePuller(
             backOff.Next(key, time.GetUtcNow());
             throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, time.GetUtcNow()));
         }
-        finally
-        {
-            if (hasSharedSlot) _sharedSlots.Release();
-        }
     }
-
-    public void Dispose() => _sharedSlots.Dispose();
 
     /// <summary>Drops what is remembered about a pod that is gone.</summary>
     public void ForgetPod(string podUid)
