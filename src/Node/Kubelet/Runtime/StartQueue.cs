@@ -13,27 +13,22 @@ public sealed class StartQueue(int width, TimeProvider time)
     public static TimeSpan LongestTurn { get; } = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan LongestCommandTurn = TimeSpan.FromSeconds(1);
-    private readonly KeyedLocks _ofNamespace = new(width);
-    private readonly KeyedLocks _ofNode = new(3 * width);
+    private readonly LimitedTurns _sandboxes = new(width, LongestTurn, time, inTotal: 3 * width);
+    private readonly LimitedTurns _containers = new(width, LongestTurn, time, inTotal: 3 * width);
+    private readonly LimitedTurns _commands = new(width, LongestCommandTurn, time, inTotal: 3 * width);
 
-    public Task<string> SandboxAsync(Pod pod, Func<Task<string>> start, CancellationToken cancellationToken) =>
-        BeginAsync("sandboxes", pod, start, LongestTurn, cancellationToken).Unwrap();
+    public async Task<string> SandboxAsync(Pod pod, Func<Task<string>> start, CancellationToken cancellationToken)
+    {
+        var id = "";
+        await _sandboxes.RunAsync(pod.Namespace, async () => id = await start(), cancellationToken);
+        return id;
+    }
 
     /// <summary>Containers do not wait behind sandboxes: a pod that has begun to start is finished first.</summary>
     public Task ContainerAsync(Pod pod, Func<Task> start, CancellationToken cancellationToken) =>
-        BeginAsync("containers", pod, start, LongestTurn, cancellationToken).Unwrap();
+        _containers.RunAsync(pod.Namespace, start, cancellationToken);
 
     /// <summary>Preparing a command takes several copies of its container's environment.</summary>
     public Task CommandAsync(Pod pod, Func<Task> prepare, CancellationToken cancellationToken) =>
-        BeginAsync("commands", pod, prepare, LongestCommandTurn, cancellationToken).Unwrap();
-
-    private async Task<T> BeginAsync<T>(string queue, Pod pod, Func<T> start, TimeSpan longest, CancellationToken cancellationToken)
-        where T : Task
-    {
-        using var share = await _ofNamespace.EnterAsync($"{queue}/{pod.Namespace}", cancellationToken);
-        using var turn = await _ofNode.EnterAsync(queue, cancellationToken);
-        var started = start();
-        await started.WaitAsync(longest, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return started;
-    }
+        _commands.RunAsync(pod.Namespace, prepare, cancellationToken);
 }
