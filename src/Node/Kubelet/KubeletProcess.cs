@@ -67,6 +67,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         _parts.LimitPods();
+        _subPaths.DetachLeftovers();
         _volumes.Prepare();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _pods.Start(stop.Token);

@@ -43,7 +43,7 @@ public sealed class FaultTests
     [InlineData("/database", "254:0")]
     [InlineData("/run/store-1", null)]
     public void The_disk_of_a_folder_is_that_of_the_innermost_mount(string folder, string? device) =>
-        Assert.Equal(device, DiskDevice.Find(folder, [new("/", 1, "254:0"), new("/data", 1, "8:17"), new("/run", 1, "0:22")]));
+        Assert.Equal(device, DiskDevice.Find(folder, [new("/", "254:0"), new("/data", "8:17"), new("/run", "0:22")]));
 
     /// <summary>So that `mk heal kubelet-node-1` ends it.</summary>
     [Fact]

@@ -5,9 +5,11 @@ namespace MiniKube.Kubelet.Tests;
 /// <summary>Pods choose the paths that the node's mount table lists for their subPaths.</summary>
 public sealed class SubPathTests : IDisposable
 {
+    private static readonly string Deep = string.Join('/', Enumerable.Repeat(new string('a', 250), 10));
     private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+    private readonly TestTime _time = new();
 
-    private SubPathMonitor Monitor => field ??= new(new KubeletPaths(_folder, _folder), TimeProvider.System, NullLogger.Instance);
+    private SubPathMonitor Monitor => field ??= new(new KubeletPaths(_folder, _folder), _time, NullLogger.Instance);
 
     public void Dispose() => VolumeFolders.Remove(_folder);
 
@@ -16,45 +18,67 @@ public sealed class SubPathTests : IDisposable
     {
         File.WriteAllText($"{_folder}/table", $"1 0 8:0 /a\rb /k/x\\040y rw\n2 0 8:0 {new string('a', 100_000)} /z rw\n");
 
-        Assert.Equal([new("/k/x y", 4, "8:0"), new MountEntry("/z", 100_000, "8:0")], MountTable.Read($"{_folder}/table"));
+        Assert.Equal([new("/k/x y", "8:0"), new MountEntry("/z", "8:0")], MountTable.Read($"{_folder}/table"));
     }
 
     [Fact]
     public void Links_cannot_make_a_subPath_longer_than_a_path()
     {
-        var deep = string.Join('/', Enumerable.Repeat(new string('a', 250), 10));
-        File.CreateSymbolicLink($"{_folder}/link", deep);
-        using var mounts = Monitor.Begin("uid", "c");
+        File.CreateSymbolicLink($"{_folder}/link", Deep);
+        using var mounts = Monitor.Begin(In("a"), "c");
 
-        var refused = Assert.Throws<ContainerConfigException>(
-            () => mounts.Mount(new VolumeMount { Name = "v" }, new MountedVolume(_folder), $"link/{deep}"));
+        var refused = Assert.Throws<ContainerConfigException>(() => Mount(mounts, $"link/{Deep}"));
 
         Assert.Contains("too long", refused.Message, StringComparison.Ordinal);
     }
 
     [Fact]
-    public void The_runtime_cannot_recreate_a_detached_subPath_on_the_disk_of_the_node()
+    public void A_move_into_a_deep_folder_detaches_and_suspends_only_the_subPaths_of_that_namespace()
     {
-        using (var mounts = Monitor.Begin("uid", "c"))
+        using (SubPathMounts moved = Monitor.Begin(In("a"), "c"), next = Monitor.Begin(In("a"), "d"), other = Monitor.Begin(In("b"), "c"))
         {
-            var target = mounts.Mount(new VolumeMount { Name = "v" }, new MountedVolume(_folder), "data");
+            var (target, otherTarget) = (Mount(moved, "data"), Mount(other, "other"));
+            Directory.Move($"{_folder}/data", Directory.CreateDirectory($"{_folder}/{Deep}").FullName + "/data");
+            Directory.Move($"{_folder}/other", $"{_folder}/other-renamed");
 
-            Monitor.Detach(Path.GetDirectoryName(target)!);
-            Monitor.Detach(Path.GetDirectoryName(target)!);
+            Monitor.Check();
+            Monitor.Check();
 
+            // The runtime must not be able to recreate it on the disk of the node.
             Assert.Throws<IOException>(() => Directory.CreateDirectory(target));
+            Assert.True(Directory.Exists(otherTarget));
+            Mount(other, "more");
+            Assert.Throws<ContainerConfigException>(() => Mount(next, "data"));
+            _time.Advance(300);
+            Mount(next, "data");
         }
         Assert.DoesNotContain(MountTable.Read(), m => m.Point.StartsWith(_folder, StringComparison.Ordinal));
     }
 
     [Fact]
-    public void Only_the_subPaths_of_a_container_that_exceeds_the_limit_are_removed()
+    public void The_subPaths_of_all_namespaces_have_a_total_limit()
     {
-        var paths = new KubeletPaths("/k", "/logs");
-        var (large, small) = (paths.SubPaths("a", "c"), paths.SubPaths("b", "c"));
-        string[] points = [$"{large}/0", $"{small}/0", $"{large}/1", "/k/pods/b/volumes/x/0", "/k/pods/b/volumes/x/1", "/", "/"];
-        var monitor = new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance);
+        using SubPathMounts first = Monitor.Begin(In("a"), "c"), second = Monitor.Begin(In("b"), "c");
+        int Fill(SubPathMounts mounts) =>
+            Enumerable.Range(0, 1000).TakeWhile(_ => Record.Exception(() => Mount(mounts, Deep)) is null).Count();
 
-        Assert.Equal([large], monitor.Oversized(points.Select(p => new MountEntry(p, 600_000, "8:0"))));
+        var half = Fill(first) / 2;
+
+        Assert.InRange(Fill(second), half, half + 1);
     }
+
+    [Fact]
+    public void A_new_kubelet_detaches_the_subPaths_of_unfinished_starts()
+    {
+        using var mounts = Monitor.Begin(In("a"), "c");
+        var target = Mount(mounts, "data");
+
+        new SubPathMonitor(new KubeletPaths(_folder, _folder), _time, NullLogger.Instance).DetachLeftovers();
+
+        Assert.Throws<IOException>(() => Directory.CreateDirectory(target));
+    }
+
+    private static Pod In(string ns) => new() { Metadata = new() { Namespace = ns, Uid = ns } };
+
+    private string Mount(SubPathMounts mounts, string path) => mounts.Mount(new() { Name = "v" }, new MountedVolume(_folder), path);
 }

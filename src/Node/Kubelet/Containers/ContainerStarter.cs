@@ -51,7 +51,7 @@ public sealed class ContainerStarter(
     private async Task<string> CreateAndStartAsync(StartContext context, Container container, int restartCount, PresentImage image,
         CancellationToken cancellationToken)
     {
-        using var subPaths = subPathMonitor.Begin(context.Pod.Uid, container.Name);
+        using var subPaths = subPathMonitor.Begin(context.Pod, container.Name);
         var config = await ConfigureAsync(context, container, restartCount, image, subPaths, cancellationToken);
         var id = await CreateAsync(context, container, config, cancellationToken);
         ids.Add(id, context.Pod.Uid);

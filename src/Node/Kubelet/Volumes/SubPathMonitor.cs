@@ -1,70 +1,90 @@
+using System.Threading.Channels;
+using MiniKube.Node.Kubelet.Containers;
+using MiniKube.Node.Kubelet.Resources;
+
 namespace MiniKube.Node.Kubelet.Volumes;
 
-/// <summary>Removes subPath mounts that take too much of the node's mount table, which is read for every container start. The table lists
-/// their current paths, so a pod can make it arbitrarily large by moving a mounted folder into a deep one.</summary>
+/// <summary>Limits how much of the node's mount table is taken by subPaths. The table is read for every container start and lists their
+/// current paths, so a pod can make it arbitrarily large by moving a mounted folder into a deep one. Reading it then blocks all mounts,
+/// so the paths are measured through file descriptors, for which the kernel stops at 4 KiB. Thread-safe.</summary>
 public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogger log)
 {
-    /// <summary>An escaped character, such as <c>\040</c>, takes four bytes.</summary>
-    private const int MaxBytes = 4 * SubPathMounts.MaxTotalLength;
-    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(500);
+    private const int PerNamespace = 1024 * 1024, Guaranteed = 8 * 1024;
+
+    /// <summary>Added to the length of each path. This allows for ordinary renames, and limits the number of descriptors.</summary>
+    private const int Margin = 384;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Suspension = TimeSpan.FromMinutes(5);
 
     private readonly Lock _gate = new();
-    private readonly HashSet<string> _watched = new(StringComparer.Ordinal);
+    private readonly Channel<bool> _due = Channel.CreateBounded<bool>(1);
+    private readonly List<Source> _sources = [];
+    private readonly List<(string Namespace, long Since)> _suspended = [];
 
-    public SubPathMounts Begin(string podUid, string container) => new(this, paths.SubPaths(podUid, container), container, log);
+    public SubPathMounts Begin(Pod pod, string container) => new(this, pod.Namespace, paths.SubPaths(pod.Uid, container), container, log);
 
-    /// <summary>Reads the mount table only while a container with subPaths is starting.</summary>
+    /// <summary>Unmounts the subPaths of starts that an earlier kubelet did not finish. Call it before any container is started.</summary>
+    public void DetachLeftovers()
+    {
+        if (!Directory.Exists(paths.Pods)) return;
+        var pods = Directory.GetDirectories(paths.Pods).Select(pod => Path.Combine(pod, KubeletPaths.SubPathsFolder));
+        foreach (var folder in pods.Where(Directory.Exists).SelectMany(Directory.GetDirectories)) Posix.Unmount(folder);
+    }
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true)
+        while (await _due.Reader.ReadAsync(cancellationToken))
         {
             await Task.Delay(Period, time, cancellationToken);
-            lock (_gate)
-            {
-                if (_watched.Count == 0) continue;
-            }
-            try
-            {
-                foreach (var folder in Oversized(MountTable.Read())) Detach(folder);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                log.CleanUpFailed(e.Message);
-            }
+            Check();
         }
     }
 
-    /// <summary>Yields the subPath folder of a container as soon as it exceeds the limit, before the rest of the table is read.</summary>
-    public IEnumerable<string> Oversized(IEnumerable<MountEntry> mounts)
-    {
-        var (sizes, pods) = (new Dictionary<string, long>(StringComparer.Ordinal), paths.Pods + "/");
-        foreach (var (point, rootBytes, _) in mounts.Where(m => m.Point.StartsWith(pods, StringComparison.Ordinal)))
-        {
-            if (point[pods.Length..].Split('/') is not [_, KubeletPaths.SubPathsFolder, _, _]) continue;
-            var folder = Path.GetDirectoryName(point)!;
-            sizes[folder] = sizes.GetValueOrDefault(folder) + rootBytes;
-            if (sizes[folder] > MaxBytes && sizes.Remove(folder)) yield return folder;
-        }
-    }
-
-    /// <summary>Unmounts the subPaths of a starting container. Further calls have no effect.</summary>
-    public void Detach(string folder)
+    /// <summary>If a path has outgrown its reservation, unmounts all subPaths of its namespace, and refuses new ones for a while.
+    /// Otherwise a tenant could repeat the move with every start.</summary>
+    public void Check()
     {
         lock (_gate)
         {
-            if (!_watched.Remove(folder)) return;
-            Posix.Unmount(folder);
+            while (_sources.Find(s => LengthOf(s.Inode) > s.Reserved) is { Namespace: var ns } moved)
+            {
+                foreach (var folder in _sources.Where(s => s.Namespace == ns).Select(s => s.Folder).Distinct()) Posix.Unmount(folder);
+                _sources.RemoveAll(s => s.Namespace == ns);
+                _suspended.Add((ns, time.GetTimestamp()));
+                log.CleanedUp("subPath mounts whose paths are too long", moved.Folder);
+            }
+            if (_sources.Count > 0) _due.Writer.TryWrite(true);
         }
-        log.CleanedUp("subPath mounts whose paths are too long", folder);
     }
 
-    internal void Watch(string folder)
+    /// <param name="inode">Must stay open until <see cref="Forget"/> has been called for the folder.</param>
+    /// <exception cref="ContainerConfigException">It must not be mounted.</exception>
+    internal void Watch(string ns, string folder, Inode inode)
     {
-        lock (_gate) _watched.Add(folder);
+        lock (_gate)
+        {
+            _suspended.RemoveAll(s => time.GetElapsedTime(s.Since) >= Suspension);
+            if (_suspended.Exists(s => s.Namespace == ns))
+                throw new ContainerConfigException(
+                    "the namespace cannot use subPaths on this node for a few minutes, because one was moved into a deep folder");
+            var source = new Source(ns, folder, inode, LengthOf(inode) + Margin);
+            var usage = _sources.Append(source).Select(s => (s.Namespace, s.Reserved));
+            if (usage.Where(u => u.Namespace == ns).Sum(u => u.Reserved) > Guaranteed && !NamespaceLimit.Allows(PerNamespace, ns, usage))
+                throw new ContainerConfigException("the namespace's starting containers have too many subPaths, or they are too long");
+            _sources.Add(source);
+            _due.Writer.TryWrite(true);
+        }
     }
 
     internal void Forget(string folder)
     {
-        lock (_gate) _watched.Remove(folder);
+        Check();
+        lock (_gate) _sources.RemoveAll(s => s.Folder == folder);
     }
+
+    /// <summary>LinkTarget is null if the path exceeds 4 KiB.</summary>
+    private static long LengthOf(Inode inode) => new FileInfo(inode.Path).LinkTarget?.Length ?? int.MaxValue;
+
+    private sealed record Source(string Namespace, string Folder, Inode Inode, long Reserved);
 }

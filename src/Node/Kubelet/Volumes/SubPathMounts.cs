@@ -5,16 +5,11 @@ namespace MiniKube.Node.Kubelet.Volumes;
 
 /// <summary>The subPaths of one container while it is started. What lies in a volume may be exchanged at any moment by containers that
 /// write to it, so a subPath is opened once, and what was opened is mounted at a place that only the kubelet can write to; that place is
-/// what the runtime is told. A started container has mounts of its own, so these end with the start. What a killed kubelet left goes at the
-/// next start, or with the pod.</summary>
-public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string container, ILogger log) : IDisposable
+/// what the runtime is told. A started container has mounts of its own, so these end with the start.</summary>
+public sealed class SubPathMounts(SubPathMonitor monitor, string ns, string folder, string container, ILogger log) : IDisposable
 {
-    /// <summary>The maximum total length of one container's resolved subPaths, which the node's mount table lists.</summary>
-    public const int MaxTotalLength = 256 * 1024;
-
     private const int LongestPath = 4096;
-    private int _count;
-    private int _totalLength;
+    private readonly List<Inode> _opened = [];
 
     /// <summary>Where the runtime finds the subPath. Folders that do not exist yet are made, with the mode of the volume's own.</summary>
     /// <exception cref="ContainerConfigException">The subPath leads out of the volume, or cannot be opened or mounted.</exception>
@@ -27,12 +22,7 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string 
         try
         {
             using var root = Inode.At(volume.HostPath);
-            using var found = InnerPath.Open(root, subPath, root.Mode);
-            // LinkTarget is null if the path exceeds 4,096 bytes, so such a path is refused.
-            _totalLength += new FileInfo(found.Path).LinkTarget?.Length ?? MaxTotalLength;
-            return _totalLength < MaxTotalLength
-                ? Show(found)
-                : throw new ContainerConfigException($"the subPaths of container \"{container}\" are too long");
+            return Show(InnerPath.Open(root, subPath, root.Mode));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -44,8 +34,9 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string 
 
     public void Dispose()
     {
-        if (_count == 0) return;
+        if (_opened.Count == 0) return;
         monitor.Forget(folder);
+        foreach (var inode in _opened) inode.Dispose();
         DiscardAll();
     }
 
@@ -66,13 +57,14 @@ public sealed class SubPathMounts(SubPathMonitor monitor, string folder, string 
         DiscardAll();
         Posix.MountEmpty(folder);
         Posix.MountMemory(folder, sizeBytes: 1, KubeletPaths.PrivateFolder, group: 0);
-        monitor.Watch(folder);
     }
 
     private string Show(Inode found)
     {
-        var target = Path.Combine(folder, _count.ToString(CultureInfo.InvariantCulture));
-        if (_count++ == 0) Prepare();
+        var target = Path.Combine(folder, _opened.Count.ToString(CultureInfo.InvariantCulture));
+        _opened.Add(found);
+        if (_opened.Count == 1) Prepare();
+        monitor.Watch(ns, folder, found);
         if (found.Kind == InodeKind.Folder) Directory.CreateDirectory(target);
         else File.WriteAllBytes(target, []);
         Posix.Bind(found.Path, target);
