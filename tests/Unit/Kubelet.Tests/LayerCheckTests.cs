@@ -1,5 +1,7 @@
 using System.Formats.Tar;
+using System.IO.Pipelines;
 using System.Text;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Images.Registries;
 
 namespace MiniKube.Kubelet.Tests;
@@ -31,11 +33,30 @@ public sealed class LayerCheckTests
     public Task A_download_releases_its_thread_even_if_data_is_available() => Task.Factory.StartNew(async () =>
     {
         using var body = new MemoryStream(Sparse);
-        await using var layer = new LayerBody(body, body.Length);
+        await using var layer = new LayerBody(body, body.Length, new DownloadTurn(new(), "a"));
         var opening = LayerDownload.DecompressAsync(layer, default);
-        Assert.Equal(0, body.Position);
+        Assert.False(opening.IsCompleted);
         await using var archive = await opening;
     }, default, TaskCreationOptions.None, new ConcurrentExclusiveSchedulerPair().ExclusiveScheduler).Unwrap();
+
+    [Fact]
+    public async Task A_download_holds_the_turn_of_its_namespace_except_while_it_waits_for_the_registry()
+    {
+        var (turns, registry, buffer) = (new KeyedLocks(), new Pipe(), new byte[1]);
+        await using (var layer = new LayerBody(registry.Reader.AsStream(), 2, new DownloadTurn(turns, "a")))
+        {
+            await registry.Writer.WriteAsync(buffer);
+            await layer.ReadExactlyAsync(buffer);
+            var other = turns.EnterAsync("a", default);
+            Assert.False(other.IsCompleted);
+
+            var reading = layer.ReadExactlyAsync(buffer).AsTask();
+            (await other.WaitAsync(TimeSpan.FromMinutes(1))).Dispose();
+            await registry.Writer.WriteAsync(buffer);
+            await reading;
+        }
+        Assert.True(turns.EnterAsync("a", default).IsCompleted);
+    }
 
     [Fact]
     public void The_text_from_which_a_snapshot_gets_its_name_is_not_a_layer() =>

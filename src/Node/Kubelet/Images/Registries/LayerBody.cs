@@ -1,7 +1,8 @@
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>A layer as the registry sends it. Reads at most one byte more than the size in the manifest.</summary>
-public sealed class LayerBody(Stream inner, long size) : Stream
+/// <param name="turn">Held after each read, until the next read or until the stream is disposed.</param>
+public sealed class LayerBody(Stream inner, long size, DownloadTurn turn) : Stream
 {
     private long _read;
 
@@ -13,11 +14,12 @@ public sealed class LayerBody(Stream inner, long size) : Stream
 
     public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
     {
-        // A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.
-        await Task.Yield();
         if (_read > size) return 0;
+        turn.End();
         var length = await inner.ReadAsync(buffer[..(int)Math.Min(buffer.Length, size + 1 - _read)], cancellationToken);
         _read += length;
+        // A decompressor reads until it has output. With empty blocks, a fast registry could block a thread for minutes.
+        await turn.NextAsync(cancellationToken);
         return length;
     }
 
@@ -33,4 +35,10 @@ public sealed class LayerBody(Stream inner, long size) : Stream
     public override long Seek(long offset, SeekOrigin origin) => throw new NotSupportedException();
     public override void SetLength(long value) => throw new NotSupportedException();
     public override void Flush() => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        turn.End();
+        base.Dispose(disposing);
+    }
 }

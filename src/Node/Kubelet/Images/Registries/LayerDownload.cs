@@ -20,12 +20,12 @@ public static class LayerDownload
 
     /// <summary>Returns the archive in chunks, each valid until the next. It is verified only when the sequence has ended.</summary>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer, LayerCheck check,
-        [EnumeratorCancellation] CancellationToken cancellationToken)
+        DownloadTurn turn, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var response = await repository.OpenAsync(layer, cancellationToken);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(ChunkTimeout);
-        await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size);
+        await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size, turn);
         await using var archive = await DecompressAsync(body, patience.Token);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[ChunkBytes];
@@ -35,8 +35,7 @@ public static class LayerDownload
             hash.AppendData(buffer, 0, length);
             yield return buffer.AsMemory(0, length);
             if (length < ChunkBytes) break;
-            await Task.Yield(); // a few bytes from the network can keep a thread busy for a long time
-            patience.Token.ThrowIfCancellationRequested();
+            await turn.NextAsync(patience.Token); // a few bytes from the network can keep a thread busy for a long time
             patience.CancelAfter(ChunkTimeout);
         }
         Digests.Expect(layer.DiffId, Digests.Of(hash));
@@ -44,8 +43,8 @@ public static class LayerDownload
         await body.VerifySizeAsync(patience.Token);
     }
 
-    public static async Task VerifyAsync(Repository repository, Layer layer, CancellationToken cancellationToken) =>
-        await ReadAsync(repository, layer, new LayerCheck(), cancellationToken).CountAsync(cancellationToken);
+    public static async Task VerifyAsync(Repository repository, Layer layer, DownloadTurn turn, CancellationToken cancellationToken) =>
+        await ReadAsync(repository, layer, new LayerCheck(), turn, cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Detects the compression from the first bytes, because media types are often wrong.</summary>
     public static async Task<Stream> DecompressAsync(LayerBody body, CancellationToken cancellationToken)

@@ -18,9 +18,11 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     /// <summary>The source of a layer that was downloaded without credentials.</summary>
     private const string Public = "public";
 
+    private static readonly int CpusPerNamespace = Math.Max(1, Environment.ProcessorCount / 4);
     private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(200);
     private readonly CriRuntime _runtime = new(channel, time);
     private readonly KeyedLocks _byImage = new();
+    private readonly KeyedLocks _downloading = new(CpusPerNamespace), _unpacking = new(CpusPerNamespace);
 
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
@@ -102,23 +104,25 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
         var sources = await lease.HoldAsync(layer, cancellationToken);
         if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
+        var turn = new DownloadTurn(_downloading, owner);
         if (sources is null)
         {
             var check = new LayerCheck();
-            var archive = LayerDownload.ReadAsync(repository, layer, check, cancellationToken);
+            var archive = LayerDownload.ReadAsync(repository, layer, check, turn, cancellationToken);
             await shares.CountAsync(owner, check, async () =>
             {
                 // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
                 await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
+                using var unpacking = await _unpacking.EnterAsync(owner, cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
             });
         }
         else
         {
             // The layer may belong to another tenant, so this repository has to prove that it has the same content.
-            await LayerDownload.VerifyAsync(repository, layer, cancellationToken);
+            await LayerDownload.VerifyAsync(repository, layer, turn, cancellationToken);
             await parentAdded.WaitAsync(cancellationToken);
         }
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
