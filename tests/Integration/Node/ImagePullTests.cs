@@ -177,8 +177,8 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     public async Task A_namespace_with_too_many_images_gets_more_only_after_its_unused_ones_are_removed()
     {
         var time = new FakeTimeProvider();
-        var shares = node.Shares(_ => true, maxMemory: 100_000, time);
-        var (first, second) = (_registry.Publish("first", [_base], new string(' ', 100_000)), _registry.Publish("second", [_base]));
+        var shares = node.Shares(_ => true, maxMemory: 900_000, time);
+        var (first, second) = (_registry.Publish("first", [_base], new string(' ', 900_000)), _registry.Publish("second", [_base]));
         await node.PullAsync(first, null, shares, "many");
         var other = await node.PullAsync(_registry.Publish("other", [_top]), null, shares, "few");
 

@@ -1,3 +1,5 @@
+using MiniKube.Node.Kubelet.Images;
+
 namespace MiniKube.Kubelet.Tests;
 
 public sealed class PullSlotsTests
