@@ -5,7 +5,21 @@ namespace MiniKube.Kubelet.Tests;
 public sealed class PullSlotsTests
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
-    private readonly PullSlots _slots = new(nodeMemoryBytes: 0);
+    private readonly TestTime _time = new();
+    private readonly List<char> _preempted = [];
+
+    private PullSlots Slots => field ??= new(nodeMemoryBytes: 0, _time);
+
+    [Theory]
+    [InlineData("a", "")]
+    [InlineData("zz", "p")]
+    [InlineData("qrstuvwxyz", "ponmlkji")]
+    public void On_a_full_node_the_newer_pulls_make_room_for_namespaces_that_have_none(string waiting, string preempted)
+    {
+        Enter("abcdefghijklmnop" + waiting);
+        _time.Advance(60);
+        Assert.Equal(preempted, string.Concat(_preempted));
+    }
 
     [Theory]
     [InlineData("aaaa", 3)]
@@ -29,10 +43,11 @@ public sealed class PullSlotsTests
     public async Task A_canceled_pull_takes_no_slot()
     {
         var pulls = Enter("aaa");
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => _slots.EnterAsync("a", new CancellationToken(canceled: true)));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Slots.EnterAsync("a", () => { }, new(canceled: true)));
         (await pulls[0]).Dispose();
         Assert.True(Enter("a")[0].IsCompleted);
     }
 
-    private Task<IDisposable>[] Enter(string namespaces) => [.. namespaces.Select(ns => _slots.EnterAsync($"{ns}", default))];
+    private Task<IDisposable>[] Enter(string namespaces) =>
+        [.. namespaces.Select(ns => Slots.EnterAsync($"{ns}", () => _preempted.Add(ns), default))];
 }
