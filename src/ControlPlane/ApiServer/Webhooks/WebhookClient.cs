@@ -74,7 +74,7 @@ public sealed class WebhookClient
         if (response.Length <= LongWork.LargeTextBytes)
             return parse();
         using IDisposable turn = await _parsing.EnterAsync(ns, CancellationToken.None);
-        return LongWork.Parse(_address.Url.ToString(), parse);
+        return LongWork.Parse(ns.Length > 0 ? ns : _address.Url.ToString(), parse);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)

@@ -261,6 +261,17 @@ public sealed partial class CustomObjectTests
         Assert.False(await Task.Run(() => client.ParseAsync(new byte[200_000], () => Thread.CurrentThread.IsThreadPoolThread).AsTask()));
     }
 
+    [Fact]
+    public async Task A_large_response_of_a_webhook_does_not_wait_for_those_of_another_namespace()
+    {
+        var client = FakeWebhook.Clients(_objects).For(new WebhookClientConfig { Url = "https://example.com" });
+        int count = Math.Min(Environment.ProcessorCount, ((Environment.ProcessorCount + 1) / 2) + 1); // more than one owner may run
+        using var together = new Barrier(count);
+        var namespaces = Enumerable.Range(0, 10_000).Select(i => $"n{i}").DistinctBy(ns => (byte)ns.GetHashCode(StringComparison.Ordinal));
+        Assert.DoesNotContain(false, await Task.WhenAll(namespaces.Take(count).Select(ns =>
+            Task.Run(() => client.ParseAsync(new byte[200_000], () => together.SignalAndWait(TimeSpan.FromMinutes(1)), ns).AsTask()))));
+    }
+
     private static string Nested(int depth) => new string('[', depth) + new string(']', depth);
 
     private static ApiObject Thing(string members) =>
