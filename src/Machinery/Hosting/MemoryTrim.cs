@@ -11,7 +11,7 @@ public static partial class MemoryTrim
     private const long Quiet = 32L << 20; // allocated in an interval
     private const long Worthwhile = 16L << 20; // allocated since the last time
     private const long LargestHeap = 64L << 20; // beyond that a blocking collection costs more than the memory is worth
-    private const long Burst = 256L << 20; // the least growth for which a larger heap is collected
+    private const long Burst = 32L << 20; // the least growth for which a larger heap is collected
 
     /// <summary>Runs until cancelled.</summary>
     /// <param name="afterBursts">Also collects a large heap, if it has at least doubled since the last time.</param>

@@ -17,7 +17,8 @@ public sealed class MemoryTrimTests
     [Theory]
     [InlineData(1, 30, 2000, true)]
     [InlineData(40, 30, 2000, false)] // still busy
-    [InlineData(1, 30, 200, false)] // too little to gain
+    [InlineData(1, 30, 90, true)] // just too large for the ordinary collection
+    [InlineData(1, 10, 30, false)] // too little to gain
     [InlineData(1, 1500, 2000, false)] // most of it is in use
     public void A_large_heap_is_collected_after_it_has_doubled(long lately, long kept, long heap, bool due) =>
         Assert.Equal(due, MemoryTrim.IsBurstOver(lately * Megabyte, kept * Megabyte, heap * Megabyte));
