@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
@@ -82,6 +83,12 @@ public sealed class RequestContext
 
     /// <summary>What admission locks until the object is written or refused. Null while nothing is being written.</summary>
     public ICollection<IDisposable>? Locks { get; private set; }
+
+    /// <summary>Null unless the request is a small write.</summary>
+    public WriteBatch? Batch { get; set; }
+
+    /// <inheritdoc cref="WriteBatch.NextStepAsync"/>
+    public Task NextStepAsync() => Batch?.NextStepAsync() ?? Task.CompletedTask;
 
     /// <summary>The same request for a given object, with the resource itself instead of a subresource. Warnings are shared.</summary>
     public RequestContext For(string verb, string ns, string name) =>

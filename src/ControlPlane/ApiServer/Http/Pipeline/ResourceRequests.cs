@@ -20,8 +20,10 @@ public sealed class ResourceRequests(
     FlowGate flows, RequestCosts costs, ServerReach reach)
 {
     private const string ControllerManager = "system:kube-controller-manager";
+    private const int MaxBatchedBytes = 16 * 1024;
 
     private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
+    private readonly WriteBatcher _batcher = new();
 
     /// <exception cref="StatusException">The error, in Kubernetes' words.</exception>
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
@@ -55,9 +57,16 @@ public sealed class ResourceRequests(
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
         var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
         Task handled = write && admitted is not null
-            ? _writes.RunAsync(context, admitted.Seats, () => DispatchAsync(request, query))
+            ? _writes.RunAsync(context, admitted.Seats, () => WriteAsync(request, query))
             : DispatchAsync(request, query);
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
+    }
+
+    private async Task WriteAsync(ApiRequest request, WriteQuery? query)
+    {
+        if (request is { Context.Verb: "create" or "update" or "patch", Admitted.Seats: <= 1, Body.Length: <= MaxBatchedBytes })
+            await _batcher.JoinAsync(request.Context);
+        await DispatchAsync(request, query);
     }
 
     private Task DispatchAsync(ApiRequest request, WriteQuery? query)

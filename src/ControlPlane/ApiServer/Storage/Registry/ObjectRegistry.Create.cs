@@ -18,9 +18,11 @@ public sealed partial class ObjectRegistry
     public async Task<ApiObject> CreateAsync(RequestContext c, ApiObject obj, IAdmissionGate admission,
         CancellationToken cancellationToken, bool managesFields = false)
     {
+        await c.NextStepAsync();
         FillSystemMetadata(c, obj.Metadata);
         DocumentRules.Initialize(c, obj);
         DocumentRules.Receive(c, obj, null);
+        await c.NextStepAsync();
         obj.PendingOwners = managesFields ? null : Fields.Owners(c, obj, null);
         await MutateAsync(c, AdmissionOperation.Create, obj, null, admission, cancellationToken);
         bool generated = SettleName(c, obj.Metadata);
@@ -29,8 +31,10 @@ public sealed partial class ObjectRegistry
         c.BeginWrite();
         try
         {
+            await c.NextStepAsync();
             c.Resource.Strategy.PrepareForCreate(c, obj);
             DocumentRules.ValidateCreate(c, obj);
+            await c.NextStepAsync();
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             obj.Normalize(c.Resource.Schema);
             DocumentRules.SetPendingOwners(obj);

@@ -23,6 +23,7 @@ public sealed partial class ObjectRegistry
         if (old is null)
             return await CreateOnUpdateAsync(c, request, admission, cancellationToken);
         ApiObject obj = await request.Change(old.Copy());
+        await c.NextStepAsync();
         // A stored object may still contain zero values. Removing them is no change, so it must not be refused or count as a generation.
         old.Normalize(c.Resource.Schema);
         long expected = CheckPreconditions(c, request, obj, old);
@@ -32,6 +33,7 @@ public sealed partial class ObjectRegistry
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
+        await c.NextStepAsync();
         obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
         bool mutated = await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
@@ -40,8 +42,10 @@ public sealed partial class ObjectRegistry
         c.BeginWrite();
         try
         {
+            await c.NextStepAsync();
             Prepare(c, request, obj, old);
             DocumentRules.ValidateUpdate(c, obj, old);
+            await c.NextStepAsync();
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
             obj.Normalize(c.Resource.Schema);
             DocumentRules.SetPendingOwners(obj);
@@ -158,8 +162,10 @@ public sealed partial class ObjectRegistry
         RequestContext c, AdmissionOperation operation, ApiObject obj, ApiObject? old, IAdmissionGate admission,
         CancellationToken cancellationToken)
     {
+        await c.NextStepAsync();
         int changes = obj.Changes;
         await admission.MutateAsync(c, operation, obj, old, cancellationToken);
+        await c.NextStepAsync();
         bool mutated = obj.Changes != changes;
         if (mutated)
             DocumentRules.Receive(c, obj, old, " after mutating admission happens");

@@ -80,6 +80,7 @@ public sealed partial class ObjectRegistry(
     /// </summary>
     private async Task<bool> PutAsync(RequestContext c, ApiObject obj, long expected, CancellationToken cancellationToken)
     {
+        await c.NextStepAsync();
         cancellationToken.ThrowIfCancellationRequested();
         ResourceDescriptor resource = c.Resource;
         string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
@@ -89,6 +90,7 @@ public sealed partial class ObjectRegistry(
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
+        await c.NextStepAsync();
         byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
         try
         {

@@ -1,0 +1,31 @@
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Runs several writes on one thread, step by step: first all are decoded, then all get their defaults, and so on. The code for a
+/// whole write is much larger than the processor's instruction cache, so this saves CPU time. A write that has to wait, for example for
+/// a webhook or the store, leaves the batch.</summary>
+public sealed class WriteBatch
+{
+    private readonly Queue<TaskCompletionSource> _waiting = new();
+    private volatile Thread? _runningOn;
+
+    internal int Count => _waiting.Count;
+
+    /// <summary>Lets the other writes of the batch take their next step. Completes at once for a write that has left the batch.</summary>
+    public Task NextStepAsync() => _runningOn == Thread.CurrentThread && Count > 0 ? EnqueueAsync() : Task.CompletedTask;
+
+    /// <summary>Not thread-safe.</summary>
+    internal Task EnqueueAsync()
+    {
+        var turn = new TaskCompletionSource(); // its continuation runs inside Run
+        _waiting.Enqueue(turn);
+        return turn.Task;
+    }
+
+    internal void Run()
+    {
+        _runningOn = Thread.CurrentThread;
+        while (_waiting.TryDequeue(out TaskCompletionSource? turn))
+            turn.SetResult();
+        _runningOn = null;
+    }
+}

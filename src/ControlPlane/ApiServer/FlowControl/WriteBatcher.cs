@@ -1,0 +1,54 @@
+using MiniKube.ControlPlane.ApiServer.Resources;
+
+namespace MiniKube.ControlPlane.ApiServer.FlowControl;
+
+/// <summary>Groups writes that arrive together into a <see cref="WriteBatch"/>. Each batch belongs to one user and one namespace, because
+/// an expensive write delays the rest of its batch. There is no timer: a batch waits only for work that is already queued.</summary>
+/// <param name="schedule">Runs an action after the work that is queued now.</param>
+internal sealed class WriteBatcher(Action<Action> schedule)
+{
+    internal const int MaxWrites = 16;
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<(string User, string Namespace), WriteBatch> _open = [];
+
+    public WriteBatcher()
+        : this(action => ThreadPool.UnsafeQueueUserWorkItem(static run => run(), action, preferLocal: false))
+    {
+    }
+
+    /// <summary>Sets the batch of a request. The task completes when the request may take its first step.</summary>
+    public Task JoinAsync(RequestContext c)
+    {
+        var key = (c.User.Name, c.Namespace);
+        lock (_gate)
+        {
+            if (!_open.TryGetValue(key, out WriteBatch? batch))
+                Schedule(key, batch = _open[key] = new WriteBatch(), count: 1);
+            c.Batch = batch;
+            Task turn = batch.EnqueueAsync();
+            if (batch.Count == MaxWrites)
+                _open.Remove(key);
+            return turn;
+        }
+    }
+
+    /// <summary>Runs the batch once it is full or has stopped growing.</summary>
+    private void Schedule((string, string) key, WriteBatch batch, int count) => schedule(() =>
+    {
+        lock (_gate)
+        {
+            if (batch.Count == count)
+            {
+                _open.Remove(key);
+            }
+            else if (batch.Count < MaxWrites)
+            {
+                Schedule(key, batch, batch.Count);
+                return;
+            }
+        }
+
+        batch.Run();
+    });
+}
