@@ -59,6 +59,10 @@ public static class ApiJson
     /// <summary>A typed record written as a document of its own.</summary>
     public static JsonObject ToDocument(object record) => (JsonObject)Codec.Of(record.GetType()).ToNode(record)!;
 
+    /// <summary>Like <see cref="ToDocument"/>, but reuses and modifies the document of an earlier version of the record.</summary>
+    public static JsonObject UpdateDocument(JsonObject document, object earlier, object record) =>
+        (JsonObject)Codec.Of(record.GetType()).Update(document, earlier, record)!;
+
     /// <exception cref="JsonException">The element does not fit the type.</exception>
     public static T FromElement<T>(JsonElement element) => Deserialize<T>(JsonMarshal.GetRawUtf8Value(element));
 

@@ -24,6 +24,24 @@ public sealed class ApiJsonTests
         }
     }
 
+    [Fact]
+    public void An_updated_document_equals_a_new_one()
+    {
+        string[] specs =
+        [
+            """{"containers":[]}""",
+            """{"containers":[{"name":"a","args":["x",null]}],"priority":1,"nodeSelector":{"k":"v"}}""",
+            """{"containers":[{"name":"a","args":[null,"y"]},{"name":"b"}],"priority":2,"nodeSelector":{"l":"v"}}""",
+            """{"containers":[null,{"name":"b","future":1}],"overhead":{"cpu":"1"}}""",
+            Complete(SchemaRegistry.For<PodSpec>())!.ToJsonString(),
+        ];
+        foreach (var (before, after) in specs.SelectMany(a => specs.Select(b => (JsonNode.Parse(a)!.AsObject(), JsonNode.Parse(b)!))))
+        {
+            var updated = ApiJson.UpdateDocument(before, ApiJson.FromDocument<PodSpec>(before), ApiJson.FromDocument<PodSpec>(after));
+            Assert.True(JsonNode.DeepEquals(after, updated), updated.ToJsonString());
+        }
+    }
+
     /// <summary>The names of ReplicaSets contain a hash of this text, so a difference would restart all pods after an upgrade.</summary>
     [Fact]
     public void A_template_has_the_text_that_the_base_library_writes()

@@ -18,10 +18,13 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>A record that matches the document in everything but the metadata.</summary>
     private ApiRecord? _earlier;
 
+    /// <summary>The document and the record before the record was replaced. Updating that document is cheaper than a new one.</summary>
+    private (JsonObject Document, object Record)? _replaced;
+
     /// <summary>Objects that share this token are known to differ only in metadata and status.</summary>
     private object? _bodyToken;
-    private (int Changes, JsonExtent Value)? _extent;
-    private int? _normalizedAt;
+    private JsonExtent? _extent;
+    private bool _isNormalized;
 
     public ApiObject(JsonObject document) => _document = document;
 
@@ -39,8 +42,8 @@ public sealed partial class ApiObject : ITypedObject
     /// written too, which is how objects are migrated and keys are rotated.</summary>
     public bool NeedsRewrite { get; set; }
 
-    /// <summary>Callers must not modify the document; <see cref="Edit"/> returns one that they may modify.</summary>
-    public JsonObject Document => _document ??= _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
+    /// <summary>Valid until the object changes. Callers must not modify it; <see cref="Edit"/> returns one that they may modify.</summary>
+    public JsonObject Document => _document ??= CreateDocument();
 
     public byte[] Json => _json ??= _document is null ? ApiJson.Serialize(_record!) : ObjectCodec.ToBytes(_document);
 
@@ -61,7 +64,7 @@ public sealed partial class ApiObject : ITypedObject
 
     public ObjectMetadata Metadata => field ??= new ObjectMetadata(this);
 
-    public JsonExtent Extent => _extent?.Changes == Changes ? _extent.Value.Value : MeasureExtent();
+    public JsonExtent Extent => _extent ??= JsonExtent.Of(Document);
 
     public static ApiObject Of<T>(T record)
         where T : class => new() { _record = record };
@@ -84,25 +87,25 @@ public sealed partial class ApiObject : ITypedObject
     {
         if (ReferenceEquals(record, _record))
             return;
-        (_json, _document, _record, _earlier, _bodyToken) = (null, null, record, null, null);
-        Changes++;
+        var replaced = _document is not null && _record is not null ? (_document, _record) : _replaced;
+        Invalidate();
+        (_record, _replaced) = (record, replaced);
     }
 
     /// <summary>Replaces the content of the object.</summary>
     /// <param name="json">The complete object. The array is never modified.</param>
     public void Set(byte[] json)
     {
-        (_json, _document, _record, _earlier, _bodyToken) = (json, null, null, null, null);
-        Changes++;
+        Invalidate();
+        _json = json;
     }
 
     /// <summary>Returns the document for modification. The caller must finish its changes before the object is used again.</summary>
     public JsonObject Edit()
     {
         JsonObject document = Document;
-        (_json, _record, _earlier, _bodyToken) = (null, null, null, null);
-        Changes++;
-        return document;
+        Invalidate();
+        return _document = document;
     }
 
     /// <summary>As <see cref="Edit"/>, for the metadata alone. The rest of the record is not converted again.</summary>
@@ -118,7 +121,7 @@ public sealed partial class ApiObject : ITypedObject
 
     /// <summary>Keeps only the text. The other forms are many small objects, which the garbage collector would have to move while the
     /// request waits.</summary>
-    public void Compact() => (_json, _document, _record, _earlier) = (Json, null, null, null);
+    public void Compact() => (_json, _document, _record, _earlier, _replaced) = (Json, null, null, null, null);
 
     /// <summary>Returns a deep copy. Cloning the document avoids parsing the JSON twice.</summary>
     public ApiObject Copy() => new() { _json = _json, _record = _record, _document = (JsonObject?)Document.DeepClone() };
@@ -126,17 +129,25 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>Adds and removes zero values as a Go client would. Does nothing if the object has not changed since.</summary>
     public void Normalize(SchemaNode schema)
     {
-        if (_normalizedAt != Changes && ZeroValues.Normalize(Document, schema))
+        if (!_isNormalized && ZeroValues.Normalize(Document, schema))
             Edit();
-        _normalizedAt = Changes;
+        _isNormalized = true;
     }
 
     public bool HasSameContent(ApiObject other) => JsonNode.DeepEquals(Document, other.Document);
 
-    private JsonExtent MeasureExtent()
+    private JsonObject CreateDocument()
     {
-        var extent = JsonExtent.Of(Document);
-        _extent = (Changes, extent);
-        return extent;
+        (var replaced, _replaced) = (_replaced, null);
+        return replaced is var (document, earlier) ? ApiJson.UpdateDocument(document, earlier, _record!)
+            : _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
+    }
+
+    /// <summary>Counts a change, and discards all forms and everything computed from them. The caller sets the new content.</summary>
+    private void Invalidate()
+    {
+        (_json, _document, _record, _earlier, _replaced) = (null, null, null, null, null);
+        (_bodyToken, _extent, _isNormalized) = (null, null, false);
+        Changes++;
     }
 }

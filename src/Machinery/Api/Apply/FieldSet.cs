@@ -44,6 +44,7 @@ public sealed partial class FieldSet
 
     public FieldSet Union(FieldSet other)
     {
+        if (IsEmpty || other.IsEmpty) return IsEmpty ? other : this;
         var result = new FieldSet(IsMember || other.IsMember);
         foreach (var (step, child) in _children)
             result.OwnChildren[step] = other._children.TryGetValue(step, out var its) ? child.Union(its) : child;

@@ -46,6 +46,10 @@ internal abstract class Codec(Type itemType)
         return JsonNode.Parse(text.Written, documentOptions: ApiJson.ReadingDocuments);
     }
 
+    /// <summary>Returns the node of <paramref name="value"/>. Records and lists modify and return <paramref name="node"/>, which
+    /// represents <paramref name="old"/>, and convert only the parts that the two values do not share.</summary>
+    public virtual JsonNode? Update(JsonNode? node, object? old, object value) => ToNode(value);
+
     protected static void Expect(in Utf8JsonReader reader, JsonTokenType start)
     {
         if (reader.TokenType != start) throw new FormatException($"expected {start}, but found {reader.TokenType}");

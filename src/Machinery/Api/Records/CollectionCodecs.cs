@@ -20,6 +20,9 @@ internal abstract class CollectionCodec(Type itemType) : Codec(itemType)
     protected object? ItemFrom(JsonNode? node) => node is null ? _items.NullItem : _items.FromNode(node);
 
     protected JsonNode? NodeOf(object? item) => item is null ? null : _items.ToNode(item);
+
+    protected JsonNode? UpdateItem(JsonNode? node, object? old, object? item) =>
+        ReferenceEquals(old, item) ? node : item is null ? null : _items.Update(node, old, item);
 }
 
 internal sealed class ListCodec<T>() : CollectionCodec(typeof(T))
@@ -51,6 +54,19 @@ internal sealed class ListCodec<T>() : CollectionCodec(typeof(T))
     {
         var nodes = new JsonArray(ApiJson.Nodes);
         foreach (var item in (IReadOnlyList<T>)value) nodes.Add(NodeOf(item));
+        return nodes;
+    }
+
+    public override JsonNode Update(JsonNode? node, object? old, object value)
+    {
+        var items = (IReadOnlyList<T>)value;
+        if (node is not JsonArray nodes || old is not IReadOnlyList<T> oldItems || oldItems.Count > items.Count) return ToNode(value);
+        for (var i = 0; i < items.Count; i++)
+        {
+            if (i >= oldItems.Count) nodes.Add(NodeOf(items[i]));
+            else if (UpdateItem(nodes[i], oldItems[i], items[i]) is var updated && updated != nodes[i]) nodes[i] = updated;
+        }
+
         return nodes;
     }
 }

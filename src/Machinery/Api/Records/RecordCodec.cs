@@ -85,6 +85,22 @@ internal sealed class RecordCodec : Codec
         return document;
     }
 
+    public override JsonNode Update(JsonNode? node, object? old, object value)
+    {
+        if (node is not JsonObject document || old?.GetType() != ItemType || ((ApiRecord)old).UnknownFields is not null
+            || ((ApiRecord)value).UnknownFields is not null)
+            return ToNode(value);
+        foreach (var member in _members)
+        {
+            var (before, now) = (member.Get(old), member.Get(value));
+            if (before == now) continue;
+            if (now is null) document.Remove(member.Name);
+            else document[member.Name] = member.Codec.Update(document[member.Name], before, now);
+        }
+
+        return document;
+    }
+
     /// <summary>A copy of a record in which one member is read again from the record's document.</summary>
     public ApiRecord Refresh(ApiRecord record, JsonObject document, string name)
     {

@@ -101,6 +101,20 @@ public sealed class ApiObjectTests
     }
 
     [Fact]
+    public void Changes_of_the_record_convert_only_what_has_changed()
+    {
+        ApiObject obj = PodOf("1", "a", "Pending");
+        JsonNode? metadata = obj.Document["metadata"];
+
+        obj.Set(obj.As<Pod>() with { Status = null });
+        obj.Set(obj.As<Pod>() with { Spec = obj.As<Pod>().Spec! with { NodeName = "b" } });
+
+        Assert.Same(metadata, obj.Document["metadata"]);
+        Assert.Equal("b", (string?)obj.Document["spec"]!["nodeName"]);
+        Assert.False(obj.Document.ContainsKey("status"));
+    }
+
+    [Fact]
     public void A_copy_changes_on_its_own()
     {
         var obj = new ApiObject("""{"metadata":{"name":"a"}}"""u8.ToArray());
