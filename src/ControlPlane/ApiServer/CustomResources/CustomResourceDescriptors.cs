@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
@@ -113,7 +114,7 @@ internal static class CustomResourceDescriptors
         };
     }
 
-    private static IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields(CustomResourceDefinitionVersion version) =>
+    private static IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields(CustomResourceDefinitionVersion version) =>
         Selectable.Of([.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])]);
 
     private static ScalePaths PathsOf(CustomResourceSubresourceScale scale) => new()

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
@@ -16,7 +17,7 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 /// <param name="type">Its schema has the validation rules.</param>
 /// <param name="fields">What field selectors can use.</param>
 public sealed class CustomResourceStrategy(
-    ObjectMeta definition, ResourceType type, IReadOnlyDictionary<string, Func<JsonObject, string>> fields) : ResourceStrategy
+    ObjectMeta definition, ResourceType type, IReadOnlyDictionary<string, Func<JsonElement, string>> fields) : ResourceStrategy
 {
     private const string Status = "status";
 
@@ -26,7 +27,7 @@ public sealed class CustomResourceStrategy(
     /// <summary>Null if there are none. What a definition may not contain was refused when it was written.</summary>
     private readonly Lazy<RuleTree?> _rules = new(() => RuleTree.Build(type.Schema!, FieldPath.Root, []));
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = fields;
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = fields;
 
     public override bool TracksGeneration => true;
 

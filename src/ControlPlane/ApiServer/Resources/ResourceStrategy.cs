@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
@@ -15,8 +16,8 @@ public class ResourceStrategy
     /// <summary>
     /// Field selectors beyond <c>metadata.name</c> and <c>metadata.namespace</c>, each reading the field's string form from a document.
     /// </summary>
-    public virtual IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } =
-        new Dictionary<string, Func<JsonObject, string>>(StringComparer.Ordinal);
+    public virtual IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
+        new Dictionary<string, Func<JsonElement, string>>(StringComparer.Ordinal);
 
     /// <summary>PUT to a name that does not exist creates the object. Apply always does.</summary>
     public virtual bool AllowCreateOnUpdate => false;

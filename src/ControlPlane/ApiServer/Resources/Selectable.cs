@@ -1,4 +1,5 @@
-using System.Text.Json.Nodes;
+using System.Text;
+using System.Text.Json;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -8,24 +9,29 @@ public static class Selectable
     /// <summary>
     /// One entry per path (<c>spec.nodeName</c>); <c>path=value</c> gives the value of an absent member, which is empty otherwise.
     /// </summary>
-    public static IReadOnlyDictionary<string, Func<JsonObject, string>> Of(params string[] paths)
+    public static IReadOnlyDictionary<string, Func<JsonElement, string>> Of(params string[] paths)
     {
-        var fields = new Dictionary<string, Func<JsonObject, string>>(StringComparer.Ordinal);
+        var fields = new Dictionary<string, Func<JsonElement, string>>(StringComparer.Ordinal);
         foreach (string path in paths)
         {
             string[] parts = path.Split('=');
-            string[] steps = parts[0].Split('.');
+            byte[][] steps = [.. parts[0].Split('.').Select(Encoding.UTF8.GetBytes)];
             string absent = parts.Length > 1 ? parts[1] : "";
             fields[parts[0]] = obj => At(obj, steps, absent);
         }
         return fields;
     }
 
-    private static string At(JsonObject obj, string[] steps, string absent)
+    private static string At(JsonElement value, byte[][] steps, string absent)
     {
-        JsonNode? node = obj;
-        foreach (string step in steps)
-            node = (node as JsonObject)?[step];
-        return node is JsonValue value ? value.ToString() : absent;
+        foreach (byte[] step in steps)
+            if (value.ValueKind != JsonValueKind.Object || !value.TryGetProperty(step, out value))
+                return absent;
+        return value.ValueKind switch
+        {
+            JsonValueKind.String => value.GetString()!,
+            JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => value.GetRawText(),
+            _ => absent,
+        };
     }
 }

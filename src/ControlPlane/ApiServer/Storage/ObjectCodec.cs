@@ -152,15 +152,20 @@ public static class ObjectCodec
     /// <summary>The values of the selectable fields.</summary>
     public static string[] Fields(ResourceDescriptor resource, byte[] json)
     {
-        IReadOnlyDictionary<string, Func<JsonObject, string>> fields = resource.Strategy.SelectableFields;
+        IReadOnlyDictionary<string, Func<JsonElement, string>> fields = resource.Strategy.SelectableFields;
         if (fields.Count == 0)
             return [];
-        JsonObject obj = Parse(json, Caches);
-        var values = new string[fields.Count];
-        int i = 0;
-        foreach (Func<JsonObject, string> read in fields.Values)
-            values[i++] = read(obj) ?? "";
-        return SharedValues.List(values);
+        return json.Length > LongWork.LargeTextBytes ? LongWork.Parse(null, ReadFields) : ReadFields();
+
+        string[] ReadFields()
+        {
+            using var document = JsonDocument.Parse(json, ApiJson.ReadingDocuments);
+            var values = new string[fields.Count];
+            int i = 0;
+            foreach (Func<JsonElement, string> read in fields.Values)
+                values[i++] = read(document.RootElement);
+            return SharedValues.List(values);
+        }
     }
 
     private static byte[] Splice(ReadOnlySpan<byte> value, int at, bool empty, long revision)

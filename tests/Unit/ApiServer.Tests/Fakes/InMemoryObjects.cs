@@ -115,7 +115,7 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
             Key = StoredObject.KeyOf(ns, name),
             ResourceVersion = ++_revision,
             Labels = labels,
-            Fields = [.. resource.Strategy.SelectableFields.Values.Select(valueOf => valueOf(obj))],
+            Fields = ObjectCodec.Fields(resource, ObjectCodec.ToBytes(obj)),
             Json = Encoding.UTF8.GetBytes(obj.ToJsonString()),
         }), _revision);
     }

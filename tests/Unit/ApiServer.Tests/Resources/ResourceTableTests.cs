@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
@@ -58,11 +59,11 @@ public sealed class ResourceTableTests
     public void Selectable_fields_read_the_document()
     {
         var fields = ResourceTable.All.Single(r => r.QualifiedResource == "pods").Strategy.SelectableFields;
-        var pod = new JsonObject { ["spec"] = new JsonObject { ["nodeName"] = "n1", ["hostNetwork"] = true } };
+        var pod = JsonElement.Parse("""{"spec":{"nodeName":"n1","hostNetwork":true}}""");
 
         Assert.Equal("n1", fields["spec.nodeName"](pod));
         Assert.Equal("true", fields["spec.hostNetwork"](pod));
         Assert.Equal("", fields["status.phase"](pod));
-        Assert.Equal("false", fields["spec.hostNetwork"]([]));
+        Assert.Equal("false", fields["spec.hostNetwork"](JsonElement.Parse("{}")));
     }
 }

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -31,7 +31,7 @@ public sealed class ReplicaSetStrategy : DefaultingStrategy<ReplicaSet>
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         WorkloadRules.ReplicaCounts(obj, "fullyLabeledReplicas", "readyReplicas", "availableReplicas");
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
 
     protected override ReplicaSet Default(ReplicaSet obj)
     {

@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -30,8 +30,8 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
 
     public override bool OrphansByDefault => true;
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } =
-        new Dictionary<string, Func<JsonObject, string>>(
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
+        new Dictionary<string, Func<JsonElement, string>>(
             StringComparer.Ordinal)
         { ["status.successful"] = Selectable.Of("status.succeeded=0")["status.succeeded"] };
 

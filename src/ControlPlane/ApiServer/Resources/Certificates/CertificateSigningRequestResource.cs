@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -24,7 +24,7 @@ public sealed class CertificateSigningRequestStrategy : TypedStrategy<Certificat
 {
     public override bool SpecHasOwners => false;
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("spec.signerName");
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("spec.signerName");
 
     public override string? CheckName(string name, bool prefix) => Names.PathSegment(name, prefix);
 

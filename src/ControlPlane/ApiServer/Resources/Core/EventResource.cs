@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -26,7 +26,7 @@ public sealed class EventStrategy : TypedStrategy<Event>
 
     public override bool MayHaveDependents => false;
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Fields();
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Fields();
 
     protected override void Validate(RequestContext c, Event obj, FieldErrors errors)
     {
@@ -43,12 +43,12 @@ public sealed class EventStrategy : TypedStrategy<Event>
         errors.RequireText(FieldPath.Of("reason"), obj.Reason);
     }
 
-    private static Dictionary<string, Func<JsonObject, string>> Fields()
+    private static Dictionary<string, Func<JsonElement, string>> Fields()
     {
-        var fields = new Dictionary<string, Func<JsonObject, string>>(Selectable.Of(
+        var fields = new Dictionary<string, Func<JsonElement, string>>(Selectable.Of(
             "involvedObject.kind", "involvedObject.namespace", "involvedObject.name", "involvedObject.uid", "involvedObject.apiVersion",
             "involvedObject.resourceVersion", "involvedObject.fieldPath", "reason", "reportingComponent", "type"), StringComparer.Ordinal);
-        Func<JsonObject, string> component = Selectable.Of("source.component")["source.component"];
+        Func<JsonElement, string> component = Selectable.Of("source.component")["source.component"];
         // New events have no source, but the controller that reports them.
         fields["source"] = obj => component(obj) is { Length: > 0 } source ? source : fields["reportingComponent"](obj);
         return fields;

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -27,7 +28,7 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
     private const string Finalizer = "kubernetes";
     private const string NameLabel = "kubernetes.io/metadata.name";
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("status.phase=Active");
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("status.phase=Active");
 
     public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
 

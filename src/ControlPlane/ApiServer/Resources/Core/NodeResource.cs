@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -27,7 +28,7 @@ public static class NodeResource
 /// <summary>A kubelet creates its node with a status. The address ranges and the provider id can be set only once.</summary>
 public sealed class NodeStrategy : DefaultingStrategy<Node>
 {
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } =
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.unschedulable=false");
 
     /// <summary>The status that a kubelet registers with is kept.</summary>

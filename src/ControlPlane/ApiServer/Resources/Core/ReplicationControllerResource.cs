@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
@@ -38,7 +38,7 @@ public sealed class ReplicationControllerStrategy : DefaultingStrategy<Replicati
 
     public override bool OrphansByDefault => true;
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("status.replicas=0");
 
     protected override ReplicationController Default(ReplicationController obj)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -28,7 +29,7 @@ public static class ServiceResource
 /// <summary>Allocates the addresses and node ports of Services when they are written, and releases them when they are deleted.</summary>
 public sealed class ServiceStrategy : DefaultingStrategy<Service>
 {
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } = Selectable.Of("spec.clusterIP",
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("spec.clusterIP",
         "spec.type");
 
     public override bool AllowCreateOnUpdate => true;

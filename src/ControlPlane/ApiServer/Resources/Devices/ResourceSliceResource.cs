@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -22,7 +22,7 @@ public sealed class ResourceSliceStrategy : TypedStrategy<ResourceSlice>
 {
     public override bool TracksGeneration => true;
 
-    public override IReadOnlyDictionary<string, Func<JsonObject, string>> SelectableFields { get; } =
+    public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.nodeName", "spec.driver", "spec.pool.name");
 
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
