@@ -29,7 +29,7 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         }
         series.Dispatched.Increment();
         series.Executing.Increment();
-        return new AdmittedRequest(seat, series, seat is null ? 0 : seats);
+        return new AdmittedRequest(seat, series, seat is null ? 0 : seats) { IsSmall = seats <= 1 };
     }
 
     private static CompiledSchema Find(IReadOnlyList<CompiledSchema> schemas, in FlowRequest request)
@@ -78,6 +78,9 @@ public sealed class AdmittedRequest : IDisposable
 
     /// <summary>The estimated cost; zero if the request is exempt.</summary>
     public int Seats { get; }
+
+    /// <summary>Whether the request has the lowest estimated cost. Unlike <see cref="Seats"/>, this covers exempt requests.</summary>
+    public bool IsSmall { get; init; }
 
     private bool IsLarge => Seats >= FlowGate.SeatsOfLargeRequest;
 

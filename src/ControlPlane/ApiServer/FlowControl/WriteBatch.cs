@@ -1,8 +1,8 @@
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>Runs several writes on one thread, step by step: first all are decoded, then all get their defaults, and so on. The code for a
-/// whole write is much larger than the processor's instruction cache, so this saves CPU time. A write that has to wait, for example for
-/// a webhook or the store, leaves the batch.</summary>
+/// whole write is much larger than the processor's instruction cache, so this saves CPU time. A write that awaits a webhook or the
+/// store leaves the batch. One that computes for a long time, or waits for a turn at <see cref="LongWork"/>, delays the others.</summary>
 public sealed class WriteBatch
 {
     private readonly Queue<TaskCompletionSource> _waiting = new();

@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// <param name="schedule">Runs an action after the work that is queued now.</param>
 internal sealed class WriteBatcher(Action<Action> schedule)
 {
-    internal const int MaxWrites = 16;
+    /// <summary>The documents of a whole batch survive a garbage collection, so large batches make collections expensive.</summary>
+    internal const int MaxWrites = 8;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string User, string Namespace), WriteBatch> _open = [];
@@ -24,7 +25,7 @@ internal sealed class WriteBatcher(Action<Action> schedule)
         lock (_gate)
         {
             if (!_open.TryGetValue(key, out WriteBatch? batch))
-                Schedule(key, batch = _open[key] = new WriteBatch(), count: 1);
+                Schedule(key, batch = _open[key] = new WriteBatch(), previousCount: 1);
             c.Batch = batch;
             Task turn = batch.EnqueueAsync();
             if (batch.Count == MaxWrites)
@@ -34,19 +35,19 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     }
 
     /// <summary>Runs the batch once it is full or has stopped growing.</summary>
-    private void Schedule((string, string) key, WriteBatch batch, int count) => schedule(() =>
+    private void Schedule((string, string) key, WriteBatch batch, int previousCount) => schedule(() =>
     {
         lock (_gate)
         {
-            if (batch.Count == count)
-            {
-                _open.Remove(key);
-            }
-            else if (batch.Count < MaxWrites)
+            bool isOpen = batch.Count < MaxWrites; // otherwise the key may already belong to the next batch
+            if (isOpen && batch.Count > previousCount)
             {
                 Schedule(key, batch, batch.Count);
                 return;
             }
+
+            if (isOpen)
+                _open.Remove(key);
         }
 
         batch.Run();

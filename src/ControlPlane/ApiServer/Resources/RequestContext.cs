@@ -87,8 +87,8 @@ public sealed class RequestContext
     /// <summary>Null unless the request is a small write.</summary>
     public WriteBatch? Batch { get; set; }
 
-    /// <inheritdoc cref="WriteBatch.NextStepAsync"/>
-    public Task NextStepAsync() => Batch?.NextStepAsync() ?? Task.CompletedTask;
+    /// <summary>Lets the other writes of the batch run, unless this one holds a lock that other users may need.</summary>
+    public Task NextStepAsync() => Batch is null || Locks?.Count > 0 ? Task.CompletedTask : Batch.NextStepAsync();
 
     /// <summary>The same request for a given object, with the resource itself instead of a subresource. Warnings are shared.</summary>
     public RequestContext For(string verb, string ns, string name) =>

@@ -46,6 +46,14 @@ public sealed class WriteBatcherTests
         Assert.Equal(["w1", "f1", "a1", "a2", "w2"], _steps);
     });
 
+    [Fact]
+    public Task A_write_that_holds_a_lock_does_not_wait_for_the_others() => Task.Run(async () =>
+    {
+        await RunAsync(WriteAsync("a", held: Stream.Null), WriteAsync("b"));
+
+        Assert.Equal(["a1", "a2", "b1", "b2"], _steps);
+    });
+
     private Task RunAsync(params Task[] writes)
     {
         while (_scheduled.TryDequeue(out Action? action))
@@ -54,10 +62,13 @@ public sealed class WriteBatcherTests
         return Task.WhenAll(writes);
     }
 
-    private async Task WriteAsync(string name, string user = "alice", string ns = "default", Task? wait = null)
+    private async Task WriteAsync(string name, string user = "alice", string ns = "default", Task? wait = null, IDisposable? held = null)
     {
         RequestContext c = Requests.Context(new InMemoryObjects(), "", "pods", ns: ns, user: new UserInfo { Name = user });
         await _batcher.JoinAsync(c);
+        c.BeginWrite();
+        if (held is not null)
+            c.Locks!.Add(held);
         _steps.Add(name + "1");
         await (wait ?? Task.CompletedTask);
         await c.NextStepAsync();

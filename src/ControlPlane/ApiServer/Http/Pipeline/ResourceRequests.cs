@@ -20,7 +20,6 @@ public sealed class ResourceRequests(
     FlowGate flows, RequestCosts costs, ServerReach reach)
 {
     private const string ControllerManager = "system:kube-controller-manager";
-    private const int MaxBatchedBytes = 16 * 1024;
 
     private readonly WriteTurns _writes = new(Environment.ProcessorCount, reach.Time);
     private readonly WriteBatcher _batcher = new();
@@ -64,7 +63,7 @@ public sealed class ResourceRequests(
 
     private async Task WriteAsync(ApiRequest request, WriteQuery? query)
     {
-        if (request is { Context.Verb: "create" or "update" or "patch", Admitted.Seats: <= 1, Body.Length: <= MaxBatchedBytes })
+        if (request is { Context.Verb: "create" or "update" or "patch", Admitted.IsSmall: true })
             await _batcher.JoinAsync(request.Context);
         await DispatchAsync(request, query);
     }
