@@ -18,7 +18,7 @@ public sealed partial class ApiObject : ITypedObject
     /// <summary>A record that matches the document in everything but the metadata.</summary>
     private ApiRecord? _earlier;
 
-    /// <summary>The document and the record before the record was replaced. Updating that document is cheaper than a new one.</summary>
+    /// <summary>The previous record and its document. Updating that document is cheaper than creating a new one.</summary>
     private (JsonObject Document, object Record)? _replaced;
 
     /// <summary>Objects that share this token are known to differ only in metadata and status.</summary>
@@ -138,9 +138,10 @@ public sealed partial class ApiObject : ITypedObject
 
     private JsonObject CreateDocument()
     {
-        (var replaced, _replaced) = (_replaced, null);
-        return replaced is var (document, earlier) ? ApiJson.UpdateDocument(document, earlier, _record!)
-            : _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
+        if (_replaced is not { } replaced)
+            return _json is null ? ApiJson.ToDocument(_record!) : ObjectCodec.Parse(_json);
+        _replaced = null;
+        return ApiJson.UpdateDocument(replaced.Document, replaced.Record, _record!);
     }
 
     /// <summary>Counts a change, and discards all forms and everything computed from them. The caller sets the new content.</summary>

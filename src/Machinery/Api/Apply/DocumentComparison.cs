@@ -11,10 +11,9 @@ internal sealed class DocumentComparison
     private static readonly JsonObject Empty = [];
 
     private readonly List<string> _path = [];
+    private readonly bool _hasSameSpec;
 
-    private DocumentComparison()
-    {
-    }
+    private DocumentComparison(bool hasSameSpec) => _hasSameSpec = hasSameSpec;
 
     public FieldSet Added { get; } = new();
 
@@ -25,9 +24,9 @@ internal sealed class DocumentComparison
     /// <summary>What the writer now answers for.</summary>
     public FieldSet Changed => Added.Union(Modified);
 
-    public static DocumentComparison Of(JsonObject before, JsonObject after, SchemaNode schema)
+    public static DocumentComparison Of(JsonObject before, JsonObject after, SchemaNode schema, bool hasSameSpec = false)
     {
-        var result = new DocumentComparison();
+        var result = new DocumentComparison(hasSameSpec);
         result.Members(before, after, new Shape(schema), Level.Root);
         return result;
     }
@@ -71,7 +70,7 @@ internal sealed class DocumentComparison
     private void Member(string name, JsonNode? before, JsonNode? after, Shape shape, Level level, bool wasThere)
     {
         // Most writes leave the spec or the status as it is. Further down, this check would visit the same values again and again.
-        if (level == Level.Root && JsonNode.DeepEquals(before, after)) return;
+        if (level == Level.Root && ((_hasSameSpec && name == "spec") || JsonNode.DeepEquals(before, after))) return;
         _path.Add(PathSteps.Field(name));
         var member = shape.Member(name);
         if (level == Level.Root && name == "metadata") Members(before as JsonObject, after as JsonObject, member, Level.Metadata);

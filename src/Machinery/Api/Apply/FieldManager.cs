@@ -23,6 +23,9 @@ public sealed record FieldWrite
 
     /// <summary>Fields this endpoint does not let the writer set (<c>f:status</c> on the main resource), hence not own.</summary>
     public FieldSet? ResetFields { get; init; }
+
+    /// <summary>Whether an update is known to leave the spec unchanged, so that it need not be compared again.</summary>
+    public bool KeepsSpec { get; init; }
 }
 
 /// <summary>Keeps <c>metadata.managedFields</c>: who set which field, so that appliers can share an object, drop what they no
@@ -45,7 +48,7 @@ public static class FieldManager
         // Fields of an existing object that has no managers are tracked from the first apply on.
         if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
-        var comparison = DocumentComparison.Of(live, updated, write.Schema);
+        var comparison = DocumentComparison.Of(live, updated, write.Schema, write.KeepsSpec);
         var (changed, removed) = (WithoutReset(comparison.Changed, write), WithoutReset(comparison.Removed, write));
         managed.ForOthers(self, set => set.Except(changed).Except(removed));
         var own = (managed[self] ?? new FieldSet()).Except(removed).Union(changed);

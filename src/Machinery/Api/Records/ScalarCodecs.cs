@@ -59,5 +59,12 @@ internal static class ScalarCodecs
     private sealed class ElementCodec() : Scalar<JsonElement>(JsonMetadataServices.JsonElementConverter)
     {
         public override object NullItem { get; } = JsonElement.Parse("null"u8);
+
+        /// <summary>Parses in one pass. The converter first skips the value to find its end.</summary>
+        public override object FromNode(JsonNode node)
+        {
+            using var text = JsonBuffer.Of(node);
+            return JsonElement.Parse(text.Written, ApiJson.ReadingDocuments);
+        }
     }
 }

@@ -18,7 +18,7 @@ public sealed class FieldTracking(TimeProvider time)
     /// <param name="through">The subresource to record instead of that of the request.</param>
     public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old, string? through = null) =>
         FieldManager.AfterUpdate(old?.Document ?? ZeroValues.Empty(c.Resource.Schema), obj.Document,
-            Write(c) with { Subresource = through ?? c.Subresource });
+            Write(c) with { Subresource = through ?? c.Subresource, KeepsSpec = old is not null && obj.HasSameBody(old) });
 
     /// <summary>Describes the write of a request for field ownership.</summary>
     public FieldWrite Write(RequestContext c) => new()
