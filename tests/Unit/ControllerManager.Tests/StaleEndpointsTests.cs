@@ -1,4 +1,5 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
@@ -65,6 +66,17 @@ public sealed class StaleEndpointsTests
         await world.Api.UntilAsync(() => world.All<EndpointSlice>().Count > 0, "the slice");
         await world.PatchAsync(endpoints, """{"subsets":[{"addresses":[{"ip":"10.0.0.2"},{"ip":"fd00::2"}]}]}""");
         await world.Api.UntilAsync(() => world.All<EndpointSlice>() is [{ Endpoints: [{ Addresses: ["10.0.0.2"] }] }], "the new address");
+    }
+
+    [Fact]
+    public async Task AnOutdatedCacheDoesNotHideARefusal()
+    {
+        var refusal = ApiErrors.BadRequest("refused");
+        foreach (var race in new[] { ApiErrors.Conflict(new("", "endpoints"), "web"), ApiErrors.NotFound(new("", "endpoints"), "web") })
+        {
+            Assert.Same(refusal, await Assert.ThrowsAsync<StatusException>(
+                () => StaleEndpoints.RemoveIfRefusedAsync(Task.FromException(refusal), () => Task.FromException(race))));
+        }
     }
 
     private static ObjectMeta Named(string name) => new() { Namespace = "default", Name = name, Labels = App };

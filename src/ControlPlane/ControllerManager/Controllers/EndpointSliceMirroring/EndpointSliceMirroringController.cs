@@ -1,5 +1,4 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
@@ -31,19 +30,12 @@ public sealed class EndpointSliceMirroringController : KeyedController
     {
         var plan = MirrorPlan.For(_endpoints.Get(key), _services.Get(key), _slices.ByIndex(ByEndpoints, key));
         var client = Client.Resource<EndpointSlice>();
-        try
-        {
-            // Existing slices are updated even if a quota refuses new ones.
-            await ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
-                part => EndpointSliceController.WriteAsync(client, part, cancellationToken));
-        }
-        catch (StatusException e) when (!e.IsConflict)
-        {
-            // Other pods can get the old addresses, so they have to be removed even if an updated slice would be too large.
-            await ForEachAsync(MirrorPlan.WithoutOldAddresses(_endpoints.Get(key), _slices.ByIndex(ByEndpoints, key)),
-                slice => client.UpdateAsync(slice, cancellationToken));
-            throw;
-        }
+        // Other pods can get the old addresses, so existing slices are updated and deleted even if a quota refuses new ones.
+        var write = ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
+            part => EndpointSliceController.WriteAsync(client, part, cancellationToken));
+        await StaleEndpoints.RemoveIfRefusedAsync(write, () => ForEachAsync(
+            MirrorPlan.WithoutOldAddresses(_endpoints.Get(key), _slices.ByIndex(ByEndpoints, key)),
+            slice => client.UpdateAsync(slice, cancellationToken)));
     }
 
     private void Enqueue(EndpointSlice slice)

@@ -50,15 +50,8 @@ public sealed class EndpointSliceController : KeyedController
         var selector = Selector.From(service.Spec!.Selector);
         var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
-        try
-        {
-            await WriteAsync(Client.Resource<EndpointSlice>(), plan, cancellationToken);
-        }
-        catch (StatusException e) when (!e.IsConflict)
-        {
-            await RemoveStaleAsync(key, cancellationToken);
-            throw;
-        }
+        await StaleEndpoints.RemoveIfRefusedAsync(
+            WriteAsync(Client.Resource<EndpointSlice>(), plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken));
     }
 
     private Task RemoveStaleAsync(string key, CancellationToken cancellationToken) => ForEachAsync(

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
@@ -6,11 +7,11 @@ using MiniKube.Machinery.Client.Informers;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 
 /// <summary>Removes endpoints whose pod no longer has their address. The owner of a Service can stop the regular updates of its endpoints,
-/// for example by removing the selector. The Service would then lead to whichever pods get these addresses next, in any namespace.
+/// for example by removing the selector. Its traffic would then reach whichever pods get these addresses next, in any namespace.
 /// </summary>
 internal sealed class StaleEndpoints(ILister<Pod> pods)
 {
-    /// <summary>The name of the index by <c>PodUids</c>.</summary>
+    /// <summary>The index that finds slices or Endpoints by the UID of one of their pods.</summary>
     public const string ByPod = "pod";
 
     public static IEnumerable<string> PodUids(EndpointSlice slice) =>
@@ -18,6 +19,27 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
 
     public static IEnumerable<string> PodUids(Endpoints endpoints) =>
         Addresses(endpoints).Select(a => a.TargetRef?.Uid).OfType<string>().Distinct();
+
+    /// <summary>If the regular write is refused, removes the stale endpoints and then throws the refusal.</summary>
+    public static async Task RemoveIfRefusedAsync(Task write, Func<Task> removeStale)
+    {
+        try
+        {
+            await write;
+        }
+        catch (StatusException refusal) when (!refusal.IsConflict)
+        {
+            try
+            {
+                await removeStale();
+            }
+            catch (StatusException e) when (e.IsConflict || e.IsNotFound)
+            {
+                // The cache is behind. Its next event causes another attempt.
+            }
+            throw;
+        }
+    }
 
     /// <returns>Null if nothing is stale.</returns>
     public EndpointSlice? RemoveFrom(EndpointSlice slice)

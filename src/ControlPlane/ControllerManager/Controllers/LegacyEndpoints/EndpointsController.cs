@@ -33,7 +33,7 @@ public sealed class EndpointsController : KeyedController
         var existing = _endpoints.Get(key);
         if (_services.Get(key) is not { } service)
         {
-            if (existing is not null && IsManaged(existing)) await DeleteAsync(existing, cancellationToken);
+            if (existing is not null && EndpointsPlan.IsGenerated(existing)) await DeleteAsync(existing, cancellationToken);
             return;
         }
         if (service.IsBeingDeleted || !ServicePods.IsManaged(service))
@@ -44,24 +44,14 @@ public sealed class EndpointsController : KeyedController
         var selector = Selector.From(service.Spec!.Selector);
         var wanted = EndpointsPlan.For(service, _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)), existing);
         if (wanted is null) return;
-        try
-        {
-            if (existing is null) await Client.Resource<Endpoints>().CreateAsync(wanted, cancellationToken);
-            else await Client.Resource<Endpoints>().UpdateAsync(wanted, cancellationToken);
-        }
-        catch (StatusException e) when (!e.IsConflict)
-        {
-            await RemoveStaleAsync(existing, cancellationToken);
-            throw;
-        }
+        var client = Client.Resource<Endpoints>();
+        var write = existing is null ? client.CreateAsync(wanted, cancellationToken) : client.UpdateAsync(wanted, cancellationToken);
+        await StaleEndpoints.RemoveIfRefusedAsync(write, () => RemoveStaleAsync(existing, cancellationToken));
     }
-
-    private static bool IsManaged(Endpoints endpoints) =>
-        endpoints.Labels.GetValueOrDefault("endpoints.kubernetes.io/managed-by") == "endpoint-controller";
 
     private async Task RemoveStaleAsync(Endpoints? existing, CancellationToken cancellationToken)
     {
-        if (existing is not null && IsManaged(existing) && new StaleEndpoints(_pods).RemoveFrom(existing) is { } current)
+        if (existing is not null && EndpointsPlan.IsGenerated(existing) && new StaleEndpoints(_pods).RemoveFrom(existing) is { } current)
             await Client.Resource<Endpoints>().UpdateAsync(current, cancellationToken);
     }
 

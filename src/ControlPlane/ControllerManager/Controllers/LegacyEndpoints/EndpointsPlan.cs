@@ -12,12 +12,16 @@ public static class EndpointsPlan
     private const int MaxAddresses = 1000;
     private const string OverCapacity = "endpoints.kubernetes.io/over-capacity";
     private const string ManagedByLabel = "endpoints.kubernetes.io/managed-by";
+    private const string ManagedBy = "endpoint-controller";
+
+    /// <summary>Whether the controller wrote the object, rather than a user.</summary>
+    public static bool IsGenerated(Endpoints endpoints) => endpoints.Labels.GetValueOrDefault(ManagedByLabel) == ManagedBy;
 
     /// <summary>The object to write, or null if the existing one is up to date.</summary>
     public static Endpoints? For(Service service, IEnumerable<Pod> pods, Endpoints? existing)
     {
         var (subsets, truncated) = Truncate(Subsets(service, pods));
-        var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal) { [ManagedByLabel] = "endpoint-controller" };
+        var labels = new Dictionary<string, string>(service.Labels, StringComparer.Ordinal) { [ManagedByLabel] = ManagedBy };
         labels.Remove(ServicePods.HeadlessLabel);
         if (ServicePods.IsHeadless(service)) labels[ServicePods.HeadlessLabel] = "";
         var annotations = new Dictionary<string, string>(existing?.Annotations ?? new Dictionary<string, string>(), StringComparer.Ordinal);
