@@ -53,7 +53,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
         var access = new ImageAccess(parts.Paths.ImageAccess);
         _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time,
-            new PullSlots(parts.Node.MemoryBytes, parts.Time), access, parts.ImagePulls(access, _unusedImages));
+            new PullSlots(), access, parts.ImagePulls(access, _unusedImages));
         _configs = new ConfigBudget(parts.Node.MemoryBytes);
         _volumes = Volumes();
         _subPaths = new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log);

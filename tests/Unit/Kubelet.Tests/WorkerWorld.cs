@@ -132,7 +132,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     public ImagePuller NewPuller()
     {
         var access = new ImageAccess(Path.Combine(_folder, "image-access"));
-        return new(Runtime, this, Doubling(), this, Time, new PullSlots(32L << 30, Time), access, new RuntimePulls(Runtime, access));
+        return new(Runtime, this, Doubling(), this, Time, new PullSlots(), access, new RuntimePulls(Runtime, access));
     }
 
     public IReadOnlyCollection<Service> List() => [];

@@ -88,25 +88,22 @@ public sealed class ImagePuller(
         }
         events.Event(pod, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        using var slot = await slots.EnterAsync(pod.Namespace, () => _ = stop.CancelAsync(), cancellationToken);
+        using var slot = await slots.EnterAsync(pod.Namespace, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
-            var image = await PullWithCredentialsAsync(new ImagePull(pod, name, null, sandbox), stop.Token);
+            var image = await PullWithCredentialsAsync(new ImagePull(pod, name, null, sandbox), cancellationToken);
             events.Event(pod, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image.Size} bytes.");
             Forget(key);
             return Present(name, image);
         }
-        catch (Exception e) when (e is RuntimeException || stop.IsCancellationRequested)
+        catch (RuntimeException e)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            var reason = stop.IsCancellationRequested ? "the pull was stopped because the node is pulling too many images" : e.Message;
-            events.Event(pod, "Warning", "Failed", $"Failed to pull image \"{text}\": {reason}");
-            _failures[key] = new Failure(time.GetUtcNow(), reason);
+            events.Event(pod, "Warning", "Failed", $"Failed to pull image \"{text}\": {e.Message}");
+            _failures[key] = new Failure(time.GetUtcNow(), e.Message);
             backOff.Next(key, time.GetUtcNow());
-            throw new StartException("ErrImagePull", reason, backOff.Remaining(key, time.GetUtcNow()));
+            throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, time.GetUtcNow()));
         }
     }
 
