@@ -3,7 +3,7 @@ using MiniKube.Machinery.Hosting.Loops;
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>The permission of one download to use the CPU. The downloads of a namespace take turns, because their CPU time is not charged
-/// to any pod. A download has no turn while it waits for its registry. Not thread-safe.</summary>
+/// to any pod. A download has no turn while it waits for its registry or for containerd. Not thread-safe.</summary>
 public sealed class DownloadTurn(KeyedLocks turns, string ns)
 {
     private IDisposable? _held;

@@ -33,10 +33,12 @@ public static class LayerDownload
         {
             check.Add(buffer.AsSpan(0, length));
             hash.AppendData(buffer, 0, length);
+            turn.End();
+            patience.CancelAfter(Timeout.InfiniteTimeSpan);
             yield return buffer.AsMemory(0, length);
-            if (length < ChunkBytes) break;
-            await turn.NextAsync(patience.Token); // a few bytes from the network can keep a thread busy for a long time
+            await turn.NextAsync(cancellationToken); // a few bytes from the network can keep a thread busy for a long time
             patience.CancelAfter(ChunkTimeout);
+            if (length < ChunkBytes) break;
         }
         Digests.Expect(layer.DiffId, Digests.Of(hash));
         // This comes last, so that errors do not reveal the size of a response from a server that the registry has redirected to.

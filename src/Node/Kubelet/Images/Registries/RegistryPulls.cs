@@ -22,7 +22,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(200);
     private readonly CriRuntime _runtime = new(channel, time);
     private readonly KeyedLocks _byImage = new();
-    private readonly KeyedLocks _downloading = new(CpusPerNamespace), _unpacking = new(CpusPerNamespace);
+    private readonly KeyedLocks _downloading = new(CpusPerNamespace);
 
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
@@ -115,7 +115,6 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
                 await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
-                using var unpacking = await _unpacking.EnterAsync(owner, cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
             });
         }
