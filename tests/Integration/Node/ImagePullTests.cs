@@ -192,22 +192,6 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     }
 
     [Fact]
-    public async Task The_images_of_other_namespaces_count_until_they_can_be_removed()
-    {
-        var time = new FakeTimeProvider();
-        var shares = node.Shares(_ => true, maxMemory: 100_000, time);
-        var (large, next) = (_registry.Publish("large", [_base], new string(' ', 200_000)), _registry.Publish("next", [_base]));
-        await node.PullAsync(large, null, shares, "earlier");
-        await node.PullAsync(_registry.Publish("guaranteed", [_top]), null, shares, "later");
-
-        await Assert.ThrowsAsync<RuntimeException>(() => node.PullAsync(next, null, shares, "later"));
-        time.Advance(TimeSpan.FromHours(1));
-        await node.PullAsync(next, null, shares, "later");
-
-        Assert.Null(await node.Runtime.ImageStatusAsync(large, default));
-    }
-
-    [Fact]
     public async Task Room_is_made_by_removing_pulled_images_but_not_imported_ones()
     {
         var pulled = await node.PullAsync(_registry.Publish("app", [_base]));

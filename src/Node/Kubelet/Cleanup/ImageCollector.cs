@@ -15,24 +15,25 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     /// <returns>Whether an image was removed.</returns>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public Task<bool> RunOnceAsync(Func<bool> underPressure, CancellationToken cancellationToken) =>
-        RemoveAsync(_ => true, underPressure, cancellationToken);
+        RemoveAsync(_ => true, _ => underPressure(), cancellationToken);
 
     /// <summary>Makes room for a pull. Keeps imported images, because they cannot be pulled again.</summary>
     /// <returns>Whether there is room now.</returns>
     public async Task<bool> MakeRoomAsync(Func<bool> hasRoom, CancellationToken cancellationToken)
     {
-        if (!hasRoom()) await RemoveAsync(image => !IsImported(image), () => !hasRoom(), cancellationToken);
+        if (!hasRoom()) await RemoveAsync(image => !IsImported(image), _ => !hasRoom(), cancellationToken);
         return hasRoom();
     }
 
     /// <returns>Whether one of these images was unused, and has been removed.</returns>
-    public Task<bool> RemovePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
-        RemoveAsync(image => includes(image) && !IsImported(image), () => true, cancellationToken);
+    public Task<bool> RemoveOnePulledAsync(Func<Cri.Image, bool> includes, CancellationToken cancellationToken) =>
+        RemoveAsync(image => includes(image) && !IsImported(image), removed => !removed, cancellationToken);
 
     /// <summary>Checks each tag, because any tenant can add a digest by pulling a copy of the image.</summary>
     private static bool IsImported(Cri.Image image) => image.RepoTags.Any(tag => ImageName.Parse(tag)?.RepoDigestOf(image) is null);
 
-    private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool> underPressure, CancellationToken cancellationToken)
+    /// <param name="needsMore">Called before each removal, with whether an image has been removed already.</param>
+    private async Task<bool> RemoveAsync(Func<Cri.Image, bool> mayRemove, Func<bool, bool> needsMore, CancellationToken cancellationToken)
     {
         using var running = await _locks.EnterAsync("images", cancellationToken);
         var removed = false;
@@ -50,7 +51,7 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
         foreach (var gone in _lastUsed.Keys.Except(all.Select(i => i.Id)).ToArray()) _lastUsed.Remove(gone);
         foreach (var image in all.Where(i => !i.Pinned && !i.RepoTags.Contains(pauseImage) && mayRemove(i)).OrderBy(i => _lastUsed[i.Id]))
         {
-            if (!underPressure()) break;
+            if (!needsMore(removed)) break;
             if (_lastUsed[image.Id] > now - MinimumAge) continue;
             await images.RemoveImageAsync(image.Id, cancellationToken);
             removed = true;

@@ -22,13 +22,13 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
     /// <summary>Estimated bytes of memory for a name or a layer.</summary>
     public const int RecordCost = 8 * 1024;
 
-    /// <summary>A namespace can use this fraction of its limit regardless of the others.</summary>
-    private const int GuaranteedDivisor = 16;
-
     private const string OwnerLabel = "mk.namespace", BytesLabel = "mk.bytes", FilesLabel = "mk.files";
     private static readonly DiskUsage MaxReserve = new(8L << 30, 500_000);
     private static readonly Metadata Headers = [ContainerdNamespace.Header];
     private readonly ConcurrentDictionary<LayerCheck, string> _downloads = new();
+
+    /// <summary>A namespace can use this much memory regardless of the others.</summary>
+    private long GuaranteedMemory => maxMemory / 16;
 
     public static Dictionary<string, string> Labels(string owner, long bytes = 0, long files = 0) => new(StringComparer.Ordinal)
     {
@@ -83,14 +83,18 @@ public sealed class ImageShares(GrpcChannel channel, ImageCollector unused, Func
             var all = records.Images.Where(record => !Runtime.CriRuntime.IsFixedName(record.Name))
                 .ToDictionary(r => r.Name, r => (Owner: r.Labels[OwnerLabel], Bytes: RecordCost + Number(r.Labels[BytesLabel])));
             var own = all.Values.Where(r => r.Owner == owner).Sum(r => r.Bytes);
-            if (NamespaceLimit.Allows(maxMemory, owner, all.Values) || (!canRemove && own < maxMemory / GuaranteedDivisor)) return;
+            if (own < GuaranteedMemory || NamespaceLimit.Allows(maxMemory, owner, all.Values)) return;
             if (!canRemove) throw new IOException("the namespace has too many images on this node, or their configurations are too large");
-            // The images of other namespaces are removed only if the namespace would be within its limit without them.
-            bool MayRemove(string name) => all.TryGetValue(name, out var record) && (record.Owner == owner || own <= maxMemory);
+            var ownNames = all.Where(r => r.Value.Owner == owner).Select(r => r.Key).ToHashSet(StringComparer.Ordinal);
+            var fitsWithoutOthers = own <= maxMemory;
             // Check again even if nothing is removed here, because a concurrent pull may have freed the memory.
-            canRemove = await unused.RemovePulledAsync(image => image.RepoDigests.Append(image.Id).Any(MayRemove), cancellationToken);
+            canRemove = await RemoveOneAsync(ownNames.Contains, cancellationToken)
+                || (fitsWithoutOthers && await RemoveOneAsync(all.ContainsKey, cancellationToken));
         }
     }
+
+    private Task<bool> RemoveOneAsync(Func<string, bool> includesName, CancellationToken cancellationToken) =>
+        unused.RemoveOnePulledAsync(image => image.RepoDigests.Append(image.Id).Any(includesName), cancellationToken);
 
     private static string Filter(string owner) => $"labels.\"{OwnerLabel}\"==\"{owner}\"";
 
