@@ -60,6 +60,25 @@ public sealed class ObjectWatchesTests
         Assert.Equal([600, 150, 38, 9, 4, 4], "abcdef".Select(Fill).ToList());
     }
 
+    [Fact]
+    public async Task Each_namespace_has_some_memory_regardless_of_the_others()
+    {
+        await using var app = await ServeAsync(Task.FromResult(""));
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { })
+        {
+            MaxNamespaceBytes = 2_000_000,
+        };
+        foreach (var pod in "abcdefgh".Select(ns => new Pod { Metadata = new() { Namespace = $"{ns}", Uid = "u" } }))
+        {
+            Assert.NotNull(await watches.GetAsync(pod, "first", default));
+            await Assert.ThrowsAsync<ObjectUnavailableException>(async () =>
+            {
+                for (var i = 0; i < 40; i++) await watches.GetAsync(pod, $"m{i}", default);
+            });
+        }
+    }
+
     private static async Task<WebApplication> ServeAsync(Task<string> events)
     {
         var list = $$"""

@@ -17,7 +17,10 @@ public sealed class ObjectWatches<T>(
     private const int MaxPerNode = ApiLimits.UserStreams * 45 / 100;
     private const int MaxPerNamespace = MaxPerNode * 2 / 3;
 
-    /// <summary>A namespace's share shrinks to this number as others use more, while a ninth of the watches is still free.</summary>
+    /// <summary>How much of the other namespaces' watches counts toward a namespace's limit.</summary>
+    private const int OthersPercent = 75;
+
+    /// <summary>A namespace can have this many watches regardless of the others, unless the node is full.</summary>
     private const int MinPerNamespace = 4;
 
     /// <summary>Objects up to this size are kept even if their namespace has reached its limit.</summary>
@@ -29,8 +32,11 @@ public sealed class ObjectWatches<T>(
     private readonly Dictionary<string, Watch> _watches = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
 
-    /// <summary>The limit for the total size of the objects of one namespace.</summary>
+    /// <summary>The limit for the total size of the objects of one namespace, beyond <see cref="GuaranteedBytes"/>.</summary>
     public long MaxNamespaceBytes { get; init; } = 64 * 1024 * 1024;
+
+    /// <summary>A namespace can use this much regardless of the others.</summary>
+    private long GuaranteedBytes => MaxNamespaceBytes / 32;
 
     /// <inheritdoc cref="IReferencedObjects.ConfigMapAsync"/>
     public async Task<T?> GetAsync(Pod pod, string name, CancellationToken cancellationToken)
@@ -105,12 +111,18 @@ public sealed class ObjectWatches<T>(
     {
         if (_watches.Count >= MaxPerNode) return $"the pods of this node already refer to {MaxPerNode} {kind}s";
         var own = _watches.Values.Count(w => w.Namespace == ns);
-        var share = Math.Max(MinPerNamespace, MaxPerNamespace - ((_watches.Count - own) * 3 / 4));
+        var share = Math.Max(MinPerNamespace, MaxPerNamespace - ((_watches.Count - own) * OthersPercent / 100));
         return own >= share ? $"the pods of the namespace on this node already refer to {own} {kind}s" : null;
     }
 
-    private bool Fits(Watch watch) => watch.Bytes <= SmallBytes || NamespaceLimit.Allows(MaxNamespaceBytes, watch.Namespace,
-        _watches.Values.Where(w => w == watch || !w.IsRefused).Select(w => (w.Namespace, w.Bytes)));
+    private bool Fits(Watch watch)
+    {
+        if (watch.Bytes <= SmallBytes) return true;
+        var excess = _watches.Values.Where(w => w == watch || !w.IsRefused)
+            .GroupBy(w => w.Namespace, (ns, watches) => (Namespace: ns, Bytes: watches.Sum(w => w.Bytes) - GuaranteedBytes))
+            .Where(e => e.Bytes > 0).ToList();
+        return !excess.Exists(e => e.Namespace == watch.Namespace) || NamespaceLimit.Allows(MaxNamespaceBytes, watch.Namespace, excess);
+    }
 
     /// <summary>The size in JSON, plus 16 bytes for each quotation mark, because short strings take much more in memory.</summary>
     private static long SizeOf(T? value)
