@@ -42,8 +42,7 @@ public sealed class PolicyLoop : IDisposable
     public PolicyLoop(ProxyOptions options, InformerFactory informers, ICommandRunner commands, TimeProvider time, ILogger log)
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
-        _iptables = KernelSettings.Families
-            .ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), ["raw", "mangle"]));
+        _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();
@@ -51,6 +50,9 @@ public sealed class PolicyLoop : IDisposable
         _policies.AddHandler(Changed, (_, _) => _queue.Add(Rules), Changed);
         _nodes.AddHandler(NodeChanged, (old, now) => { if (!old.PodCidrs.SequenceEqual(now.PodCidrs)) NodeChanged(now); });
     }
+
+    /// <summary>In the order of writing. The policies come first, because a kernel may lack the table <c>raw</c>.</summary>
+    public static IReadOnlyList<string> Tables { get; } = ["mangle", "raw"];
 
     /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>
     public DateTimeOffset? LastSynced { get; private set; }
