@@ -27,6 +27,9 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
     /// <summary>Gets the grace period. Its result, unless it is null, replaces that of the call.</summary>
     public Func<TimeSpan, Task?>? Stopping { get; set; }
 
+    /// <summary>Unless it is null, replaces the start of every container.</summary>
+    public Task? Starting { get; set; }
+
     /// <summary>Pulls from the registry <c>silent.example</c> wait for this.</summary>
     public TaskCompletionSource<string> SilentPull { get; } = new();
 
@@ -170,7 +173,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
                 return status.Id;
             });
 
-    public Task StartContainerAsync(string id, CancellationToken cancellationToken) => Do($"start {NameOf(id)}", () =>
+    public Task StartContainerAsync(string id, CancellationToken cancellationToken) => Starting ?? Do($"start {NameOf(id)}", () =>
     {
         var status = _containers.Single(c => c.Status.Id == id).Status;
         (status.State, status.StartedAt) = (Cri.ContainerState.ContainerRunning, Nanoseconds());

@@ -78,6 +78,46 @@ public sealed class SubPathTests : IDisposable
         Assert.Throws<IOException>(() => Directory.CreateDirectory(target));
     }
 
+    [Theory]
+    [InlineData(' ', 120)]
+    [InlineData('€', 80)]
+    public void The_end_of_a_start_measures_only_its_own_paths_in_escaped_bytes(char letter, int count)
+    {
+        var name = new string(letter, count);
+        using (var moved = Monitor.Begin(In("a"), "c"))
+        {
+            var target = Mount(moved, "data");
+            Directory.Move($"{_folder}/data", Directory.CreateDirectory($"{_folder}/{name}/{name}").FullName + "/data");
+            using (var other = Monitor.Begin(In("b"), "c")) Mount(other, "other");
+            Assert.True(Directory.Exists(target));
+        }
+        using var next = Monitor.Begin(In("a"), "c");
+        Assert.Throws<ContainerConfigException>(() => Mount(next, "data"));
+    }
+
+    [Fact]
+    public async Task Waiting_replicas_do_not_count_toward_the_limit()
+    {
+        await using var world = new WorkerWorld();
+        var (starter, slow) = (world.Services().Starter, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var container = Samples.Container("app") with
+        {
+            VolumeMounts = [.. Enumerable.Range(0, 25).Select(i => new VolumeMount { Name = "v", MountPath = $"/{i}", SubPath = Deep })],
+        };
+        var volumes = new PodVolumes(new Dictionary<string, MountedVolume> { ["v"] = new(_folder) }, null);
+        Cri.PodSandboxConfig sandbox = new() { LogDirectory = _folder, Linux = new() { SecurityContext = new() } };
+        sandbox.Linux.SecurityContext.NamespaceOptions = new();
+        Pod Replica(int i) => Samples.Pod(container) with { Metadata = new() { Namespace = "a", Name = "p", Uid = $"{i}" } };
+        Task StartAsync(int i) => starter.StartAsync(new(Replica(i), "s", sandbox, [], volumes), container, 0, default);
+        await StartAsync(0); // checks the image, so that the others go straight to the queue
+        world.Runtime.Starting = slow.Task;
+
+        var starts = Task.WhenAll(Enumerable.Range(1, 16).Select(StartAsync));
+        slow.SetResult();
+
+        Assert.Null(await Record.ExceptionAsync(() => starts));
+    }
+
     private static Pod In(string ns) => new() { Metadata = new() { Namespace = ns, Uid = ns } };
 
     private string Mount(SubPathMounts mounts, string path) => mounts.Mount(new() { Name = "v" }, new MountedVolume(_folder), path);

@@ -44,7 +44,9 @@ public sealed class ContainerStarter(
     public async Task StartAsync(StartContext context, Container container, int restartCount, CancellationToken cancellationToken)
     {
         var image = await images.EnsureAsync(context.Pod, container, context.Sandbox, cancellationToken);
-        var id = await CreateAndStartAsync(context, container, restartCount, image, cancellationToken);
+        var id = "";
+        await queue.SubPathsAsync(context.Pod, container,
+            async () => id = await CreateAndStartAsync(context, container, restartCount, image, cancellationToken), cancellationToken);
         if (container.Lifecycle?.PostStart is { } hook) await RunPostStartAsync(context, container, id, hook, cancellationToken);
     }
 

@@ -12,10 +12,12 @@ public sealed class StartQueue(int width, TimeProvider time)
     /// <summary>A start that takes longer goes on, but makes room for the next one.</summary>
     public static TimeSpan LongestTurn { get; } = TimeSpan.FromSeconds(10);
 
+    private const int SubPathWidth = 8;
     private static readonly TimeSpan LongestCommandTurn = TimeSpan.FromSeconds(1);
     private readonly LimitedTurns _sandboxes = new(width, LongestTurn, time, inTotal: 3 * width);
     private readonly LimitedTurns _containers = new(width, LongestTurn, time, inTotal: 3 * width);
     private readonly LimitedTurns _commands = new(width, LongestCommandTurn, time, inTotal: 3 * width);
+    private readonly LimitedTurns _subPaths = new(SubPathWidth, LongestTurn, time);
 
     public async Task<string> SandboxAsync(Pod pod, Func<Task<string>> start, CancellationToken cancellationToken)
     {
@@ -27,6 +29,12 @@ public sealed class StartQueue(int width, TimeProvider time)
     /// <summary>Containers do not wait behind sandboxes: a pod that has begun to start is finished first.</summary>
     public Task ContainerAsync(Pod pod, Func<Task> start, CancellationToken cancellationToken) =>
         _containers.RunAsync(pod.Namespace, start, cancellationToken);
+
+    /// <summary>The subPaths of a container count toward a limit until it has started, so it waits before it mounts them.</summary>
+    public Task SubPathsAsync(Pod pod, Container container, Func<Task> mountAndStart, CancellationToken cancellationToken) =>
+        container.VolumeMounts?.Any(m => m is { SubPath.Length: > 0 } or { SubPathExpr.Length: > 0 }) == true
+            ? _subPaths.RunAsync(pod.Namespace, mountAndStart, cancellationToken)
+            : mountAndStart();
 
     /// <summary>Preparing a command takes several copies of its container's environment.</summary>
     public Task CommandAsync(Pod pod, Func<Task> prepare, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Threading.Channels;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Resources;
@@ -43,11 +44,13 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
 
     /// <summary>If a path has outgrown its reservation, unmounts all subPaths of its namespace, and refuses new ones for a while.
     /// Otherwise a tenant could repeat the move with every start.</summary>
-    public void Check()
+    /// <param name="onlyFolder">The container whose paths are measured; null for all.</param>
+    public void Check(string? onlyFolder = null)
     {
+        bool HasGrown(Source s) => (onlyFolder is null || s.Folder == onlyFolder) && LengthOf(s.Inode) > s.Reserved;
         lock (_gate)
         {
-            while (_sources.Find(s => LengthOf(s.Inode) > s.Reserved) is { Namespace: var ns } moved)
+            while (_sources.Find(HasGrown) is { Namespace: var ns } moved)
             {
                 foreach (var folder in _sources.Where(s => s.Namespace == ns).Select(s => s.Folder).Distinct()) Posix.Unmount(folder);
                 _sources.RemoveAll(s => s.Namespace == ns);
@@ -79,12 +82,14 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
 
     internal void Forget(string folder)
     {
-        Check();
+        Check(folder);
         lock (_gate) _sources.RemoveAll(s => s.Folder == folder);
     }
 
-    /// <summary>LinkTarget is null if the path exceeds 4 KiB.</summary>
-    private static long LengthOf(Inode inode) => new FileInfo(inode.Path).LinkTarget?.Length ?? int.MaxValue;
+    /// <summary>The size in the mount table, where an escaped character takes four bytes. LinkTarget is null above 4 KiB.</summary>
+    private static long LengthOf(Inode inode) => new FileInfo(inode.Path).LinkTarget is { } path
+        ? Encoding.UTF8.GetByteCount(path) + (3 * path.Count(c => c is ' ' or '\t' or '\n' or '\\'))
+        : int.MaxValue;
 
     private sealed record Source(string Namespace, string Folder, Inode Inode, long Reserved);
 }
