@@ -7,8 +7,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 /// <param name="schedule">Runs an action after the work that is queued now.</param>
 internal sealed class WriteBatcher(Action<Action> schedule)
 {
-    /// <summary>The documents of a whole batch survive a garbage collection, so large batches make collections expensive.</summary>
-    internal const int MaxWrites = 8;
+    internal const int MaxWrites = 16;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<(string User, string Namespace), WriteBatch> _open = [];
