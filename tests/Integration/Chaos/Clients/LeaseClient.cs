@@ -1,6 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Histories.KeyValue;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
@@ -68,7 +69,7 @@ internal sealed class LeaseClient(StoreCaller caller, Random random)
         try
         {
             using var call = new Lease.LeaseClient(caller.Member.Channel).LeaseKeepAlive(deadline: DateTime.UtcNow.AddSeconds(1));
-            await call.RequestStream.WriteAsync(new LeaseKeepAliveRequest { ID = lease });
+            await call.RequestStream.SendAsync(new LeaseKeepAliveRequest { ID = lease }, CancellationToken.None);
             return await call.ResponseStream.MoveNext(CancellationToken.None) && call.ResponseStream.Current.TTL > 0;
         }
         catch (RpcException e)

@@ -2,6 +2,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.Integration.Tests.Chaos.Members;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Machinery.Histories.Watches;
 
 namespace MiniKube.Integration.Tests.Chaos.Clients;
@@ -62,7 +63,7 @@ internal sealed class WatchClient(StoreCaller caller, string prefix, TimeSpan? p
         CancellationToken cancellation)
     {
         using var call = new Watch.WatchClient(member.Channel).Watch(cancellationToken: cancellation);
-        await call.RequestStream.WriteAsync(new WatchRequest { CreateRequest = Request(record) }, cancellation);
+        await call.RequestStream.SendAsync(new WatchRequest { CreateRequest = Request(record) }, cancellation);
         while (record.Bookmark < until && await call.ResponseStream.MoveNext(cancellation))
         {
             var response = call.ResponseStream.Current;

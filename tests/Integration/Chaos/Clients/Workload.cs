@@ -11,7 +11,7 @@ internal sealed class Workload : IAsyncDisposable
     private readonly List<WatchClient> _watchers = [];
     private readonly Recorder _recorder;
     private readonly Task _working;
-    private readonly Task _watching;
+    private readonly Task[] _watching;
 
     public Workload(ChaosCluster cluster, Recorder recorder, WorkloadOptions options)
     {
@@ -28,7 +28,7 @@ internal sealed class Workload : IAsyncDisposable
         Compactor = new Compactor(Caller("compactor"), _watchers[0], options.CompactionPause);
         if (options.CompactionPause > TimeSpan.Zero) working.Add(Compactor.RunAsync(_stop.Token));
         _working = Task.WhenAll(working);
-        _watching = Task.WhenAll(_watchers.Select(w => w.RunAsync(_stopWatching.Token)));
+        _watching = [.. _watchers.Select(w => w.RunAsync(_stopWatching.Token))];
 
         StoreCaller Caller(string name) => new(name, cluster, recorder, Next(), options.Deadline);
         Random Next() => new(random.Next());
@@ -60,20 +60,21 @@ internal sealed class Workload : IAsyncDisposable
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(5));
         while (_watchers.Exists(w => w.Bookmark < revision))
         {
+            if (Array.Find(_watching, w => w.IsFaulted) is { } failed) await failed;
             if (patience.IsCancellationRequested)
                 throw new TimeoutException($"watchers are at {string.Join(", ", _watchers.Select(w => w.Bookmark))}, not at {revision}");
             await Task.Delay(50);
         }
 
         await _stopWatching.CancelAsync();
-        await _watching;
+        await Task.WhenAll(_watching);
     }
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
         await _stopWatching.CancelAsync();
-        await Task.WhenAll(_working, _watching).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll([_working, .. _watching]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _stop.Dispose();
         _stopWatching.Dispose();
     }

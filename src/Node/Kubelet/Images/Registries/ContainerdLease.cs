@@ -7,6 +7,7 @@ using Containerd.Snapshots.V1;
 using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
+using MiniKube.Machinery.Grpc.Client;
 using MiniKube.Node.Kubelet.Runtime;
 using static MiniKube.Node.Kubelet.Volumes.Types.Image.ContainerdSnapshots;
 
@@ -129,7 +130,7 @@ public sealed class ContainerdLease : IAsyncDisposable
 
         async Task SendAsync(WriteContentRequest request)
         {
-            await call.RequestStream.WriteAsync(request, cancellationToken);
+            await call.RequestStream.SendAsync(request, cancellationToken);
             await call.ResponseStream.MoveNext(cancellationToken);
         }
     }
