@@ -52,6 +52,20 @@ public sealed class ServerTests : IDisposable
     }
 
     [Fact]
+    public async Task Lines_that_are_added_during_the_request_do_not_lengthen_the_tail()
+    {
+        using var output = new MemoryStream();
+        Task reading;
+        using (await _turns.EnterAsync("ns", default))
+        {
+            reading = Reader.CopyAsync("ns", _file, new LogOptions { TailLines = 1 }, _ => Task.FromResult(true), output, default);
+            await File.AppendAllTextAsync(_file, "2026-01-01T00:00:04.1Z stdout F five\n");
+        }
+        await reading;
+        Assert.Equal("four\n", Encoding.UTF8.GetString(output.ToArray()));
+    }
+
+    [Fact]
     public async Task Following_ends_with_the_container_and_misses_nothing()
     {
         using var output = new MemoryStream();

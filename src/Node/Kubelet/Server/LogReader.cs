@@ -96,7 +96,10 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
         private long _left = options.LimitBytes ?? long.MaxValue;
         private bool _middle;
 
-        public bool Full => _left <= 0;
+        /// <summary>The log can grow after its tail has been found.</summary>
+        private long _linesLeft = options is { Follow: false, TailLines: { } lines } ? lines : long.MaxValue;
+
+        public bool Full => _left <= 0 || _linesLeft <= 0;
 
         /// <returns>The output for the next part of the file, which may be empty; null at the end of the file.</returns>
         public ArrayBufferWriter<byte>? Read(FileStream file)
@@ -105,7 +108,7 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
             rest = rest[..file.Read(rest)];
             if (rest.IsEmpty) return null;
             var output = new ArrayBufferWriter<byte>(rest.Length);
-            while (true)
+            while (!Full)
             {
                 var length = rest.IndexOf((byte)'\n') + 1;
                 // The runtime cuts lines at 16 KiB: longer lines were not written by it.
@@ -113,8 +116,10 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
                 if (length == 0) return output;
                 WriteLine(_pending.WrittenMemory, output);
                 _pending.ResetWrittenCount();
+                _linesLeft--;
                 rest = rest[length..];
             }
+            return output;
         }
 
         private void WriteLine(ReadOnlyMemory<byte> raw, ArrayBufferWriter<byte> output)
