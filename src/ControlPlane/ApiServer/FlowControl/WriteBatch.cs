@@ -10,10 +10,10 @@ public sealed class WriteBatch
 
     internal int Count => _waiting.Count;
 
-    /// <summary>Lets the other writes of the batch take their next step. Completes at once for a write that has left the batch.</summary>
+    /// <summary>Yields to the other writes in the batch. Completes immediately if the caller has left the batch.</summary>
     public Task NextStepAsync() => _runningOn == Thread.CurrentThread && Count > 0 ? EnqueueAsync() : Task.CompletedTask;
 
-    /// <summary>Not thread-safe.</summary>
+    /// <summary>Queues a step, and returns a task that completes when the step can run. Not thread-safe.</summary>
     internal Task EnqueueAsync()
     {
         var turn = new TaskCompletionSource(); // its continuation runs inside Run

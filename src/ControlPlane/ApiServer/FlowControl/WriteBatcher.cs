@@ -17,7 +17,7 @@ internal sealed class WriteBatcher(Action<Action> schedule)
     {
     }
 
-    /// <summary>Sets the batch of a request. The task completes when the request may take its first step.</summary>
+    /// <summary>Adds a request to a batch. The task completes when the request can start.</summary>
     public Task JoinAsync(RequestContext c)
     {
         var key = (c.User.Name, c.Namespace);

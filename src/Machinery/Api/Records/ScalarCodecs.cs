@@ -60,7 +60,7 @@ internal static class ScalarCodecs
     {
         public override object NullItem { get; } = JsonElement.Parse("null"u8);
 
-        /// <summary>Parses in one pass. The converter first skips the value to find its end.</summary>
+        /// <summary>Bypasses the converter, which reads the value twice.</summary>
         public override object FromNode(JsonNode node)
         {
             using var text = JsonBuffer.Of(node);

@@ -30,7 +30,7 @@ public sealed class StartQueue(int width, TimeProvider time)
     public Task ContainerAsync(Pod pod, Func<Task> start, CancellationToken cancellationToken) =>
         _containers.RunAsync(pod.Namespace, start, cancellationToken);
 
-    /// <summary>The subPaths of a container count toward a limit until it has started, so it waits before it mounts them.</summary>
+    /// <summary>Queues a container before its subPaths are mounted, because mounted subPaths count toward a limit.</summary>
     public Task SubPathsAsync(Pod pod, Container container, Func<Task> mountAndStart, CancellationToken cancellationToken) =>
         container.VolumeMounts?.Any(m => m is { SubPath.Length: > 0 } or { SubPathExpr.Length: > 0 }) == true
             ? _subPaths.RunAsync(pod.Namespace, mountAndStart, cancellationToken)

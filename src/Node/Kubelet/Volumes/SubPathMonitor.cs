@@ -12,7 +12,7 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
 {
     private const int PerNamespace = 1024 * 1024, Guaranteed = 8 * 1024;
 
-    /// <summary>Added to the length of each path. This allows for ordinary renames, and limits the number of descriptors.</summary>
+    /// <summary>Extra bytes reserved for each path, to allow renames and to limit the number of open file descriptors.</summary>
     private const int Margin = 384;
 
     private static readonly TimeSpan Period = TimeSpan.FromMilliseconds(100);
@@ -25,7 +25,7 @@ public sealed class SubPathMonitor(KubeletPaths paths, TimeProvider time, ILogge
 
     public SubPathMounts Begin(Pod pod, string container) => new(this, pod.Namespace, paths.SubPaths(pod.Uid, container), container, log);
 
-    /// <summary>Unmounts the subPaths of starts that an earlier kubelet did not finish. Call it before any container is started.</summary>
+    /// <summary>Unmounts subPaths left over from before the kubelet restarted. Must be called before any container starts.</summary>
     public void DetachLeftovers()
     {
         if (!Directory.Exists(paths.Pods)) return;

@@ -51,7 +51,7 @@ public sealed class PolicyLoop : IDisposable
         _nodes.AddHandler(NodeChanged, (old, now) => { if (!old.PodCidrs.SequenceEqual(now.PodCidrs)) NodeChanged(now); });
     }
 
-    /// <summary>In the order of writing. The policies come first, because a kernel may lack the table <c>raw</c>.</summary>
+    /// <summary>Tables are written in this order. Policies come first, because the kernel may not have the <c>raw</c> table.</summary>
     public static IReadOnlyList<string> Tables { get; } = ["mangle", "raw"];
 
     /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>

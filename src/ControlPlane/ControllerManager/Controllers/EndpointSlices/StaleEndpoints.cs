@@ -11,7 +11,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 /// </summary>
 internal sealed class StaleEndpoints(ILister<Pod> pods)
 {
-    /// <summary>The index that finds slices or Endpoints by the UID of one of their pods.</summary>
+    /// <summary>The name of the index of EndpointSlices and Endpoints by pod UID.</summary>
     public const string ByPod = "pod";
 
     public static IEnumerable<string> PodUids(EndpointSlice slice) =>

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 
-/// <summary>When pods ended. The time that a node reports is capped at the time when the pod was first seen to be terminal. Otherwise the
+/// <summary>Tracks when pods ended. A reported end time is capped at the time the pod was first observed as terminal. Otherwise the
 /// node could extend the back-off of a Job indefinitely. Thread-safe.</summary>
 public sealed class PodEndTimes
 {
