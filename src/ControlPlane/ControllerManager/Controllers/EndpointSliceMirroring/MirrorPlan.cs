@@ -51,11 +51,7 @@ public static class MirrorPlan
     public static IEnumerable<EndpointSlice> WithoutOldAddresses(Endpoints? endpoints, IEnumerable<EndpointSlice> existing)
     {
         HashSet<string> current = [.. (endpoints?.Subsets ?? []).SelectMany(EndpointsOf).SelectMany(e => e.Addresses)];
-        foreach (var slice in existing)
-        {
-            Endpoint[] kept = [.. (slice.Endpoints ?? []).Where(e => current.IsSupersetOf(e.Addresses))];
-            if (kept.Length < slice.Endpoints?.Count) yield return slice with { Endpoints = kept };
-        }
+        return existing.Select(slice => StaleEndpoints.RemoveFrom(slice, e => current.IsSupersetOf(e.Addresses))).OfType<EndpointSlice>();
     }
 
     /// <summary>One slice for each set of ports and address family.</summary>

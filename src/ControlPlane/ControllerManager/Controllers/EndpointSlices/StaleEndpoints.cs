@@ -42,9 +42,12 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
     }
 
     /// <returns>Null if nothing is stale.</returns>
-    public EndpointSlice? RemoveFrom(EndpointSlice slice)
+    public EndpointSlice? RemoveFrom(EndpointSlice slice) => RemoveFrom(slice, e => e.Addresses.All(ip => IsCurrent(e.TargetRef, ip)));
+
+    /// <returns>Null if nothing is stale.</returns>
+    public static EndpointSlice? RemoveFrom(EndpointSlice slice, Func<Endpoint, bool> isCurrent)
     {
-        Endpoint[] current = [.. (slice.Endpoints ?? []).Where(e => e.Addresses.All(ip => IsCurrent(e.TargetRef, ip)))];
+        Endpoint[] current = [.. (slice.Endpoints ?? []).Where(isCurrent)];
         return current.Length < slice.Endpoints?.Count ? slice with { Endpoints = current } : null;
     }
 
