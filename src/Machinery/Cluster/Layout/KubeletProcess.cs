@@ -45,7 +45,7 @@ public static class KubeletProcess
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 $"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}",
                 $"--root-dir={paths.Node(n)}/kubelet",
-                $"--cgroup-root=/mk/{node}",
+                $"--cgroup-root={NodeCgroup.Root(n)}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",
                 $"--userns-id-range={n * IdsPerNode}:{IdsPerNode}",
                 $"--tls-cert-file={paths.PkiFile($"kubelet-{node}.crt")}",

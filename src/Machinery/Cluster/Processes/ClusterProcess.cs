@@ -202,6 +202,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             cancellationToken: CancellationToken.None).ConfigureAwait(false);
         var pid = int.Parse(started.Require().Trim(), CultureInfo.InvariantCulture);
         var stat = ProcessStat.Read(pid);
+        NodeCgroup.Join(Spec, pid);
         DiskThrottle.Join(Name, pid);
         new ProcessRecord
         {

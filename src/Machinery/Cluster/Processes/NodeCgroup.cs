@@ -1,0 +1,35 @@
+using System.Globalization;
+
+namespace MiniKube.Machinery.Cluster.Processes;
+
+/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, they compete
+/// with the pods like one that requests a CPU. Busy pods cannot take that share.</summary>
+public static class NodeCgroup
+{
+    /// <summary>The weight of one CPU in version 2. In version 1, it is the default.</summary>
+    private const string OneCpu = "39";
+
+    public static string Root(int node) => $"/mk/{ClusterNetwork.NodeName(node)}";
+
+    /// <summary>Does nothing for other processes, or for nodes in containers, which set up their own cgroups.</summary>
+    public static void Join(ProcessSpec process, int pid, string mountPoint = "/sys/fs/cgroup")
+    {
+        if (process is not { Kind: ProcessKind.Kubelet or ProcessKind.Containerd, Container: null }) return;
+        var isUnified = File.Exists($"{mountPoint}/cgroup.controllers");
+        var tree = isUnified ? mountPoint : $"{mountPoint}/cpu";
+        var node = tree + Root(process.Node);
+        try
+        {
+            Directory.CreateDirectory($"{node}/system");
+            File.WriteAllText($"{node}/system/cgroup.procs", pid.ToString(CultureInfo.InvariantCulture));
+            if (!isUnified) return;
+            foreach (var parent in new[] { tree, Path.GetDirectoryName(node), node })
+                File.WriteAllText($"{parent}/cgroup.subtree_control", "+cpu");
+            File.WriteAllText($"{node}/system/cpu.weight", OneCpu);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The process has ended, or the CPU controller is unavailable. Pods run without it, too.
+        }
+    }
+}
