@@ -49,15 +49,22 @@ public sealed class ObjectWatchesTests
     }
 
     [Fact]
-    public async Task A_few_namespaces_cannot_take_all_watches_of_the_node()
+    public async Task Objects_beyond_the_watches_are_read_again_for_a_new_pod_or_when_they_are_old()
     {
-        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://127.0.0.1:1") });
-        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { });
-        int Fill(char ns) => Enumerable.Range(0, 1000)
-            .TakeWhile(i => !watches.GetAsync(new Pod { Metadata = new() { Namespace = $"{ns}", Uid = "u" } }, $"m{i}", default).IsFaulted)
-            .Count();
+        var time = new TestTime();
+        await using var app = await ServeAsync(Task.FromResult(""));
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, time, NullLogger.Instance, _ => { });
+        Task<ConfigMap?> GetAsync(string name, string uid = "u") =>
+            watches.GetAsync(new Pod { Metadata = new() { Namespace = "a", Uid = uid } }, name, default).WaitAsync(TimeSpan.FromMinutes(1));
+        for (var i = 0; i < 900; i++) await GetAsync($"m{i}");
 
-        Assert.Equal([600, 150, 38, 9, 4, 4], "abcdef".Select(Fill).ToList());
+        var first = await GetAsync("last");
+        Assert.Same(first, await GetAsync("last"));
+        var second = await GetAsync("last", "new");
+        Assert.NotSame(first, second);
+        time.Advance(60);
+        Assert.NotSame(second, await GetAsync("last"));
     }
 
     [Fact]

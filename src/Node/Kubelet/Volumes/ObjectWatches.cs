@@ -6,31 +6,27 @@ using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 
-/// <summary>Watches single objects of one kind, each for as long as some pod refers to it.</summary>
+/// <summary>Watches single objects of one kind, each for as long as some pod refers to it. Objects beyond a namespace's
+/// share of watches are cached, and read again when a pod asks for them.</summary>
 public sealed class ObjectWatches<T>(
     KubeClient client, string kind, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed)
         : IAsyncDisposable
     where T : class, IKubeObject
 {
-    /// <summary>Each object that a pod refers to takes a watch, in the kubelet and in the API server. ConfigMaps and Secrets together
-    /// must leave the kubelet some of the watches that a user may have, and one namespace must leave some to the others.</summary>
-    private const int MaxPerNode = ApiLimits.UserStreams * 45 / 100;
-    private const int MaxPerNamespace = MaxPerNode * 2 / 3;
+    /// <summary>A <see cref="NamespaceLimit"/>. ConfigMaps and Secrets together leave the kubelet a tenth of a user's watches.</summary>
+    private const int WatchesPerNamespace = ApiLimits.UserStreams * 45 / 100 / 2;
 
-    /// <summary>How much of the other namespaces' watches counts toward a namespace's limit.</summary>
-    private const int OthersPercent = 75;
-
-    /// <summary>A namespace can have this many watches regardless of the others, unless the node is full.</summary>
-    private const int MinPerNamespace = 4;
-
-    /// <summary>Objects up to this size are kept even if their namespace has reached its limit.</summary>
+    /// <summary>Watched objects up to this size are kept even if their namespace has reached its limit. Other objects count as at least
+    /// this much, which limits their number.</summary>
     private const long SmallBytes = 32 * 1024;
 
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Watch> _watches = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
+    private ITimer? _refresh;
 
     /// <summary>The limit for the total size of the objects of one namespace, beyond <see cref="GuaranteedBytes"/>.</summary>
     public long MaxNamespaceBytes { get; init; } = 64 * 1024 * 1024;
@@ -44,6 +40,8 @@ public sealed class ObjectWatches<T>(
         var watch = Join(pod, name);
         try
         {
+            // After a failure, the cached object is used without waiting for the server.
+            if (serverSeen() && watch.Problem.Length == 0) await watch.Reading.WaitAsync(cancellationToken);
             await watch.Synced.WaitAsync(serverSeen() ? ReadTimeout : ReadTimeoutWithoutServer, time, cancellationToken);
         }
         catch (TimeoutException e)
@@ -55,8 +53,7 @@ public sealed class ObjectWatches<T>(
 
         lock (_gate)
         {
-            return !watch.IsRefused ? watch.Current
-                : throw OverLimit(name, $"the {kind}s that the namespace uses on this node exceed its share of memory");
+            return watch.IsRefused ? throw OverLimit(name) : watch.Current;
         }
     }
 
@@ -75,6 +72,7 @@ public sealed class ObjectWatches<T>(
 
     public async ValueTask DisposeAsync()
     {
+        if (_refresh is not null) await _refresh.DisposeAsync();
         await _stop.CancelAsync();
         _stop.Dispose();
     }
@@ -84,42 +82,86 @@ public sealed class ObjectWatches<T>(
         lock (_gate)
         {
             var key = $"{pod.Namespace}/{name}";
-            if (!_watches.ContainsKey(key) && WhyFull(pod.Namespace) is { } why) throw OverLimit(name, why);
             if (!_watches.TryGetValue(key, out var watch) || (watch.IsRefused && Fits(watch)))
             {
-                watch?.Stop();
-                watch = _watches[key] = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
+                var previous = watch;
+                watch = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
                 {
                     Namespace = pod.Namespace,
-                    Users = watch?.Users ?? [],
+                    Users = previous?.Users ?? [],
+                    IsWatched = previous?.IsWatched ?? MayWatch(pod.Namespace),
                 };
-                var scope = new ReflectorScope(pod.Namespace, $"metadata.name={name}");
-                var reflector = new Reflector<T>(client.Resource<T>(), scope, watch, time, NullLogger.Instance);
-                var stop = watch.Cancel.Token;
-                _ = Task.Run(() => reflector.RunAsync(stop), stop);
+                Start(watch, name);
+                previous?.Stop();
+                _watches[key] = watch;
             }
 
-            watch.Users.Add(pod.Uid);
+            var isStale = watch.Users.Add(pod.Uid) || !watch.Synced.IsCompleted || time.GetElapsedTime(watch.ReadAt) >= CacheLifetime;
+            if (isStale && !watch.IsWatched && watch.Reading.IsCompleted)
+                (watch.ReadAt, watch.Reading) = (time.GetTimestamp(), Task.Run(() => ReadAsync(watch, name), CancellationToken.None));
             return watch;
         }
     }
 
-    private ObjectUnavailableException OverLimit(string name, string reason) =>
-        new($"failed to read {kind} \"{name}\": {reason}") { IsOverLimit = true };
-
-    private string? WhyFull(string ns)
+    private void Start(Watch watch, string name)
     {
-        if (_watches.Count >= MaxPerNode) return $"the pods of this node already refer to {MaxPerNode} {kind}s";
-        var own = _watches.Values.Count(w => w.Namespace == ns);
-        var share = Math.Max(MinPerNamespace, MaxPerNamespace - ((_watches.Count - own) * OthersPercent / 100));
-        return own >= share ? $"the pods of the namespace on this node already refer to {own} {kind}s" : null;
+        if (!Fits(watch))
+        {
+            watch.Stop();
+            throw OverLimit(name);
+        }
+
+        if (!watch.IsWatched)
+        {
+            _refresh ??= time.CreateTimer(_ => RefreshUnwatched(), null, 2 * CacheLifetime, 2 * CacheLifetime);
+            return;
+        }
+
+        var scope = new ReflectorScope(watch.Namespace, $"metadata.name={name}");
+        var reflector = new Reflector<T>(client.Resource<T>(), scope, watch, time, NullLogger.Instance);
+        var stop = watch.Cancel.Token;
+        _ = Task.Run(() => reflector.RunAsync(stop), stop);
     }
+
+    /// <summary>Makes the pods ask again for the objects in their volumes.</summary>
+    private void RefreshUnwatched()
+    {
+        HashSet<string> users;
+        lock (_gate) users = [.. _watches.Values.Where(w => !w.IsWatched).SelectMany(w => w.Users)];
+        Notify(users);
+    }
+
+    private async Task ReadAsync(Watch watch, string name)
+    {
+        using var patience = new CancellationTokenSource(ReadTimeout, time);
+        try
+        {
+            var options = new ListOptions { FieldSelector = $"metadata.name={name}" };
+            var list = await client.Resource<T>().ListAsync(watch.Namespace, options, patience.Token);
+            watch.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
+        }
+        catch (Exception e)
+        {
+            watch.Failed(e);
+        }
+    }
+
+    private ObjectUnavailableException OverLimit(string name) =>
+        new($"failed to read {kind} \"{name}\": the {kind}s that the namespace uses on this node exceed its share of memory")
+        {
+            IsOverLimit = true,
+        };
+
+    private bool MayWatch(string ns) => NamespaceLimit.Allows(WatchesPerNamespace, ns,
+        _watches.Values.Where(w => w.IsWatched).Select(w => (w.Namespace, 1L)).Append((ns, 1L)));
 
     private bool Fits(Watch watch)
     {
-        if (watch.Bytes <= SmallBytes) return true;
-        var excess = _watches.Values.Where(w => w == watch || !w.IsRefused)
-            .GroupBy(w => w.Namespace, (ns, watches) => (Namespace: ns, Bytes: watches.Sum(w => w.Bytes) - GuaranteedBytes))
+        // A small object without a watch was charged in full before it was read.
+        if (watch.Bytes <= SmallBytes && (watch.IsWatched || _watches.ContainsKey(watch.Key))) return true;
+        long Cost(Watch w) => Math.Max(w == watch || !w.IsRefused ? w.Bytes : 0, w.IsWatched ? 0 : SmallBytes);
+        var excess = _watches.Values.Where(w => w != watch).Append(watch)
+            .GroupBy(w => w.Namespace, (ns, watches) => (Namespace: ns, Bytes: watches.Sum(Cost) - GuaranteedBytes))
             .Where(e => e.Bytes > 0).ToList();
         return !excess.Exists(e => e.Namespace == watch.Namespace) || NamespaceLimit.Allows(MaxNamespaceBytes, watch.Namespace, excess);
     }
@@ -140,6 +182,15 @@ public sealed class ObjectWatches<T>(
         public required string Namespace { get; init; }
 
         public required HashSet<string> Users { get; init; }
+
+        public string Key => key;
+
+        public required bool IsWatched { get; init; }
+
+        /// <summary>The latest read of an object that is not watched. Never fails.</summary>
+        public Task Reading { get; set; } = Task.CompletedTask;
+
+        public long ReadAt { get; set; }
 
         public long Bytes { get; private set; }
 
@@ -183,7 +234,7 @@ public sealed class ObjectWatches<T>(
             {
                 var same = !IsRefused && Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
                 var needsRoom = IsRefused || bytes > Bytes;
-                Bytes = bytes;
+                (Bytes, Problem) = (bytes, "");
                 IsRefused = needsRoom && !owner.Fits(this);
                 Current = IsRefused ? null : value;
                 users = same || !_synced.Task.IsCompleted ? [] : [.. Users];
