@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
@@ -37,6 +38,10 @@ internal static class OwnNode
     {
         var forbidden = NodeLabels.ForbiddenChanges(old.Labels, now.Labels);
         if (forbidden.Count > 0) throw a.Forbidden($"{refusal}: {string.Join(", ", forbidden)}");
+        // Local volumes select their node by this label.
+        var hostname = now.Labels.GetValueOrDefault(WellKnownLabels.Hostname);
+        if (hostname != a.ObjectName && hostname != old.Labels.GetValueOrDefault(WellKnownLabels.Hostname))
+            throw a.Forbidden($"node \"{a.ObjectName}\" can only set the label {WellKnownLabels.Hostname} to its own name");
     }
 
     private static bool Differ(Node now, Node old, Func<NodeSpec?, NodeSpec> part) => !JsonEquality.Same(part(now.Spec), part(old.Spec));
