@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -96,6 +97,11 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize")
             || (a.Is("", "pods") && HasDeadline(a.Object) && !HasDeadline(a.OldObject));
 
+    /// <summary>The kubelet, proxy and add-ons of any node can create Events in any namespace, so they get only half of a quota.</summary>
+    private static bool IsEventFromNode(AdmissionAttributes a) => QuotaUsage.IsEvent(a.Resource.Type.GroupResource)
+        && (NodeIdentity.IsNode(a.User) || a.User.Name == "system:kube-proxy"
+            || (a.User.Extra.ContainsKey(UserInfo.NodeOfToken) && !a.User.InGroup($"system:serviceaccounts:{a.Namespace}")));
+
     private static bool HasDeadline(ApiObject? pod) => pod?.As<Pod>().Spec?.ActiveDeadlineSeconds is not null;
 
     /// <param name="present">The objects of the same kind. They are read once for all quotas, and only if one of them counts.</param>
@@ -103,6 +109,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         Lazy<Task<ObjectSnapshot>> present, CancellationToken cancellationToken)
     {
         var hard = quota.Spec!.Hard!;
+        if (IsEventFromNode(attributes))
+            hard = hard.ToDictionary(h => h.Key, h => Quantity.FromValue(h.Value.Value / 2), StringComparer.Ordinal);
         if (attributes.Is("", "pods"))
         {
             var missing = QuotaUsage.Unspecified(attributes.Object!.As<Pod>(), hard.Keys).ToList();

@@ -13,6 +13,9 @@ public sealed record UserInfo
     /// <summary>The key in <see cref="Extra"/> of what tells one credential of a user from another.</summary>
     public const string CredentialId = "authentication.kubernetes.io/credential-id";
 
+    /// <summary>The key in <see cref="Extra"/> of the node that a token was issued for.</summary>
+    public const string NodeOfToken = "authentication.kubernetes.io/node-name";
+
     public required string Name { get; init; }
 
     public string Uid { get; init; } = "";

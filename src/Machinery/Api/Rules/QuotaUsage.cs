@@ -17,11 +17,15 @@ public static class QuotaUsage
     /// any namespace. They count only when another mirror pod is admitted.</summary>
     public static bool IsCharged(IKubeObject? obj) => obj is not Pod pod || !pod.Annotations.ContainsKey(MirrorPod.Annotation);
 
+    /// <summary>Two groups serve the same Events.</summary>
+    public static bool IsEvent(GroupResource resource) => resource is { Group: "" or "events.k8s.io", Resource: "events" };
+
     /// <summary>What every object of a resource uses, whatever its content.</summary>
     public static Dictionary<string, Quantity> OfAny(GroupResource resource)
     {
         var usage = new Dictionary<string, Quantity>(StringComparer.Ordinal) { [$"{CountPrefix}{resource}"] = One };
         if (resource.Group.Length == 0 && CountedByName.Contains(resource.Resource)) usage[resource.Resource] = One;
+        if (IsEvent(resource)) usage[CountPrefix + "events"] = usage[CountPrefix + "events.events.k8s.io"] = One;
         return usage;
     }
 

@@ -43,6 +43,21 @@ public sealed class QuotaAbuseTests
         Assert.Null(quota!.Document["status"]);
     }
 
+    [Theory]
+    [InlineData("system:node:a", "count/events")]
+    [InlineData("system:kube-proxy", "count/events.events.k8s.io")]
+    public async Task Nodes_leave_half_of_a_quota_on_events(string user, string counted)
+    {
+        const string Event = """{"metadata":{"name":"e","namespace":"default"}}""";
+        var plugin = new ResourceQuotaPlugin(_objects.With("", "resourcequotas",
+            $$"""{"metadata":{"name":"events","namespace":"default"},"spec":{"hard":{"{{counted}}":"2"} } }"""));
+        await plugin.ValidateAsync(Create("events", Event, user), default);
+        _objects.With("", "events", Event);
+
+        await Assert.ThrowsAsync<StatusException>(async () => await plugin.ValidateAsync(Create("events", Event, user), default));
+        await plugin.ValidateAsync(Create("events", Event, "ann"), default);
+    }
+
     private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") => new()
     {
         Context = Requests.Context(_objects, "", resource, user: Requests.User(user, "system:nodes")),

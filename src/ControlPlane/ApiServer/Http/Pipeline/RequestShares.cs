@@ -12,7 +12,6 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 public sealed class RequestShares
 {
     private const string AccountPrefix = "system:serviceaccount:";
-    private const string NodeOfToken = "authentication.kubernetes.io/node-name";
     private readonly Lock _gate = new();
     private readonly Dictionary<string, UserLoad> _users = new(StringComparer.Ordinal);
     private readonly FairShares<string> _forwarded = new(ApiLimits.ForwardedRequests);
@@ -63,7 +62,7 @@ public sealed class RequestShares
             return user.Name;
         if (!IsComponent(user))
             return user.Name[..user.Name.LastIndexOf(':')];
-        return user.Extra.GetValueOrDefault(NodeOfToken) is [var node] ? $"{user.Name}@{node}" : user.Name;
+        return user.Extra.GetValueOrDefault(UserInfo.NodeOfToken) is [var node] ? $"{user.Name}@{node}" : user.Name;
     }
 
     /// <summary>How many streams a request counts as. The selectors of all watches are compared with each change on the one loop that
@@ -77,7 +76,7 @@ public sealed class RequestShares
 
     /// <summary>Whether the user is the scheduler or a controller. Tokens that a node can obtain for its pods do not qualify.</summary>
     public static bool IsControlPlane(UserInfo user) => user.Name is "system:kube-scheduler" or "system:kube-controller-manager"
-        || (user.InGroup("system:serviceaccounts:kube-system") && !user.Extra.ContainsKey(NodeOfToken));
+        || (user.InGroup("system:serviceaccounts:kube-system") && !user.Extra.ContainsKey(UserInfo.NodeOfToken));
 
     /// <summary>The usage of one request. Not thread-safe.</summary>
     public sealed class Share : IDisposable
