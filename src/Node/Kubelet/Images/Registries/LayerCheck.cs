@@ -24,7 +24,7 @@ public sealed class LayerCheck
     /// <summary>The PAX records and the GNU name that apply to the next entry.</summary>
     private readonly List<byte> _records = [], _longName = [];
 
-    private LayerPaths _paths = new();
+    private readonly LayerPaths _paths = new();
 
     private long _cost;
     private long _files;
@@ -36,15 +36,6 @@ public sealed class LayerCheck
 
     /// <summary>An estimate for the unpacked layer.</summary>
     public DiskUsage Usage => new(Size + (_files * DiskBlockSize), _files);
-
-    /// <summary>Whether this check uses more than about half a megabyte.</summary>
-    public bool HasManyLinks => _paths.Links > 16_000;
-
-    /// <summary>Whether containerd needs more than about 8 MB for the layer.</summary>
-    public bool IsCostlyToUnpack => _cost > MaxCost / 16;
-
-    /// <summary>Frees the memory for paths. No chunk may be added after this.</summary>
-    public void Complete() => _paths = new();
 
     /// <param name="chunk">The next bytes of the archive. All chunks but the last must have a multiple of 512 bytes.</param>
     /// <exception cref="InvalidDataException">The layer must not be unpacked.</exception>

@@ -20,9 +20,8 @@ public static class LayerDownload
 
     /// <summary>Returns the archive in chunks, each valid until the next. It is verified only when the sequence has ended.</summary>
     public static async IAsyncEnumerable<ReadOnlyMemory<byte>> ReadAsync(Repository repository, Layer layer, LayerCheck check,
-        DownloadTurn turn, MemorySlots.Claim memory, [EnumeratorCancellation] CancellationToken cancellationToken)
+        DownloadTurn turn, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        using var slot = memory;
         using var response = await repository.OpenAsync(layer, cancellationToken);
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(ChunkTimeout);
@@ -30,28 +29,24 @@ public static class LayerDownload
         await using var archive = await DecompressAsync(body, patience.Token);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[ChunkBytes];
-        while (true)
+        while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
         {
-            turn.End();
-            patience.CancelAfter(Timeout.InfiniteTimeSpan);
-            // zstd allocates its window at the first read.
-            if (archive is DecompressionStream || check.HasManyLinks) await slot.RequireAsync(cancellationToken);
-            await turn.NextAsync(cancellationToken); // a few bytes from the network can keep a thread busy for a long time
-            patience.CancelAfter(ChunkTimeout);
-            var length = await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token);
             check.Add(buffer.AsSpan(0, length));
             hash.AppendData(buffer, 0, length);
             turn.End();
             patience.CancelAfter(Timeout.InfiniteTimeSpan);
-            if (length > 0) yield return buffer.AsMemory(0, length);
+            yield return buffer.AsMemory(0, length);
+            await turn.NextAsync(cancellationToken); // a few bytes from the network can keep a thread busy for a long time
+            patience.CancelAfter(ChunkTimeout);
             if (length < ChunkBytes) break;
         }
-        check.Complete();
-        patience.CancelAfter(ChunkTimeout);
         Digests.Expect(layer.DiffId, Digests.Of(hash));
         // This comes last, so that errors do not reveal the size of a response from a server that the registry has redirected to.
         await body.VerifySizeAsync(patience.Token);
     }
+
+    public static async Task VerifyAsync(Repository repository, Layer layer, DownloadTurn turn, CancellationToken cancellationToken) =>
+        await ReadAsync(repository, layer, new LayerCheck(), turn, cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Detects the compression from the first bytes, because media types are often wrong.</summary>
     public static async Task<Stream> DecompressAsync(LayerBody body, CancellationToken cancellationToken)

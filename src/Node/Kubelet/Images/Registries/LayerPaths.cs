@@ -13,8 +13,6 @@ public sealed class LayerPaths
 
     private string[] _previous = [];
 
-    public int Links => _links.Count;
-
     /// <summary>Returns the path that Go reads from a header without extensions.</summary>
     public static string PathIn(ReadOnlySpan<byte> header)
     {

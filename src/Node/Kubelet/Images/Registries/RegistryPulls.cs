@@ -24,9 +24,6 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private readonly KeyedLocks _byImage = new();
     private readonly KeyedLocks _downloading = new(CpusPerNamespace);
 
-    /// <summary>A registry can stall a download, so there are many slots for those. Unpacking does not depend on a registry.</summary>
-    private readonly MemorySlots _costlyDownloads = new(16), _costlyUnpacks = new(2);
-
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
 
@@ -108,25 +105,23 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         var sources = await lease.HoldAsync(layer, cancellationToken);
         if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
         var turn = new DownloadTurn(_downloading, owner);
-        var check = new LayerCheck();
-        var archive = LayerDownload.ReadAsync(repository, layer, check, turn, _costlyDownloads.For(owner), cancellationToken);
         if (sources is null)
         {
+            var check = new LayerCheck();
+            var archive = LayerDownload.ReadAsync(repository, layer, check, turn, cancellationToken);
             await shares.CountAsync(owner, check, async () =>
             {
                 // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
                 await using var download = await ContainerdLease.BeginAsync(channel, time, waitForCleanup: false, cancellationToken);
                 var size = await download.WriteAsync(archive, [], cancellationToken);
                 await parentAdded.WaitAsync(cancellationToken);
-                using var slot = _costlyUnpacks.For(owner);
-                if (check.IsCostlyToUnpack) await slot.RequireAsync(cancellationToken);
                 await lease.UnpackAsync(layer, size, ImageShares.Labels(owner, check.Usage.Bytes, check.Usage.Files), cancellationToken);
             });
         }
         else
         {
             // The layer may belong to another tenant, so this repository has to prove that it has the same content.
-            await archive.CountAsync(cancellationToken);
+            await LayerDownload.VerifyAsync(repository, layer, turn, cancellationToken);
             await parentAdded.WaitAsync(cancellationToken);
         }
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
