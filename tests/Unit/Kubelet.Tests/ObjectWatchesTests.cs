@@ -49,22 +49,61 @@ public sealed class ObjectWatchesTests
     }
 
     [Fact]
-    public async Task Objects_beyond_the_watches_are_read_again_for_a_new_pod_or_when_they_are_old()
+    public async Task A_new_pod_waits_for_a_polled_object_even_after_a_failed_read()
+    {
+        var version = "1";
+        await using var app = await ServeAsync(_ => version);
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { });
+        await UseAllWatchesAsync(watches);
+
+        Assert.Equal("1", await VersionAsync(watches, "polled", "first"));
+        version = null;
+        Assert.Equal("1", await VersionAsync(watches, "polled", "second"));
+        version = "2";
+        Assert.Equal("1", await VersionAsync(watches, "polled", "first"));
+        Assert.Equal("2", await VersionAsync(watches, "polled", "third"));
+    }
+
+    [Fact]
+    public async Task Polling_notifies_only_the_pods_whose_object_has_changed()
+    {
+        var (time, version) = (new TestTime(), "1");
+        var notified = new TaskCompletionSource<IReadOnlyCollection<string>>(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var app = await ServeAsync(query => query["fieldSelector"] == "metadata.name=changing" ? version : "1");
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, time, NullLogger.Instance,
+            pods => notified.TrySetResult(pods));
+        await UseAllWatchesAsync(watches);
+        await VersionAsync(watches, "constant", "first");
+        await VersionAsync(watches, "changing", "second");
+
+        version = "2";
+        time.Advance(60);
+
+        Assert.Equal("second", Assert.Single(await notified.Task.WaitAsync(TimeSpan.FromSeconds(20))));
+        Assert.Equal("2", await VersionAsync(watches, "changing", "second"));
+    }
+
+    [Fact]
+    public async Task A_polled_object_is_watched_when_there_is_room()
     {
         var time = new TestTime();
-        await using var app = await ServeAsync(Task.FromResult(""));
+        var watched = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var app = await ServeAsync(query =>
+        {
+            if (query.ContainsKey("watch") && query["fieldSelector"] == "metadata.name=polled") watched.TrySetResult();
+            return "1";
+        });
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
         await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, time, NullLogger.Instance, _ => { });
-        Task<ConfigMap?> GetAsync(string name, string uid = "u") =>
-            watches.GetAsync(new Pod { Metadata = new() { Namespace = "a", Uid = uid } }, name, default).WaitAsync(TimeSpan.FromMinutes(1));
-        for (var i = 0; i < 900; i++) await GetAsync($"m{i}");
+        await UseAllWatchesAsync(watches);
+        await VersionAsync(watches, "polled", "first");
 
-        var first = await GetAsync("last");
-        Assert.Same(first, await GetAsync("last"));
-        var second = await GetAsync("last", "new");
-        Assert.NotSame(first, second);
+        watches.ForgetPod("filler");
         time.Advance(60);
-        Assert.NotSame(second, await GetAsync("last"));
+
+        await watched.Task.WaitAsync(TimeSpan.FromSeconds(20));
     }
 
     [Fact]
@@ -86,16 +125,42 @@ public sealed class ObjectWatchesTests
         }
     }
 
-    private static async Task<WebApplication> ServeAsync(Task<string> events)
+    private static async Task UseAllWatchesAsync(ObjectWatches<ConfigMap> watches)
+    {
+        for (var i = 0; i < 450; i++) await VersionAsync(watches, $"m{i}", "filler");
+    }
+
+    private static async Task<string?> VersionAsync(ObjectWatches<ConfigMap> watches, string name, string podUid)
+    {
+        var pod = new Pod { Metadata = new() { Namespace = "a", Uid = podUid } };
+        return (await watches.GetAsync(pod, name, default).WaitAsync(TimeSpan.FromMinutes(1)))?.ResourceVersion;
+    }
+
+    /// <summary>A request fails if its version is null.</summary>
+    private static Task<WebApplication> ServeAsync(Func<IQueryCollection, string?> versionOf) => StartAsync(async http =>
+    {
+        var version = versionOf(http.Request.Query);
+        var metadata = $$""" "metadata": { "name": "m", "resourceVersion": "{{version}}" } """;
+        if (version is null) http.Response.StatusCode = StatusCodes.Status403Forbidden;
+        else if (!http.Request.Query.ContainsKey("watch"))
+            await http.Response.WriteAsync($$"""{ "metadata": { "resourceVersion": "1" }, "items": [{ {{metadata}} }] }""");
+    });
+
+    private static Task<WebApplication> ServeAsync(Task<string> events)
     {
         var list = $$"""
             { "metadata": { "resourceVersion": "1" },
               "items": [{ "metadata": { "name": "m" }, "data": { "k": "{{new string('x', 60_000)}}" } }] }
             """;
+        return StartAsync(async http => await http.Response.WriteAsync(http.Request.Query.ContainsKey("watch") ? await events : list));
+    }
+
+    private static async Task<WebApplication> StartAsync(RequestDelegate handler)
+    {
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         var app = builder.Build();
-        app.Run(async http => await http.Response.WriteAsync(http.Request.Query.ContainsKey("watch") ? await events : list));
+        app.Run(handler);
         await app.StartAsync();
         return app;
     }

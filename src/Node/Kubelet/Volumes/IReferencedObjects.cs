@@ -1,7 +1,7 @@
 namespace MiniKube.Node.Kubelet.Volumes;
 
-/// <summary>ConfigMaps and Secrets that pods of this node refer to. The first question starts a watch on just that
-/// object, if the node has one left; it ends when the last pod that asked is forgotten.</summary>
+/// <summary>ConfigMaps and Secrets that pods of this node refer to. Each object is watched, or polled if its namespace has used
+/// its share of watches, from the first request until the last pod that asked is forgotten.</summary>
 public interface IReferencedObjects
 {
     /// <returns>Null when the API server says that there is none.</returns>

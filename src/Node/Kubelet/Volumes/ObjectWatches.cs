@@ -7,26 +7,27 @@ using MiniKube.Node.Kubelet.Resources;
 namespace MiniKube.Node.Kubelet.Volumes;
 
 /// <summary>Watches single objects of one kind, each for as long as some pod refers to it. Objects beyond a namespace's
-/// share of watches are cached, and read again when a pod asks for them.</summary>
+/// share of watches are polled, and read again for each new pod.</summary>
 public sealed class ObjectWatches<T>(
     KubeClient client, string kind, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed)
         : IAsyncDisposable
     where T : class, IKubeObject
 {
-    /// <summary>A <see cref="NamespaceLimit"/>. ConfigMaps and Secrets together leave the kubelet a tenth of a user's watches.</summary>
+    /// <summary>Lower if other namespaces use watches (see <see cref="NamespaceLimit"/>).
+    /// ConfigMaps and Secrets together leave the kubelet a tenth of a user's watches.</summary>
     private const int WatchesPerNamespace = ApiLimits.UserStreams * 45 / 100 / 2;
 
     /// <summary>Watched objects up to this size are kept even if their namespace has reached its limit. Other objects count as at least
     /// this much, which limits their number.</summary>
     private const long SmallBytes = 32 * 1024;
 
-    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Watch> _watches = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
-    private ITimer? _refresh;
+    private readonly HashSet<string> _polledNamespaces = new(StringComparer.Ordinal);
 
     /// <summary>The limit for the total size of the objects of one namespace, beyond <see cref="GuaranteedBytes"/>.</summary>
     public long MaxNamespaceBytes { get; init; } = 64 * 1024 * 1024;
@@ -37,23 +38,22 @@ public sealed class ObjectWatches<T>(
     /// <inheritdoc cref="IReferencedObjects.ConfigMapAsync"/>
     public async Task<T?> GetAsync(Pod pod, string name, CancellationToken cancellationToken)
     {
-        var watch = Join(pod, name);
+        var (entry, isNewPod) = Join(pod, name);
         try
         {
-            // After a failure, the cached object is used without waiting for the server.
-            if (serverSeen() && watch.Problem.Length == 0) await watch.Reading.WaitAsync(cancellationToken);
-            await watch.Synced.WaitAsync(serverSeen() ? ReadTimeout : ReadTimeoutWithoutServer, time, cancellationToken);
+            if (isNewPod && serverSeen()) await entry.Reading.WaitAsync(cancellationToken);
+            await entry.Synced.WaitAsync(serverSeen() ? ReadTimeout : ReadTimeoutWithoutServer, time, cancellationToken);
         }
         catch (TimeoutException e)
         {
             throw new ObjectUnavailableException(
-                $"failed to read {kind} \"{name}\": {(watch.Problem.Length > 0 ? watch.Problem : "timed out waiting for the condition")}",
+                $"failed to read {kind} \"{name}\": {(entry.Problem.Length > 0 ? entry.Problem : "timed out waiting for the condition")}",
                 e);
         }
 
         lock (_gate)
         {
-            return watch.IsRefused ? throw OverLimit(name) : watch.Current;
+            return entry.IsRefused ? throw OverLimit(name) : entry.Current;
         }
     }
 
@@ -61,88 +61,116 @@ public sealed class ObjectWatches<T>(
     {
         lock (_gate)
         {
-            foreach (var (key, watch) in _watches.ToArray())
+            foreach (var (key, entry) in _entries.ToArray())
             {
-                if (!watch.Users.Remove(podUid) || watch.Users.Count > 0) continue;
-                watch.Stop();
-                _watches.Remove(key);
+                if (!entry.Users.Remove(podUid) || entry.Users.Count > 0) continue;
+                entry.Stop();
+                _entries.Remove(key);
             }
         }
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (_refresh is not null) await _refresh.DisposeAsync();
         await _stop.CancelAsync();
         _stop.Dispose();
     }
 
-    private Watch Join(Pod pod, string name)
+    private (Entry Entry, bool IsNewPod) Join(Pod pod, string name)
     {
         lock (_gate)
         {
             var key = $"{pod.Namespace}/{name}";
-            if (!_watches.TryGetValue(key, out var watch) || (watch.IsRefused && Fits(watch)))
+            if (!_entries.TryGetValue(key, out var entry) || (entry.IsRefused && Fits(entry)))
             {
-                var previous = watch;
-                watch = new Watch(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
+                var previous = entry;
+                entry = new Entry(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
                 {
                     Namespace = pod.Namespace,
+                    Name = name,
                     Users = previous?.Users ?? [],
                     IsWatched = previous?.IsWatched ?? MayWatch(pod.Namespace),
                 };
-                Start(watch, name);
+                Start(entry);
                 previous?.Stop();
-                _watches[key] = watch;
+                _entries[key] = entry;
             }
 
-            var isStale = watch.Users.Add(pod.Uid) || !watch.Synced.IsCompleted || time.GetElapsedTime(watch.ReadAt) >= CacheLifetime;
-            if (isStale && !watch.IsWatched && watch.Reading.IsCompleted)
-                (watch.ReadAt, watch.Reading) = (time.GetTimestamp(), Task.Run(() => ReadAsync(watch, name), CancellationToken.None));
-            return watch;
+            var isNewPod = entry.Users.Add(pod.Uid);
+            if (isNewPod || !entry.Synced.IsCompleted) StartRead(entry);
+            return (entry, isNewPod);
         }
     }
 
-    private void Start(Watch watch, string name)
+    private void Start(Entry entry)
     {
-        if (!Fits(watch))
+        if (!Fits(entry))
         {
-            watch.Stop();
-            throw OverLimit(name);
+            entry.Stop();
+            throw OverLimit(entry.Name);
         }
 
-        if (!watch.IsWatched)
-        {
-            _refresh ??= time.CreateTimer(_ => RefreshUnwatched(), null, 2 * CacheLifetime, 2 * CacheLifetime);
-            return;
-        }
+        if (entry.IsWatched) StartWatch(entry);
+        else if (_polledNamespaces.Add(entry.Namespace)) _ = PollAsync(entry.Namespace, _stop.Token);
+    }
 
-        var scope = new ReflectorScope(watch.Namespace, $"metadata.name={name}");
-        var reflector = new Reflector<T>(client.Resource<T>(), scope, watch, time, NullLogger.Instance);
-        var stop = watch.Cancel.Token;
+    private void StartWatch(Entry entry)
+    {
+        entry.IsWatched = true;
+        var scope = new ReflectorScope(entry.Namespace, $"metadata.name={entry.Name}");
+        var reflector = new Reflector<T>(client.Resource<T>(), scope, entry, time, NullLogger.Instance);
+        var stop = entry.Cancel.Token;
         _ = Task.Run(() => reflector.RunAsync(stop), stop);
     }
 
-    /// <summary>Makes the pods ask again for the objects in their volumes.</summary>
-    private void RefreshUnwatched()
+    /// <summary>Reads one object at a time, or watches it if there is room now. Ends when the namespace has nothing to poll.</summary>
+    private async Task PollAsync(string ns, CancellationToken cancellationToken)
     {
-        HashSet<string> users;
-        lock (_gate) users = [.. _watches.Values.Where(w => !w.IsWatched).SelectMany(w => w.Users)];
-        Notify(users);
+        string[] keys;
+        do
+        {
+            await Task.Delay(PollInterval, time, cancellationToken);
+            lock (_gate)
+            {
+                keys = [.. _entries.Values.Where(e => e.Namespace == ns && !e.IsWatched).Select(e => e.Key)];
+                if (keys.Length == 0) _polledNamespaces.Remove(ns);
+            }
+
+            foreach (var key in keys) await RefreshAsync(key).WaitAsync(cancellationToken);
+        }
+        while (keys.Length > 0);
     }
 
-    private async Task ReadAsync(Watch watch, string name)
+    private Task RefreshAsync(string key)
+    {
+        lock (_gate)
+        {
+            if (!_entries.TryGetValue(key, out var entry) || entry.IsWatched) return Task.CompletedTask;
+
+            // A pending read could overwrite what the watch delivers. After a failed one, new pods must still wait for a read.
+            if (entry.Reading.IsCompleted && entry.Problem.Length == 0 && MayWatch(entry.Namespace)) StartWatch(entry);
+            else StartRead(entry);
+            return entry.Reading;
+        }
+    }
+
+    private void StartRead(Entry entry)
+    {
+        if (!entry.IsWatched && entry.Reading.IsCompleted) entry.Reading = Task.Run(() => ReadAsync(entry), CancellationToken.None);
+    }
+
+    private async Task ReadAsync(Entry entry)
     {
         using var patience = new CancellationTokenSource(ReadTimeout, time);
         try
         {
-            var options = new ListOptions { FieldSelector = $"metadata.name={name}" };
-            var list = await client.Resource<T>().ListAsync(watch.Namespace, options, patience.Token);
-            watch.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
+            var options = new ListOptions { FieldSelector = $"metadata.name={entry.Name}" };
+            var list = await client.Resource<T>().ListAsync(entry.Namespace, options, patience.Token);
+            entry.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
         }
         catch (Exception e)
         {
-            watch.Failed(e);
+            entry.Failed(e);
         }
     }
 
@@ -153,17 +181,17 @@ public sealed class ObjectWatches<T>(
         };
 
     private bool MayWatch(string ns) => NamespaceLimit.Allows(WatchesPerNamespace, ns,
-        _watches.Values.Where(w => w.IsWatched).Select(w => (w.Namespace, 1L)).Append((ns, 1L)));
+        _entries.Values.Where(e => e.IsWatched).Select(e => (e.Namespace, 1L)).Append((ns, 1L)));
 
-    private bool Fits(Watch watch)
+    private bool Fits(Entry entry)
     {
         // A small object without a watch was charged in full before it was read.
-        if (watch.Bytes <= SmallBytes && (watch.IsWatched || _watches.ContainsKey(watch.Key))) return true;
-        long Cost(Watch w) => Math.Max(w == watch || !w.IsRefused ? w.Bytes : 0, w.IsWatched ? 0 : SmallBytes);
-        var excess = _watches.Values.Where(w => w != watch).Append(watch)
-            .GroupBy(w => w.Namespace, (ns, watches) => (Namespace: ns, Bytes: watches.Sum(Cost) - GuaranteedBytes))
+        if (entry.Bytes <= SmallBytes && (entry.IsWatched || _entries.ContainsKey(entry.Key))) return true;
+        long Cost(Entry e) => Math.Max(e == entry || !e.IsRefused ? e.Bytes : 0, e.IsWatched ? 0 : SmallBytes);
+        var excess = _entries.Values.Where(e => e != entry).Append(entry)
+            .GroupBy(e => e.Namespace, (ns, entries) => (Namespace: ns, Bytes: entries.Sum(Cost) - GuaranteedBytes))
             .Where(e => e.Bytes > 0).ToList();
-        return !excess.Exists(e => e.Namespace == watch.Namespace) || NamespaceLimit.Allows(MaxNamespaceBytes, watch.Namespace, excess);
+        return !excess.Exists(e => e.Namespace == entry.Namespace) || NamespaceLimit.Allows(MaxNamespaceBytes, entry.Namespace, excess);
     }
 
     /// <summary>The size in JSON, plus 16 bytes for each quotation mark, because short strings take much more in memory.</summary>
@@ -173,7 +201,7 @@ public sealed class ObjectWatches<T>(
         return json.Length + (16L * json.AsSpan().Count((byte)'"'));
     }
 
-    private sealed class Watch(ObjectWatches<T> owner, string key, CancellationTokenSource cancel) : IReflectorSink<T>
+    private sealed class Entry(ObjectWatches<T> owner, string key, CancellationTokenSource cancel) : IReflectorSink<T>
     {
         private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -181,16 +209,16 @@ public sealed class ObjectWatches<T>(
 
         public required string Namespace { get; init; }
 
+        public required string Name { get; init; }
+
         public required HashSet<string> Users { get; init; }
 
         public string Key => key;
 
-        public required bool IsWatched { get; init; }
+        public required bool IsWatched { get; set; }
 
         /// <summary>The latest read of an object that is not watched. Never fails.</summary>
         public Task Reading { get; set; } = Task.CompletedTask;
-
-        public long ReadAt { get; set; }
 
         public long Bytes { get; private set; }
 
@@ -205,6 +233,9 @@ public sealed class ObjectWatches<T>(
 
         /// <summary>Why the object could not be read last.</summary>
         public string Problem { get; private set; } = "";
+
+        /// <summary>Pods are notified when this changes.</summary>
+        private (bool IsRefused, bool IsCached, string? Version) State => (IsRefused, Current is not null, Current?.ResourceVersion);
 
         public void Stop()
         {
@@ -232,12 +263,12 @@ public sealed class ObjectWatches<T>(
             var bytes = SizeOf(value);
             lock (owner._gate)
             {
-                var same = !IsRefused && Current?.ResourceVersion == value?.ResourceVersion && (Current is null) == (value is null);
+                var before = State;
                 var needsRoom = IsRefused || bytes > Bytes;
                 (Bytes, Problem) = (bytes, "");
                 IsRefused = needsRoom && !owner.Fits(this);
                 Current = IsRefused ? null : value;
-                users = same || !_synced.Task.IsCompleted ? [] : [.. Users];
+                users = State == before || !_synced.Task.IsCompleted ? [] : [.. Users];
             }
 
             _synced.TrySetResult();
