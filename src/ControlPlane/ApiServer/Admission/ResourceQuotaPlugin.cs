@@ -22,8 +22,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
     /// <summary>How long a request waits for those before it. Kubernetes waits as long.</summary>
     private static readonly TimeSpan EvaluationTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>By namespace and resource: no quota counts two kinds together. A lock is held during the write, which for custom resources
-    /// can include a call to a conversion webhook.</summary>
+    /// <summary>By namespace and resource; the two groups of Events share a lock. A lock is held during the write, which for custom
+    /// resources can include a call to a conversion webhook.</summary>
     private readonly KeyedLocks _locks = new();
 
     public string Name => PluginName;
@@ -83,7 +83,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
         try
         {
-            return await _locks.EnterAsync($"{a.Namespace}/{a.Resource.QualifiedResource}", stop.Token);
+            var resource = QuotaUsage.IsEvent(a.Resource.Type.GroupResource) ? "events" : a.Resource.QualifiedResource;
+            return await _locks.EnterAsync($"{a.Namespace}/{resource}", stop.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -97,7 +98,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         : a.Is("", "services") || a.Is("", "persistentvolumeclaims") || a.Is("", "pods", "resize")
             || (a.Is("", "pods") && HasDeadline(a.Object) && !HasDeadline(a.OldObject));
 
-    /// <summary>The kubelet, proxy and add-ons of any node can create Events in any namespace, so they get only half of a quota.</summary>
+    /// <summary>The kubelet, proxy and add-ons of any node can create Events in any namespace, so they are refused once half of a
+    /// quota is used, no matter by whom.</summary>
     private static bool IsEventFromNode(AdmissionAttributes a) => QuotaUsage.IsEvent(a.Resource.Type.GroupResource)
         && (NodeIdentity.IsNode(a.User) || a.User.Name == "system:kube-proxy"
             || (a.User.Extra.ContainsKey(UserInfo.NodeOfToken) && !a.User.InGroup($"system:serviceaccounts:{a.Namespace}")));
@@ -109,8 +111,6 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         Lazy<Task<ObjectSnapshot>> present, CancellationToken cancellationToken)
     {
         var hard = quota.Spec!.Hard!;
-        if (IsEventFromNode(attributes))
-            hard = hard.ToDictionary(h => h.Key, h => Quantity.FromValue(h.Value.Value / 2), StringComparer.Ordinal);
         if (attributes.Is("", "pods"))
         {
             var missing = QuotaUsage.Unspecified(attributes.Object!.As<Pod>(), hard.Keys).ToList();
@@ -124,6 +124,9 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         if (over.Count > 0)
             throw attributes.Forbidden(
                 $"exceeded quota: {quota.Name}, requested: {Print(over, wanted)}, used: {Print(over, used)}, limited: {Print(over, hard)}");
+        if (IsEventFromNode(attributes) && touched.Exists(r => 2 * used[r].Value >= hard[r].Value))
+            throw attributes.Forbidden($"exceeded quota: {quota.Name}, used: {Print(touched, used)}, limited: {Print(touched, hard)}: "
+                + "nodes and pods of other namespaces can create events only while less than half of the quota is used");
         if (!attributes.DryRun && QuotaUsage.IsCharged(Content(attributes.Resource, attributes.Object!)))
             await RecordAsync(attributes, quota, touched.ToDictionary(r => r, r => used.GetValueOrDefault(r, Quantity.Zero) + wanted[r]),
                 cancellationToken);

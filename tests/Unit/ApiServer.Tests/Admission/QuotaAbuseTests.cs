@@ -1,5 +1,6 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 
@@ -58,9 +59,32 @@ public sealed class QuotaAbuseTests
         await plugin.ValidateAsync(Create("events", Event, "ann"), default);
     }
 
-    private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") => new()
+    [Theory]
+    [InlineData("other", 2, true)]
+    [InlineData("other", 3, false)]
+    [InlineData("default", 2, false)]
+    public async Task Only_pods_of_other_namespaces_leave_half_of_a_quota_on_events(string ns, int limit, bool isRefused)
     {
-        Context = Requests.Context(_objects, "", resource, user: Requests.User(user, "system:nodes")),
+        const string Event = """{"metadata":{"name":"e","namespace":"default"}}""";
+        var plugin = new ResourceQuotaPlugin(_objects.With("", "events", Event).With("", "resourcequotas",
+            $$"""{"metadata":{"name":"events","namespace":"default"},"spec":{"hard":{"count/events":"{{limit}}"} } }"""));
+        var user = Requests.User($"system:serviceaccount:{ns}:app", $"system:serviceaccounts:{ns}") with
+        {
+            Extra = new Dictionary<string, IReadOnlyList<string>> { [UserInfo.NodeOfToken] = ["a"] },
+        };
+
+        var error = await Record.ExceptionAsync(async () => await plugin.ValidateAsync(Create("events", Event, user), default));
+
+        if (isRefused) Assert.Contains($"limited: count/events={limit}", error?.Message, StringComparison.Ordinal);
+        else Assert.Null(error);
+    }
+
+    private AdmissionAttributes Create(string resource, string json, string user = "system:node:a") =>
+        Create(resource, json, Requests.User(user, "system:nodes"));
+
+    private AdmissionAttributes Create(string resource, string json, UserInfo user) => new()
+    {
+        Context = Requests.Context(_objects, "", resource, user: user),
         Operation = AdmissionOperation.Create,
         Object = new ApiObject(Requests.Json(json)),
     };
