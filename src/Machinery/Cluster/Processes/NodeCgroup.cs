@@ -2,8 +2,8 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
-/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, they compete
-/// with the pods like one that requests a CPU. Busy pods cannot take that share.</summary>
+/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, they together
+/// have the weight of a pod that requests one CPU. Busy pods cannot take that share.</summary>
 public static class NodeCgroup
 {
     /// <summary>The weight of one CPU in version 2. In version 1, it is the default.</summary>
