@@ -1,31 +1,60 @@
-using System.Buffers;
-using System.IO.Pipelines;
+using System.Net;
+using System.Net.Sockets;
 using MiniKube.ControlPlane.ApiServer.Http;
 
 namespace MiniKube.ApiServer.Tests.Http;
 
-public sealed class CorkedOutputTests
+public sealed class CorkedOutputTests : IDisposable
 {
+    private readonly TcpClient _client = new();
+    private readonly Socket _server;
+
+    public CorkedOutputTests()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        _client.Connect((IPEndPoint)listener.LocalEndpoint);
+        _server = listener.AcceptSocket();
+    }
+
     [Fact]
     public async Task The_records_of_a_write_are_sent_together_and_later_ones_at_once()
     {
-        var socket = new Pipe();
-        var output = new CorkedOutput(socket.Writer);
+        var output = new CorkedOutput(_server);
+        byte[] moreThanExpected = [.. Enumerable.Repeat((byte)3, 1000)];
         output.Expect(3);
 
         await output.WriteAsync(new byte[] { 1, 2 });
-        Assert.False(socket.Reader.TryRead(out _));
-        await output.WriteAsync(new byte[] { 3, 4 });
-        Assert.Equal([1, 2, 3, 4], Sent());
+        Assert.Equal(0, _client.Available);
+        await output.WriteAsync(moreThanExpected);
+        await AssertReceivesAsync([1, 2, .. moreThanExpected]);
         await output.WriteAsync(new byte[] { 5 });
-        Assert.Equal([5], Sent());
+        await AssertReceivesAsync([5]);
+    }
 
-        byte[] Sent()
-        {
-            Assert.True(socket.Reader.TryRead(out ReadResult read));
-            byte[] bytes = read.Buffer.ToArray();
-            socket.Reader.AdvanceTo(read.Buffer.End);
-            return bytes;
-        }
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_blocked_write_ends_when_either_side_closes(bool byClient)
+    {
+        var write = new CorkedOutput(_server).WriteAsync(new byte[64 << 20]);
+        Assert.False(write.IsCompleted);
+
+        (byClient ? _client.Client : _server).Dispose();
+
+        Assert.True((await write).IsCompleted);
+    }
+
+    public void Dispose()
+    {
+        _client.Dispose();
+        _server.Dispose();
+    }
+
+    private async Task AssertReceivesAsync(byte[] expected)
+    {
+        var received = new byte[expected.Length];
+        await _client.GetStream().ReadExactlyAsync(received);
+        Assert.Equal(expected, received);
     }
 }
