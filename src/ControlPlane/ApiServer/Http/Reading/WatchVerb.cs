@@ -16,7 +16,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 {
     private const int MinTimeoutSeconds = 1800;
 
-    private readonly WatchRounds _rounds = new(time);
+    private readonly WatchPace _pace = new(time);
 
     /// <summary>Limits concurrent writes per connection to save memory: queued events are shared, but each watch buffers its own copy
     /// of the events that it has written.</summary>
@@ -117,12 +117,15 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 
     private async Task PumpAsync(CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache, CancellationToken stop)
     {
+        string connection = output.Connection;
+        Func<Task> send = () => output.SendQueuedAsync(watcher);
         try
         {
             while (await watcher.WaitAsync(stop))
             {
-                await _turns.RunAsync(output.Connection, () => output.SendQueuedAsync(watcher), stop);
-                await _rounds.AfterSendAsync();
+                // Turns are short, and a wait that can be cancelled costs more.
+                await _turns.RunAsync(connection, send, CancellationToken.None);
+                await _pace.AfterSendAsync();
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
