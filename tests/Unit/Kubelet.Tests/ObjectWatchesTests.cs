@@ -66,6 +66,24 @@ public sealed class ObjectWatchesTests
     }
 
     [Fact]
+    public async Task A_waiting_pod_gets_a_polled_object_before_the_next_poll()
+    {
+        var (time, version) = (new TestTime(), (string?)"1");
+        await using var app = await ServeAsync(_ => version);
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, time, NullLogger.Instance, _ => { });
+        await UseAllWatchesAsync(watches);
+
+        version = null;
+        await Assert.ThrowsAsync<ObjectUnavailableException>(() => VersionAsync(watches, "polled", "pod"));
+        version = "";
+        Assert.Null(await VersionAsync(watches, "polled", "pod"));
+        version = "2";
+        time.Advance(5);
+        Assert.Equal("2", await VersionAsync(watches, "polled", "pod"));
+    }
+
+    [Fact]
     public async Task Polling_notifies_only_the_pods_whose_object_has_changed()
     {
         var (time, version) = (new TestTime(), "1");
@@ -136,14 +154,14 @@ public sealed class ObjectWatchesTests
         return (await watches.GetAsync(pod, name, default).WaitAsync(TimeSpan.FromMinutes(1)))?.ResourceVersion;
     }
 
-    /// <summary>A request fails if its version is null.</summary>
+    /// <summary>A request fails if its version is null, and finds nothing if it is empty.</summary>
     private static Task<WebApplication> ServeAsync(Func<IQueryCollection, string?> versionOf) => StartAsync(async http =>
     {
         var version = versionOf(http.Request.Query);
-        var metadata = $$""" "metadata": { "name": "m", "resourceVersion": "{{version}}" } """;
+        var item = version == "" ? "" : $$"""{ "metadata": { "name": "m", "resourceVersion": "{{version}}" } }""";
         if (version is null) http.Response.StatusCode = StatusCodes.Status403Forbidden;
         else if (!http.Request.Query.ContainsKey("watch"))
-            await http.Response.WriteAsync($$"""{ "metadata": { "resourceVersion": "1" }, "items": [{ {{metadata}} }] }""");
+            await http.Response.WriteAsync($$"""{ "metadata": { "resourceVersion": "1" }, "items": [{{item}}] }""");
     });
 
     private static Task<WebApplication> ServeAsync(Task<string> events)

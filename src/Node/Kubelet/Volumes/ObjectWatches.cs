@@ -22,6 +22,7 @@ public sealed class ObjectWatches<T>(
     private const long SmallBytes = 32 * 1024;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MissingInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
@@ -38,17 +39,16 @@ public sealed class ObjectWatches<T>(
     /// <inheritdoc cref="IReferencedObjects.ConfigMapAsync"/>
     public async Task<T?> GetAsync(Pod pod, string name, CancellationToken cancellationToken)
     {
-        var (entry, isNewPod) = Join(pod, name);
+        var (entry, needsRead) = Join(pod, name);
         try
         {
-            if (isNewPod && serverSeen()) await entry.Reading.WaitAsync(cancellationToken);
+            if (needsRead && serverSeen()) await entry.Reading.WaitAsync(cancellationToken);
+            if (entry is { IsWatched: false, Reading.IsCompleted: true, Synced.IsCompleted: false }) throw Unreadable(entry);
             await entry.Synced.WaitAsync(serverSeen() ? ReadTimeout : ReadTimeoutWithoutServer, time, cancellationToken);
         }
-        catch (TimeoutException e)
+        catch (TimeoutException)
         {
-            throw new ObjectUnavailableException(
-                $"failed to read {kind} \"{name}\": {(entry.Problem.Length > 0 ? entry.Problem : "timed out waiting for the condition")}",
-                e);
+            throw Unreadable(entry);
         }
 
         lock (_gate)
@@ -76,7 +76,7 @@ public sealed class ObjectWatches<T>(
         _stop.Dispose();
     }
 
-    private (Entry Entry, bool IsNewPod) Join(Pod pod, string name)
+    private (Entry Entry, bool NeedsRead) Join(Pod pod, string name)
     {
         lock (_gate)
         {
@@ -97,8 +97,10 @@ public sealed class ObjectWatches<T>(
             }
 
             var isNewPod = entry.Users.Add(pod.Uid);
-            if (isNewPod || !entry.Synced.IsCompleted) StartRead(entry);
-            return (entry, isNewPod);
+            var mayExistNow = entry is { Current: null, IsRefused: false } && time.GetElapsedTime(entry.ReadAt) >= MissingInterval;
+            var needsRead = isNewPod || mayExistNow || !entry.Synced.IsCompleted;
+            if (needsRead) StartRead(entry);
+            return (entry, needsRead);
         }
     }
 
@@ -156,16 +158,18 @@ public sealed class ObjectWatches<T>(
 
     private void StartRead(Entry entry)
     {
-        if (!entry.IsWatched && entry.Reading.IsCompleted) entry.Reading = Task.Run(() => ReadAsync(entry), CancellationToken.None);
+        if (entry.IsWatched || !entry.Reading.IsCompleted) return;
+        entry.ReadAt = time.GetTimestamp();
+        entry.Reading = Task.Run(() => ReadAsync(entry), CancellationToken.None);
     }
 
     private async Task ReadAsync(Entry entry)
     {
-        using var patience = new CancellationTokenSource(ReadTimeout, time);
+        using var timeout = new CancellationTokenSource(ReadTimeout, time);
         try
         {
             var options = new ListOptions { FieldSelector = $"metadata.name={entry.Name}" };
-            var list = await client.Resource<T>().ListAsync(entry.Namespace, options, patience.Token);
+            var list = await client.Resource<T>().ListAsync(entry.Namespace, options, timeout.Token);
             entry.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
         }
         catch (Exception e)
@@ -173,6 +177,9 @@ public sealed class ObjectWatches<T>(
             entry.Failed(e);
         }
     }
+
+    private ObjectUnavailableException Unreadable(Entry entry) => new(
+        $"failed to read {kind} \"{entry.Name}\": {(entry.Problem.Length > 0 ? entry.Problem : "timed out waiting for the condition")}");
 
     private ObjectUnavailableException OverLimit(string name) =>
         new($"failed to read {kind} \"{name}\": the {kind}s that the namespace uses on this node exceed its share of memory")
@@ -219,6 +226,8 @@ public sealed class ObjectWatches<T>(
 
         /// <summary>The latest read of an object that is not watched. Never fails.</summary>
         public Task Reading { get; set; } = Task.CompletedTask;
+
+        public long ReadAt { get; set; }
 
         public long Bytes { get; private set; }
 
