@@ -77,9 +77,10 @@ internal sealed class CorkedOutput(Socket socket) : PipeWriter
                 bytes = bytes[await socket.SendAsync(bytes, cancellationToken)..];
             return default;
         }
-        catch (Exception e) when (e is SocketException or ObjectDisposedException)
+        catch (Exception e) when (e is SocketException or ObjectDisposedException or OperationCanceledException)
         {
-            socket.Dispose();
+            socket.Dispose(); // a part of a record may be missing, so nothing can follow it
+            cancellationToken.ThrowIfCancellationRequested();
             return new FlushResult(isCanceled: false, isCompleted: true);
         }
         finally

@@ -45,6 +45,18 @@ public sealed class CorkedOutputTests : IDisposable
         Assert.True((await write).IsCompleted);
     }
 
+    [Fact]
+    public async Task A_cancelled_write_closes_the_socket()
+    {
+        using var cancel = new CancellationTokenSource();
+        Task write = new CorkedOutput(_server).WriteAsync(new byte[64 << 20], cancel.Token).AsTask();
+
+        await cancel.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => write);
+        Assert.Throws<ObjectDisposedException>(() => _server.Available);
+    }
+
     public void Dispose()
     {
         _client.Dispose();

@@ -12,9 +12,10 @@ public sealed class WatchPaceTests
         var pace = new WatchPace(time);
         for (int round = 0; round < 2; round++)
         {
-            Assert.All(Enumerable.Range(0, WatchPace.Burst), _ => Assert.True(pace.AfterSendAsync().IsCompleted));
-            Task[] pauses = [.. Enumerable.Range(0, 10_000).Select(_ => pace.AfterSendAsync())];
+            Assert.All(Enumerable.Range(0, WatchPace.Burst), _ => Assert.True(pace.AfterSendAsync(1).IsCompleted));
+            Task[] pauses = [.. Enumerable.Range(0, 10_000).Select(_ => pace.AfterSendAsync(1))];
             Assert.DoesNotContain(pauses, p => p.IsCompleted);
+            Assert.True(pace.AfterSendAsync(WatchPace.LargeSendBytes).IsCompleted);
 
             time.Advance(WatchPace.LongestPause / 2);
             Assert.Equal((true, false), (pauses[0].IsCompleted, pauses[^1].IsCompleted));

@@ -1,12 +1,14 @@
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
-/// <summary>Limits how often the watches of a server send. A send costs far more than one more event in it, so under load a watch pauses
-/// after each send and collects events. The pause grows with the number of busy watches. An idle watch sends its next event at once.
-/// </summary>
+/// <summary>Limits how often the watches of a server send. A send costs far more than adding an event to one, so under load a watch
+/// pauses after each send and collects events. The pause grows with the number of busy watches. An idle watch is never delayed.</summary>
 internal sealed class WatchPace(TimeProvider time)
 {
     /// <summary>The number of sends that an idle server allows without a pause.</summary>
     internal const int Burst = 200;
+
+    /// <summary>After a send of this size, a pause would save little, and the watch's queue might overflow.</summary>
+    internal const int LargeSendBytes = 256 * 1024;
 
     internal static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(125);
 
@@ -21,8 +23,10 @@ internal sealed class WatchPace(TimeProvider time)
     private (Task Task, TimeSpan End) _pause = (Task.CompletedTask, TimeSpan.Zero);
 
     /// <summary>Records that a watch has sent events. The task completes when it may send again.</summary>
-    public Task AfterSendAsync()
+    public Task AfterSendAsync(long bytes)
     {
+        if (bytes >= LargeSendBytes)
+            return Task.CompletedTask;
         lock (_gate)
         {
             TimeSpan now = time.GetElapsedTime(_start);

@@ -38,7 +38,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
 
     public async Task SendQueuedAsync(CacheWatcher watcher)
     {
-        BodySender.Reserve(_output, watcher.QueuedBytes + (watcher.QueuedBytes / 16)); // with room for the types of the events
+        BodySender.Reserve(_output, watcher.QueuedBytes + (watcher.QueuedBytes / 16)); // with room for each event's envelope
         while (watcher.TryRead(out WatchItem item))
             await WriteAsync(item);
         await FlushAsync();

@@ -123,9 +123,10 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         {
             while (await watcher.WaitAsync(stop))
             {
+                long bytes = watcher.QueuedBytes;
                 // Turns are short, and a wait that can be cancelled costs more.
                 await _turns.RunAsync(connection, send, CancellationToken.None);
-                await _pace.AfterSendAsync();
+                await _pace.AfterSendAsync(bytes);
             }
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
