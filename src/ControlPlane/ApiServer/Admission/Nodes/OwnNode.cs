@@ -40,7 +40,7 @@ internal static class OwnNode
         if (forbidden.Count > 0) throw a.Forbidden($"{refusal}: {string.Join(", ", forbidden)}");
         // Local volumes select their node by this label.
         var hostname = now.Labels.GetValueOrDefault(WellKnownLabels.Hostname);
-        if (hostname != a.ObjectName && hostname != old.Labels.GetValueOrDefault(WellKnownLabels.Hostname))
+        if (hostname is not null && hostname != a.ObjectName && hostname != old.Labels.GetValueOrDefault(WellKnownLabels.Hostname))
             throw a.Forbidden($"node \"{a.ObjectName}\" can only set the label {WellKnownLabels.Hostname} to its own name");
     }
 
