@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
-/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, they together
+/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, together they
 /// have the weight of a pod that requests one CPU. Busy pods cannot take that share.</summary>
 public static class NodeCgroup
 {
-    /// <summary>The weight of one CPU in version 2. In version 1, it is the default.</summary>
+    /// <summary>The weight of one CPU in cgroup v2. In v1, it is the default.</summary>
     private const string OneCpu = "39";
 
     public static string Root(int node) => $"/mk/{ClusterNetwork.NodeName(node)}";
@@ -29,7 +29,7 @@ public static class NodeCgroup
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // The process has ended, or the CPU controller is unavailable. Pods run without it, too.
+            // The process has ended, or the CPU controller is unavailable. Pods can run without the controller.
         }
     }
 }
