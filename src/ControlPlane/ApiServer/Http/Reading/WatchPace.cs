@@ -10,12 +10,12 @@ internal sealed class WatchPace(TimeProvider time)
     /// <summary>After a send of this size, a pause would save little, and the watch's queue might overflow.</summary>
     internal const int LargeSendBytes = 256 * 1024;
 
-    internal static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(125);
+    internal static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Pauses that end within this time share a timer.</summary>
     private static readonly TimeSpan Resolution = TimeSpan.FromMilliseconds(4);
 
-    private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(1) / 8000;
+    private static readonly TimeSpan SendInterval = TimeSpan.FromSeconds(1) / 10_000;
 
     private readonly Lock _gate = new();
     private readonly long _start = time.GetTimestamp();
