@@ -26,6 +26,29 @@ public class NodeAuthorizerTests
         .With("", "pods",
             """{"metadata":{"name":"mirror","namespace":"default","annotations":{"kubernetes.io/config.mirror":"x"}},"spec":{"nodeName":"n1","containers":[],"volumes":[{"name":"v","secret":{"secretName":"stolen"}}]}}""");
 
+    [Fact]
+    public async Task A_request_does_not_decode_the_pods_of_other_namespaces()
+    {
+        _objects.With("", "pods", """{"metadata":{"name":"p","namespace":"other"},"spec":{"nodeName":"n1","volumes":"undecodable"}}""");
+
+        Assert.True(await MayReadSecretAsync("n1", "default", "vol"));
+        Assert.False(await MayReadSecretAsync("n1", "", "vol"));
+    }
+
+    [Fact]
+    public async Task Only_the_node_that_mounts_a_volume_reads_its_secret()
+    {
+        _objects.With("", "persistentvolumeclaims", """{"metadata":{"name":"data","namespace":"bank"},"spec":{"volumeName":"pv-2"}}""")
+            .With("", "pods", """
+                {"metadata":{"name":"p","namespace":"bank"},
+                 "spec":{"nodeName":"n2","volumes":[{"name":"c","persistentVolumeClaim":{"claimName":"data"}}]}}
+                """);
+
+        Assert.True(await MayReadSecretAsync("n2", "bank", "csi"));
+        Assert.False(await MayReadSecretAsync("n2", "default", "csi"));
+        Assert.False(await MayReadSecretAsync("n1", "bank", "csi"));
+    }
+
     [Theory]
     [InlineData("n1", "get", "", "secrets", "", "default", "vol", true)]
     [InlineData("n1", "watch", "", "secrets", "", "default", "env", true)]
@@ -97,6 +120,9 @@ public class NodeAuthorizerTests
         };
         Assert.Equal(AuthorizationVerdict.NoOpinion, (await new NodeAuthorizer(_objects).AuthorizeAsync(attributes, default)).Verdict);
     }
+
+    private async Task<bool> MayReadSecretAsync(string node, string ns, string name) =>
+        (await Decide(node, "get", "", "secrets", "", ns, name)).Verdict == AuthorizationVerdict.Allow;
 
     private async Task<AuthorizationDecision> Decide(string node, string verb, string group, string resource, string sub, string ns,
         string name, string? selector = null) =>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -13,8 +12,6 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
 {
     private static readonly IReadOnlyList<PolicyRule> Rules = NodeRole.Rules;
-    private readonly ConcurrentDictionary<string, Cached> _graphs = new(StringComparer.Ordinal);
-    private volatile object? _stamp;
 
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes a, CancellationToken cancellationToken)
     {
@@ -125,17 +122,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
         var pods = await objects.SnapshotAsync(objects.Resource("", "pods"), cancellationToken);
         var claims = await objects.SnapshotAsync(objects.Resource("", "persistentvolumeclaims"), cancellationToken);
         var volumes = await objects.SnapshotAsync(objects.Resource("", "persistentvolumes"), cancellationToken);
-        var stamp = (pods.LastChange, claims.LastChange, volumes.LastChange);
-        if (_graphs.TryGetValue(node, out var cached) && cached.Stamp == stamp) return cached.Graph;
-        var own = new ObjectFilter(objects.Resource("", "pods"), "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
-        var graph = new NodeGraph(own.Select(pods.Items), claims, volumes);
-
-        // Reviews can ask about any name, so only nodes with pods are kept, and only graphs that are up to date.
-        if (_stamp?.Equals(stamp) != true) _graphs.Clear();
-        _stamp = stamp;
-        if (!graph.IsEmpty) _graphs[node] = new Cached(stamp, graph);
-        return graph;
+        var own = FieldSelector.Equal("spec.nodeName", node);
+        return new(ns => new ObjectFilter(objects.Resource("", "pods"), ns, Selector.Everything, own).Select(pods.Items), claims, volumes);
     }
-
-    private sealed record Cached((long, long, long) Stamp, NodeGraph Graph);
 }

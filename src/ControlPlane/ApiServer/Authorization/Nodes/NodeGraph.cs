@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
@@ -6,45 +7,39 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 
-/// <summary>Which pods, secrets, config maps, claims, volumes and service accounts a node needs for the pods bound to it. Immutable;
-/// rebuilt after pods, claims or volumes have changed, when the node next requests one of these.</summary>
-internal sealed class NodeGraph
+/// <summary>Which pods, secrets, config maps, claims, volumes and service accounts a node needs for the pods bound to it. Only the
+/// references of each pod are cached, so a change to one pod causes no work for the others.</summary>
+/// <param name="podsIn">The node's pods in a namespace.</param>
+internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, ObjectSnapshot claims, ObjectSnapshot volumes)
 {
-    private readonly HashSet<(string Resource, string Namespace, string Name)> _edges = [];
+    /// <summary>Lazy, so that concurrent requests decode a pod only once.</summary>
+    private static readonly ConditionalWeakTable<StoredObject, Lazy<HashSet<(string Resource, string Name)>>> References = [];
 
-    /// <param name="pods">The pods of the node.</param>
-    public NodeGraph(IEnumerable<StoredObject> pods, ObjectSnapshot claims, ObjectSnapshot volumes)
+    public bool Reaches(string resource, string ns, string name) => resource switch
     {
-        foreach (var pod in pods.Select(p => p.As<Pod>()))
-        {
-            _edges.Add(("pods", pod.Namespace, pod.Name));
+        "persistentvolumes" => volumes.Find(ns, name) is { } volume && IsMounted(volume.As<PersistentVolume>()),
+        _ when ns.Length == 0 => false,
+        "pods" => podsIn(ns).Any(pod => pod.Name == name),
+        _ => podsIn(ns).Any(pod => References.GetValue(pod, p => new(() => ReferencesOf(p))).Value.Contains((resource, name)))
+            || (resource == "secrets" && IsMountSecret(ns, name)),
+    };
 
-            // A mirror pod represents a pod that the node runs by itself; it must not give access to secrets.
-            if (PodMetadataRules.IsMirror(pod)) continue;
-            foreach (var reference in PodReferences.Of(pod).Where(r => r.Name.Length > 0))
-            {
-                _edges.Add((reference.Resource, pod.Namespace, reference.Name));
-                if (reference.Resource == "persistentvolumeclaims")
-                    AddVolume(claims.Find(pod.Namespace, reference.Name)?.As<PersistentVolumeClaim>(), volumes);
-            }
-        }
+    private static HashSet<(string, string)> ReferencesOf(StoredObject stored)
+    {
+        var pod = stored.ToObject().As<Pod>();
+        // A mirror pod represents a pod that the node runs by itself; it must not give access to secrets.
+        return PodMetadataRules.IsMirror(pod) ? [] : [.. PodReferences.Of(pod).Select(r => (r.Resource, r.Name))];
     }
 
-    public bool IsEmpty => _edges.Count == 0;
+    // Users choose the name in their claim, so the volume has to name the claim too.
+    private bool IsMounted(PersistentVolume volume) => volume.Spec?.ClaimRef is { Namespace: { } ns, Name: { } name }
+        && claims.Find(ns, name)?.As<PersistentVolumeClaim>() is { } claim
+        && claim.Spec?.VolumeName == volume.Name && volume.IsReservedFor(claim) && Reaches("persistentvolumeclaims", ns, name);
 
-    public bool Reaches(string resource, string ns, string name) => _edges.Contains((resource, ns, name));
-
-    private void AddVolume(PersistentVolumeClaim? claim, ObjectSnapshot volumes)
-    {
-        if (claim?.Spec?.VolumeName is not { Length: > 0 } name) return;
-        // Users choose the name in their claim, so the volume has to name the claim too.
-        if (volumes.Find("", name)?.As<PersistentVolume>() is not { Spec: { } volume } found || !found.IsReservedFor(claim)) return;
-        _edges.Add(("persistentvolumes", "", name));
-        foreach (var (ns, secret) in MountSecrets(volume))
-        {
-            if (!string.IsNullOrEmpty(secret)) _edges.Add(("secrets", string.IsNullOrEmpty(ns) ? claim.Namespace : ns, secret));
-        }
-    }
+    private bool IsMountSecret(string ns, string name) => volumes.Items.Range().Select(v => v.As<PersistentVolume>()).Any(volume =>
+        volume.Spec is { ClaimRef: { } claim } spec
+        && MountSecrets(spec).Any(s => s.Name == name && (string.IsNullOrEmpty(s.Namespace) ? claim.Namespace : s.Namespace) == ns)
+        && IsMounted(volume));
 
     // The secrets that the node needs to mount the volume, without those that only the controller needs.
     private static IEnumerable<(string? Namespace, string? Name)> MountSecrets(PersistentVolumeSpec volume)
