@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes;
@@ -26,6 +27,7 @@ public sealed class ObjectWatches<T>(
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan ReadTimeoutWithoutServer = TimeSpan.FromMilliseconds(250);
     private readonly Lock _gate = new();
+    private readonly KeyedLocks _readTurns = new();
     private readonly Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly CancellationTokenSource _stop = new();
     private readonly HashSet<string> _polledNamespaces = new(StringComparer.Ordinal);
@@ -168,6 +170,7 @@ public sealed class ObjectWatches<T>(
         using var timeout = new CancellationTokenSource(ReadTimeout, time);
         try
         {
+            using var turn = await _readTurns.EnterAsync(entry.Namespace, timeout.Token);
             var options = new ListOptions { FieldSelector = $"metadata.name={entry.Name}" };
             var list = await client.Resource<T>().ListAsync(entry.Namespace, options, timeout.Token);
             entry.Replace(list.Items, [.. list.Unreadable.Select(u => u.Key)]);
