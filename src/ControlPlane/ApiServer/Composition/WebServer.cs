@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
@@ -83,7 +84,7 @@ public static class WebServer
         }
         catch (Exception e)
             when (connection.ConnectionClosed.IsCancellationRequested
-                || e is IOException or ObjectDisposedException or OperationCanceledException)
+                || e is IOException or SocketException or ObjectDisposedException or OperationCanceledException)
         {
             ApiLog.ConnectionBroke(log, connection.ConnectionId, e.Message);
         }
