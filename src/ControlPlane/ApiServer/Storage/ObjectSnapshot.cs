@@ -10,7 +10,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// <param name="Items">In the order of lists.</param>
 public sealed record ObjectSnapshot(long Revision, long LastChange, SortedObjects Items)
 {
-    private readonly SortedObjects _readable = Items;
+    /// <summary>For readers that can safely ignore objects that cannot be decrypted.</summary>
+    public SortedObjects Readable { get; } = Items;
 
     public SortedObjects Items => Within("", null);
 
@@ -19,7 +20,7 @@ public sealed record ObjectSnapshot(long Revision, long LastChange, SortedObject
     public StoredObject? Find(string ns, string name)
     {
         string key = StoredObject.KeyOf(ns, name);
-        return Unreadable.Find(key) is { } value ? throw UnreadableObjects.Error(value) : _readable.Find(key);
+        return Unreadable.Find(key) is { } value ? throw UnreadableObjects.Error(value) : Readable.Find(key);
     }
 
     public IEnumerable<StoredObject> InNamespace(string ns) => Within(ns, null).InNamespace(ns);
@@ -30,6 +31,6 @@ public sealed record ObjectSnapshot(long Revision, long LastChange, SortedObject
     private SortedObjects Within(string ns, string? name)
     {
         Unreadable.RequireNone(ns, name);
-        return _readable;
+        return Readable;
     }
 }

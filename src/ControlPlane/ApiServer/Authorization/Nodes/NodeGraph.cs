@@ -8,21 +8,25 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 
 /// <summary>Which pods, secrets, config maps, claims, volumes and service accounts a node needs for the pods bound to it. Only the
-/// references of each pod are cached, so a change to one pod causes no work for the others.</summary>
+/// references of each pod outlive the request, so a change to one pod causes no work for the others.</summary>
 /// <param name="podsIn">The node's pods in a namespace.</param>
 internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, ObjectSnapshot claims, ObjectSnapshot volumes)
 {
     /// <summary>Lazy, so that concurrent requests decode a pod only once.</summary>
     private static readonly ConditionalWeakTable<StoredObject, Lazy<HashSet<(string Resource, string Name)>>> References = [];
 
+    private readonly Dictionary<string, StoredObject[]> _pods = new(StringComparer.Ordinal);
+
     public bool Reaches(string resource, string ns, string name) => resource switch
     {
         "persistentvolumes" => volumes.Find(ns, name) is { } volume && IsMounted(volume.As<PersistentVolume>()),
         _ when ns.Length == 0 => false,
-        "pods" => podsIn(ns).Any(pod => pod.Name == name),
-        _ => podsIn(ns).Any(pod => References.GetValue(pod, p => new(() => ReferencesOf(p))).Value.Contains((resource, name)))
+        "pods" => PodsIn(ns).Any(pod => pod.Name == name),
+        _ => PodsIn(ns).Any(pod => References.GetValue(pod, p => new(() => ReferencesOf(p))).Value.Contains((resource, name)))
             || (resource == "secrets" && IsMountSecret(ns, name)),
     };
+
+    private StoredObject[] PodsIn(string ns) => _pods.GetValueOrDefault(ns) ?? (_pods[ns] = [.. podsIn(ns)]);
 
     private static HashSet<(string, string)> ReferencesOf(StoredObject stored)
     {
@@ -36,7 +40,7 @@ internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, 
         && claims.Find(ns, name)?.As<PersistentVolumeClaim>() is { } claim
         && claim.Spec?.VolumeName == volume.Name && volume.IsReservedFor(claim) && Reaches("persistentvolumeclaims", ns, name);
 
-    private bool IsMountSecret(string ns, string name) => volumes.Items.Range().Select(v => v.As<PersistentVolume>()).Any(volume =>
+    private bool IsMountSecret(string ns, string name) => volumes.Readable.Range().Select(v => v.As<PersistentVolume>()).Any(volume =>
         volume.Spec is { ClaimRef: { } claim } spec
         && MountSecrets(spec).Any(s => s.Name == name && (string.IsNullOrEmpty(s.Namespace) ? claim.Namespace : s.Namespace) == ns)
         && IsMounted(volume));
