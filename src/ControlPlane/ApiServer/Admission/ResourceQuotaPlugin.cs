@@ -22,7 +22,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
     /// <summary>How long a request waits for those before it. Kubernetes waits as long.</summary>
     private static readonly TimeSpan EvaluationTimeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>By namespace and resource; the two groups of Events share a lock. A lock is held during the write, which for custom
+    /// <summary>One lock per namespace and resource, shared by both Event API groups. It is held during the write, which for custom
     /// resources can include a call to a conversion webhook.</summary>
     private readonly KeyedLocks _locks = new();
 

@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// <param name="Items">In the order of lists.</param>
 public sealed record ObjectSnapshot(long Revision, long LastChange, SortedObjects Items)
 {
-    /// <summary>For readers that can safely ignore objects that cannot be decrypted.</summary>
+    /// <summary>Like <see cref="Items"/>, but skips objects that cannot be decrypted instead of throwing.</summary>
     public SortedObjects Readable { get; } = Items;
 
     public SortedObjects Items => Within("", null);

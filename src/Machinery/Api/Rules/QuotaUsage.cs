@@ -17,7 +17,7 @@ public static class QuotaUsage
     /// any namespace. They count only when another mirror pod is admitted.</summary>
     public static bool IsCharged(IKubeObject? obj) => obj is not Pod pod || !pod.Annotations.ContainsKey(MirrorPod.Annotation);
 
-    /// <summary>Two groups serve the same Events.</summary>
+    /// <summary>Events are served by both the core group and <c>events.k8s.io</c>.</summary>
     public static bool IsEvent(GroupResource resource) => resource is { Group: "" or "events.k8s.io", Resource: "events" };
 
     /// <summary>What every object of a resource uses, whatever its content.</summary>

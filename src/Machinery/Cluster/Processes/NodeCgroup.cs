@@ -2,11 +2,11 @@ using System.Globalization;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
-/// <summary>Puts the kubelet and containerd of a node in one cgroup beside its pods. However many threads unpack images, together they
+/// <summary>Puts the kubelet and containerd of a node in one cgroup next to its pods. Regardless of thread count, together they
 /// have the weight of a pod that requests one CPU. Busy pods cannot take that share.</summary>
 public static class NodeCgroup
 {
-    /// <summary>The weight of one CPU in cgroup v2. In v1, it is the default.</summary>
+    /// <summary>The weight of one CPU in cgroup v2. In v1, the default weight is already one CPU.</summary>
     private const string OneCpu = "39";
 
     public static string Root(int node) => $"/mk/{ClusterNetwork.NodeName(node)}";

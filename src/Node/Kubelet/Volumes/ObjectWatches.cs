@@ -7,7 +7,7 @@ using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes;
 
-/// <summary>Watches single objects of one kind, each for as long as some pod refers to it. Objects beyond a namespace's
+/// <summary>Watches individual objects of one kind while a pod refers to them. Objects beyond a namespace's
 /// share of watches are polled, and read again for each new pod.</summary>
 public sealed class ObjectWatches<T>(
     KubeClient client, string kind, Func<bool> serverSeen, TimeProvider time, ILogger log, Action<IReadOnlyCollection<string>> changed)
@@ -227,7 +227,7 @@ public sealed class ObjectWatches<T>(
 
         public required bool IsWatched { get; set; }
 
-        /// <summary>The latest read of an object that is not watched. Never fails.</summary>
+        /// <summary>The most recent read of a polled object. Errors are stored in <see cref="Problem"/>.</summary>
         public Task Reading { get; set; } = Task.CompletedTask;
 
         public long ReadAt { get; set; }

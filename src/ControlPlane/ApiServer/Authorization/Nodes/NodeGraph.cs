@@ -7,12 +7,12 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 
-/// <summary>Which pods, secrets, config maps, claims, volumes and service accounts a node needs for the pods bound to it. Only the
+/// <summary>Determines whether a node needs an object for the pods that are bound to it. Only the
 /// references of each pod outlive the request, so a change to one pod causes no work for the others.</summary>
 /// <param name="podsIn">The node's pods in a namespace.</param>
 internal sealed class NodeGraph(Func<string, IEnumerable<StoredObject>> podsIn, ObjectSnapshot claims, ObjectSnapshot volumes)
 {
-    /// <summary>Lazy, so that concurrent requests decode a pod only once.</summary>
+    /// <summary>The references of each pod. Values are lazy so that concurrent requests decode a pod only once.</summary>
     private static readonly ConditionalWeakTable<StoredObject, Lazy<HashSet<(string Resource, string Name)>>> References = [];
 
     private readonly Dictionary<string, StoredObject[]> _pods = new(StringComparer.Ordinal);

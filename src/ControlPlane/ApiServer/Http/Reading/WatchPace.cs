@@ -1,6 +1,6 @@
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
-/// <summary>Limits how often the watches of a server send. A send costs far more than adding an event to one, so under load a watch
+/// <summary>Limits the send rate of all watches. Events are much cheaper to send in batches, so under load a watch
 /// pauses after each send and collects events. The pause grows with the number of busy watches. An idle watch is never delayed.</summary>
 internal sealed class WatchPace(TimeProvider time)
 {
