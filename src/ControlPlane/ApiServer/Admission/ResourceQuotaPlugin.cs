@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -84,7 +85,10 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         try
         {
             var resource = QuotaUsage.IsEvent(a.Resource.Type.GroupResource) ? "events" : a.Resource.QualifiedResource;
-            return await _locks.EnterAsync($"{a.Namespace}/{resource}", stop.Token);
+            var key = $"{a.Namespace}/{resource}";
+            // Only one request of each user waits for the lock, so users take turns.
+            using var place = await _locks.EnterAsync($"{key}/{RequestShares.KeyOf(a.User)}", stop.Token);
+            return await _locks.EnterAsync(key, stop.Token);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
