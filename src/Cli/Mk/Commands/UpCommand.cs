@@ -88,7 +88,7 @@ public sealed class UpCommand
               export KUBECONFIG={cluster.Paths.AdminKubeconfig}
               kubectl get nodes -o wide
               kubectl apply -f deploy/examples/web.yaml
-              . {cluster.Paths.EtcdctlEnvironment}      # then: etcdctl endpoint status --cluster -w table
+              {$". {cluster.Paths.EtcdctlEnvironment}",-42} # then: etcdctl endpoint status --cluster -w table
               ./mk status                                # shows every process and which ones lead; try `./mk kill NAME`
               {$"./mk ssh {ClusterNetwork.NodeName(cluster.Spec.NodeNumbers[0])}",-42} # then: crictl ps, systemctl status kubelet
             """;
