@@ -34,8 +34,11 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
     }
 
     public Task<Image> PullAsync(string name, AuthConfig? credentials = null, ImageShares? shares = null, string owner = "owner",
-        CancellationToken cancellationToken = default) =>
+        CancellationToken cancellationToken = default, PullMemory? memory = null) =>
         new RegistryPulls(_channel, Access, _folder["certs.d"], shares ?? Shares(_ => true), TimeProvider.System)
+        {
+            Memory = memory ?? new(),
+        }
             .PullAsync(new(PodOf(owner), ImageName.Parse(name)!, credentials, new()), cancellationToken);
 
     public ImageShares Shares(Func<DiskUsage, bool> hasRoom, long maxMemory = ImageShares.MaxMemory, TimeProvider? time = null) =>

@@ -128,6 +128,19 @@ public sealed class ImageTests
     [Fact]
     public void A_huge_name_is_refused() => Assert.Null(ImageName.Parse(new string('a', 2000)));
 
+    [Fact]
+    public async Task Only_the_first_pull_secrets_of_a_pod_are_read()
+    {
+        await using var world = new WorkerWorld();
+        var secrets = Enumerable.Range(0, 1000).Select(i => new LocalObjectReference { Name = $"missing-{i}" });
+        var pod = Samples.Pod().With(s => s with { ImagePullSecrets = [.. secrets] });
+
+        await world.Images.EnsureAsync(pod, new Container { Image = "web:1" }, new(), default);
+
+        Assert.Equal(PullSecrets.MaxSecrets, world.Events.Count(e => e.Contains("(missing-", StringComparison.Ordinal)));
+        Assert.Contains("Warning FailedToRetrieveImagePullSecret: Only the first 100 image pull secrets are used.", world.Events);
+    }
+
     [Theory]
     [InlineData(0, PullSecrets.MaxCredentials)]
     [InlineData(PullSecrets.MaxBytes / 4, 3)]

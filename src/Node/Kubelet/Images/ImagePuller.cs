@@ -143,7 +143,11 @@ public sealed class ImagePuller(
     private async Task<IReadOnlyList<Secret>> SecretsAsync(Pod pod, CancellationToken cancellationToken)
     {
         var secrets = new List<Secret>();
-        foreach (var reference in (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name))
+        var references = (pod.Spec?.ImagePullSecrets ?? []).DistinctBy(s => s.Name).ToList();
+        if (references.Count > PullSecrets.MaxSecrets)
+            events.Event(pod, "Warning", "FailedToRetrieveImagePullSecret",
+                $"Only the first {PullSecrets.MaxSecrets} image pull secrets are used.");
+        foreach (var reference in references.Take(PullSecrets.MaxSecrets))
         {
             try
             {

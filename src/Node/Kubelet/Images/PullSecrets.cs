@@ -9,7 +9,7 @@ public static class PullSecrets
     /// <summary>The maximum total size of a pod's pull secrets. They are parsed for each attempt to start a container.</summary>
     public const int MaxBytes = 256 * 1024;
 
-    public const int MaxCredentials = 32;
+    public const int MaxSecrets = 100, MaxCredentials = 32;
 
     /// <summary>The credentials that fit the image, the most exact registry entry first. Unreadable secrets count as empty.</summary>
     public static IReadOnlyList<Cri.AuthConfig> For(ImageName image, IEnumerable<Secret> secrets) =>

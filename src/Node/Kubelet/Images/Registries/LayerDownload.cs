@@ -27,6 +27,7 @@ public static class LayerDownload
         patience.CancelAfter(ChunkTimeout);
         await using var body = new LayerBody(await response.Content.ReadAsStreamAsync(cancellationToken), layer.Size, turn);
         await using var archive = await DecompressAsync(body, patience.Token);
+        if (archive is DecompressionStream) check.Window = 1 << MaxWindowLog;
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         var buffer = new byte[ChunkBytes];
         while (await archive.ReadAtLeastAsync(buffer, ChunkBytes, throwOnEndOfStream: false, patience.Token) is > 0 and var length)
@@ -43,10 +44,8 @@ public static class LayerDownload
         Digests.Expect(layer.DiffId, Digests.Of(hash));
         // This comes last, so that errors do not reveal the size of a response from a server that the registry has redirected to.
         await body.VerifySizeAsync(patience.Token);
+        check.Window = 0;
     }
-
-    public static async Task VerifyAsync(Repository repository, Layer layer, DownloadTurn turn, CancellationToken cancellationToken) =>
-        await ReadAsync(repository, layer, new LayerCheck(), turn, cancellationToken).CountAsync(cancellationToken);
 
     /// <summary>Detects the compression from the first bytes, because media types are often wrong.</summary>
     public static async Task<Stream> DecompressAsync(LayerBody body, CancellationToken cancellationToken)

@@ -19,10 +19,12 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     private const string Public = "public";
 
     private static readonly int CpusPerNamespace = Math.Max(1, Environment.ProcessorCount / 4);
-    private static readonly TimeSpan DiskCheckInterval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RoomCheckInterval = TimeSpan.FromMilliseconds(200);
     private readonly CriRuntime _runtime = new(channel, time);
     private readonly KeyedLocks _byImage = new();
     private readonly KeyedLocks _downloading = new(CpusPerNamespace);
+
+    public PullMemory Memory { get; init; } = new();
 
     /// <summary>An image gets its names only after its access has been recorded.</summary>
     public Task<bool> IsRecordedAsync(Cri.Image image, CancellationToken cancellationToken) => Task.FromResult(true);
@@ -92,23 +94,22 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         return Parallel.ForAsync(0, layers.Count, options, async (i, token) =>
         {
             var parentAdded = i == 0 ? Task.CompletedTask : added[i - 1].Task;
-            await RetryAsync(() => AddLayerAsync(owner, repository, layers[i], lease, parentAdded, token));
+            await RetryAsync(() =>
+                Memory.CountAsync(owner, check => AddLayerAsync(owner, repository, layers[i], check, lease, parentAdded, token)));
             await parentAdded.WaitAsync(token); // nothing may be unpacked on top of a layer that has not been verified
             added[i].SetResult();
         });
     }
 
-    private async Task AddLayerAsync(string owner, Repository repository, Layer layer, ContainerdLease lease, Task parentAdded,
-        CancellationToken cancellationToken)
+    private async Task AddLayerAsync(string owner, Repository repository, Layer layer, LayerCheck check, ContainerdLease lease,
+        Task parentAdded, CancellationToken cancellationToken)
     {
         var source = repository.IsAnonymous ? Public : Digests.Of(repository.Name);
         var sources = await lease.HoldAsync(layer, cancellationToken);
         if (sources is not null && (sources.Contains(Public) || sources.Contains(source))) return;
-        var turn = new DownloadTurn(_downloading, owner);
+        var archive = LayerDownload.ReadAsync(repository, layer, check, new DownloadTurn(_downloading, owner), cancellationToken);
         if (sources is null)
         {
-            var check = new LayerCheck();
-            var archive = LayerDownload.ReadAsync(repository, layer, check, turn, cancellationToken);
             await shares.CountAsync(owner, check, async () =>
             {
                 // The archive has its own lease, so that containerd can garbage collect it once it has been unpacked.
@@ -121,7 +122,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         else
         {
             // The layer may belong to another tenant, so this repository has to prove that it has the same content.
-            await LayerDownload.VerifyAsync(repository, layer, turn, cancellationToken);
+            await archive.CountAsync(cancellationToken);
             await parentAdded.WaitAsync(cancellationToken);
         }
         await lease.SetSourcesAsync(layer, [.. sources ?? [], source], cancellationToken);
@@ -146,8 +147,11 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         var task = work(stop.Token);
         try
         {
-            while (await Task.WhenAny(task, Task.Delay(DiskCheckInterval, time, CancellationToken.None)) != task)
+            while (await Task.WhenAny(task, Task.Delay(RoomCheckInterval, time, CancellationToken.None)) != task)
+            {
+                Memory.Require(owner);
                 await shares.RequireDiskAsync(owner, cancellationToken);
+            }
             await task;
         }
         finally
