@@ -32,6 +32,6 @@ public sealed class AnsweredAddressesTests
     {
         var rules = new RuleSet(IpFamily.V4);
         AnsweredAddresses.AddRules(rules, ["192.0.2.7"]);
-        Assert.All(rules.Filter["KUBE-EXTERNAL-SERVICES"]!, r => Assert.Matches("^-d 192.0.2.7/32 -p (tcp|udp) .* -j REJECT", r));
+        Assert.All(rules.Filter["KUBE-EXTERNAL-SERVICES"]!, r => Assert.Matches("^-d 192.0.2.7/32 -p (tcp|udp|sctp) .* -j REJECT", r));
     }
 }

@@ -45,6 +45,8 @@ public sealed class TrafficTests : IAsyncLifetime
             ConnectAsync(prefix + "10", 80), ConnectAsync(prefix + "11", 80), ConnectAsync(node, 30080), ConnectAsync(prefix + "50", 80),
             ConnectAsync(prefix + "12", 80), ConnectAsync(prefix + "51", 80, "--connect-timeout", "0.5"));
         Assert.Equal([0, 0, 0, 0, Refused, TimedOut], outcomes);
+        await _node.RequireAsync("ip", ["address", "add", prefix + "50", "dev", "lo", "nodad"], null, default);
+        Assert.Equal(Refused, await ConnectAsync(prefix + "50", 30080)); // a load balancer's address has no node ports
         var everything = await _node.RequireAsync("nft", ["list ruleset"], null, default);
         Assert.Equal((usesNftables, !usesNftables), (everything.Contains("service-ips", StringComparison.Ordinal),
             everything.Contains("KUBE-SERVICES", StringComparison.Ordinal)));

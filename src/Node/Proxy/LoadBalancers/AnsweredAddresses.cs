@@ -16,13 +16,14 @@ public static class AnsweredAddresses
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Refuses what is not for a port of the Service. Otherwise it would reach the node's own servers. Pings are
-    /// answered.</summary>
+    /// <summary>Refuses what is not for a port of the Service. Otherwise it would reach the node's own servers and the node
+    /// ports of other Services. Pings are answered.</summary>
     public static void AddRules(RuleSet rules, IReadOnlyList<string> addresses)
     {
         foreach (var address in addresses)
         {
-            foreach (var protocol in (string[])["tcp", "udp"])
+            rules.Nat.Prepend("KUBE-NODEPORTS", new Rule { Destination = address, Comment = "not a node address", Target = "RETURN" });
+            foreach (var protocol in (string[])["tcp", "udp", "sctp"])
                 rules.Filter.Add("KUBE-EXTERNAL-SERVICES", new Rule
                 {
                     Destination = address,

@@ -52,8 +52,8 @@ public sealed class NftRules(string clusterCidr)
         table.Declare("set", "hairpins", $"type {AddressType} . {AddressType}");
         table.AddChain("services",
             $"{Ip} daddr . meta l4proto . th dport vmap @service-ips",
-            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
-            $"{Ip} daddr @load-balancer-ips meta l4proto {{ tcp, udp }} reject");
+            $"{Ip} daddr @load-balancer-ips meta l4proto {{ tcp, udp, sctp }} reject",
+            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports");
         table.AddChain("health-check", $"meta l4proto tcp redirect to :{healthCheckPort}");
         table.AddHook("nat-prerouting", "type nat hook prerouting priority -100", "jump services");
         table.AddHook("nat-output", "type nat hook output priority -100", "jump services");

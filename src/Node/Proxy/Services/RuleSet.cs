@@ -28,6 +28,14 @@ public sealed class TableRules
         Count++;
     }
 
+    /// <summary>Adds a rule before all others of its chain.</summary>
+    public void Prepend(string chain, Rule rule)
+    {
+        Declare(chain);
+        _chains[chain].Insert(0, rule.ToString());
+        Count++;
+    }
+
     /// <summary>Adds the chains of another table. Where this one has the chain too, the rules are appended.</summary>
     public void Add(TableRules others)
     {
