@@ -48,4 +48,7 @@ internal static partial class ProxyLog
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed all rules and routes of the proxy")]
     public static partial void CleanedUp(this ILogger log);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Pods can forge fragments and ICMP errors, because nftables failed: {Reason}")]
+    public static partial void PodPacketsNotFiltered(this ILogger log, string reason);
 }

@@ -65,6 +65,7 @@ internal static class ProxyProcess
             var routes = new RouteTable(commands, family, log);
             await routes.ApplyAsync(RoutePlan.Between([], await routes.ListAsync(cancellationToken)), cancellationToken);
         }
+        await new NftablesSync(commands, PodPacketRules.Table).RemoveAsync(cancellationToken);
         await new LoopbackAddresses(commands).ApplyAsync([], cancellationToken);
         log.CleanedUp();
     }

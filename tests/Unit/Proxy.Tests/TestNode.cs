@@ -1,25 +1,39 @@
 using System.Diagnostics;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
 using MiniKube.Node.Proxy.Commands;
 
 namespace MiniKube.Proxy.Tests;
 
 /// <summary>A network namespace that lives as long as one test, and runs programs in it. Needs root.</summary>
-internal sealed class TestNode : ICommandRunner
+internal sealed partial class TestNode : ICommandRunner
 {
-    private readonly string _name = "proxy-test-" + Guid.NewGuid().ToString("N")[..8];
     private readonly ProcessCommandRunner _machine = new();
+
+    public string Name { get; } = "proxy-test-" + Guid.NewGuid().ToString("N")[..8];
 
     public async Task CreateAsync()
     {
-        await _machine.RequireAsync("ip", ["netns", "add", _name], null, CancellationToken.None);
+        await _machine.RequireAsync("ip", ["netns", "add", Name], null, CancellationToken.None);
         await this.RequireAsync("ip", ["link", "set", "lo", "up"], null, CancellationToken.None);
     }
 
-    public Task RemoveAsync() => _machine.RunAsync("ip", ["netns", "del", _name], null, CancellationToken.None);
+    public Task RemoveAsync() => _machine.RunAsync("ip", ["netns", "del", Name], null, CancellationToken.None);
 
-    public Process Start(params string[] command) => Process.Start("nsenter", [$"--net=/run/netns/{_name}", .. command]);
+    public Process Start(params string[] command) => Process.Start("nsenter", [$"--net=/run/netns/{Name}", .. command]);
 
     public Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
         CancellationToken cancellationToken) =>
-        _machine.RunAsync("nsenter", [$"--net=/run/netns/{_name}", program, .. arguments], input, cancellationToken);
+        _machine.RunAsync("nsenter", [$"--net=/run/netns/{Name}", program, .. arguments], input, cancellationToken);
+
+    /// <summary>Opens a socket that sends whole IP packets. It is created on a thread of its own, which enters the namespace.</summary>
+    public Task<Socket> OpenRawSocketAsync(AddressFamily family) => Task.Factory.StartNew(() =>
+    {
+        using var network = File.OpenHandle($"/run/netns/{Name}");
+        Assert.Equal(0, EnterNamespace(network, 0));
+        return new Socket(family, SocketType.Raw, ProtocolType.Raw);
+    }, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+    [LibraryImport("libc", EntryPoint = "setns")]
+    private static partial int EnterNamespace(SafeHandle file, int type);
 }

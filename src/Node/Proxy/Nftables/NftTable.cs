@@ -13,6 +13,9 @@ public sealed class NftTable(string name)
 
     public int Chains => _rules.Count;
 
+    /// <summary>The last chain that was added with <see cref="AddHook"/>.</summary>
+    public string? LastHook { get; private set; }
+
     /// <summary>Adds a set or a map. A declaration never changes under the same name.</summary>
     public void Declare(string kind, string set, string declaration) => _declarations[$"{kind} {name} {set}"] = $" {{ {declaration}; }}";
 
@@ -21,6 +24,7 @@ public sealed class NftTable(string name)
     {
         AddChain(chain, rules);
         Declare("chain", chain, hook);
+        LastHook = chain;
     }
 
     /// <returns>The verdict that continues with the chain.</returns>

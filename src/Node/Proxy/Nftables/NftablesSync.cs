@@ -27,8 +27,8 @@ public sealed class NftablesSync(ICommandRunner commands, string table)
     public async Task<bool> LostRulesAsync(CancellationToken cancellationToken)
     {
         if (_held is null) return false;
-        var listed = await commands.RunAsync("nft", [$"list chain {table} nat-output"], null, cancellationToken);
-        if (listed.Output.Contains("jump services", StringComparison.Ordinal)) return false;
+        var listed = await commands.RunAsync("nft", ["--json", $"list chain {table} {_held.LastHook}"], null, cancellationToken);
+        if (listed.Output.Contains("\"rule\"", StringComparison.Ordinal)) return false;
         _held = null;
         return true;
     }

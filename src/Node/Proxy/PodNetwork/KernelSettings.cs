@@ -5,6 +5,9 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 /// <summary>The switches of the kernel's network code that pods and Services need, in this process's network namespace.</summary>
 public static class KernelSettings
 {
+    private const string FragmentSeconds = "1", FragmentBytes = "268435456";
+    private const string FragmentsWhy = "one pod cannot fill the memory for reassembly";
+
     /// <summary>The address families that the kernel has, whether the cluster uses them or not.</summary>
     public static IReadOnlyList<IpFamily> Families => File.Exists("/proc/net/if_inet6") ? IpFamily.All : [IpFamily.V4];
 
@@ -14,7 +17,12 @@ public static class KernelSettings
         yield return ("net/ipv4/conf/all/route_localnet", options.UsesNftables ? "0" : "1", "node ports answer on 127.0.0.1 with iptables");
         yield return ("net/ipv4/conf/default/rp_filter", "1", "packets with a forged sender are dropped early");
         yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
-        if (options.Families.Contains(IpFamily.V6)) yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
+        yield return ("net/ipv4/ipfrag_time", FragmentSeconds, FragmentsWhy);
+        yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
+        if (!options.Families.Contains(IpFamily.V6)) yield break;
+        yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
+        yield return ("net/netfilter/nf_conntrack_frag6_timeout", FragmentSeconds, FragmentsWhy);
+        yield return ("net/netfilter/nf_conntrack_frag6_high_thresh", FragmentBytes, FragmentsWhy);
     }
 
     /// <summary>Sets what is not set; returns the switches that could not be set, each with the reason.</summary>

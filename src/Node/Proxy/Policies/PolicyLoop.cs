@@ -7,6 +7,7 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
+using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.PodNetwork;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
@@ -25,6 +26,7 @@ public sealed class PolicyLoop : IDisposable
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
     private readonly Dictionary<IpFamily, IptablesSync> _iptables;
+    private readonly NftablesSync _podPackets;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly SharedInformer<NetworkPolicy> _policies;
@@ -43,6 +45,7 @@ public sealed class PolicyLoop : IDisposable
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
         _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
+        _podPackets = new NftablesSync(commands, PodPacketRules.Table);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();
@@ -60,6 +63,7 @@ public sealed class PolicyLoop : IDisposable
     /// <summary>Runs until cancelled. The rules stay, so that policies hold while the proxy is away.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        await FilterPodPacketsAsync(cancellationToken);
         await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
         WatchAddresses();
         _queue.Add(Rules);
@@ -69,6 +73,20 @@ public sealed class PolicyLoop : IDisposable
     }
 
     public void Dispose() => _addresses.Dispose();
+
+    /// <summary>A node without nftables still gets its policies, and a warning at each check.</summary>
+    private async Task FilterPodPacketsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_podPackets.HeldChains == 0 || await _podPackets.LostRulesAsync(cancellationToken))
+                await _podPackets.ApplyAsync(PodPacketRules.Build(), cancellationToken);
+        }
+        catch (CommandException e)
+        {
+            _log.PodPacketsNotFiltered(e.Message.Split('\n')[0]);
+        }
+    }
 
     /// <summary>Without it, a new pod waits until the API server knows its address.</summary>
     private void WatchAddresses()
@@ -143,6 +161,7 @@ public sealed class PolicyLoop : IDisposable
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
+        await FilterPodPacketsAsync(cancellationToken);
         if (!(await Task.WhenAll(_iptables.Values.Select(t => t.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);

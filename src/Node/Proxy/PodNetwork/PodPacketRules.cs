@@ -1,0 +1,53 @@
+using MiniKube.Node.Proxy.Nftables;
+
+namespace MiniKube.Node.Proxy.PodNetwork;
+
+/// <summary>Keeps pods from using raw sockets to interfere with the traffic of others. These rules need nftables in both modes, because
+/// iptables sees fragments only after they have been reassembled. Pure.</summary>
+public static class PodPacketRules
+{
+    public const string Table = "inet mk-pod-packets";
+
+    private const string FromPod = "iifname \"veth*\"";
+    private const int FragmentsPerSecond = 10_000;
+
+    public static NftTable Build()
+    {
+        var table = new NftTable(Table);
+        AddFragmentRules(table);
+        AddErrorRules(table);
+        return table;
+    }
+
+    /// <summary>A fragment with a forged sender could become part of another pod's datagram. Incomplete datagrams could fill the memory
+    /// that the node has for reassembly.</summary>
+    private static void AddFragmentRules(NftTable table)
+    {
+        table.Declare("set", "fragment-rates", "type iface_index; flags dynamic,timeout; timeout 1m");
+        var check = table.AddChain("fragments",
+            "fib saddr . iif oif missing drop",
+            $"update @fragment-rates {{ iif limit rate over {FragmentsPerSecond}/second burst {FragmentsPerSecond / 10} packets }} drop");
+        table.AddHook("before-reassembly", "type filter hook prerouting priority -450",
+            $"{FromPod} ip frag-off & 0x3fff != 0 {check}",
+            $"{FromPod} exthdr frag exists {check}");
+    }
+
+    /// <summary>An ICMP error passes all policies if it quotes a packet of an existing connection. It can end that connection or lower
+    /// its MTU, so a pod may quote only packets that were sent to it.</summary>
+    private static void AddErrorRules(NftTable table)
+    {
+        table.Declare("set", "equal-bytes", "typeof @nh,0,8 . @th,0,8");
+        for (var value = 0; value <= byte.MaxValue; value++) table.AddElement("equal-bytes", $"{value} . {value}");
+        var v4 = table.AddChain("icmp-errors", DropUnlessEqual(sender: 12, quotedReceiver: 24, length: 4));
+        var v6 = table.AddChain("icmpv6-errors", DropUnlessEqual(sender: 8, quotedReceiver: 32, length: 16));
+        table.AddHook("after-reassembly", "type filter hook prerouting priority -350",
+            $"{FromPod} icmp type {{ destination-unreachable, source-quench, redirect, time-exceeded, parameter-problem }} {v4}",
+            $"{FromPod} icmpv6 type < echo-request {v6}");
+    }
+
+    /// <summary>nftables cannot compare two fields of a packet, so each pair of bytes is looked up in a set.</summary>
+    /// <param name="sender">A byte offset in the IP header.</param>
+    /// <param name="quotedReceiver">A byte offset in the ICMP message.</param>
+    private static IEnumerable<string> DropUnlessEqual(int sender, int quotedReceiver, int length) =>
+        Enumerable.Range(0, length).Select(i => $"@nh,{8 * (sender + i)},8 . @th,{8 * (quotedReceiver + i)},8 != @equal-bytes drop");
+}
