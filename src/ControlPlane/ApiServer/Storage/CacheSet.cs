@@ -14,6 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// take no lock.</summary>
 public sealed partial class CacheSet
 {
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BookmarkInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RefillPause = TimeSpan.FromMilliseconds(250);
@@ -51,6 +52,7 @@ public sealed partial class CacheSet
     public Task RunAsync(CancellationToken cancellationToken) =>
         new LoopGroup(_time).Add("watch on the store", Feed.RunAsync)
             .Add("bookmarks", BookmarkAsync)
+            .Add("event windows", TrimWindowsAsync)
             .Add("filling", KeepFilledAsync)
             .AddTask("encryption keys", FollowKeysAsync)
             .RunAsync(cancellationToken);
@@ -142,6 +144,16 @@ public sealed partial class CacheSet
     }
 
     private bool IsToBeFilled(KindCache cache) => !cache.IsLoaded && (_fillsCustomResources || !cache.Resource.IsCustom);
+
+    private async Task TrimWindowsAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(TrimInterval, _time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            foreach (KindCache cache in All)
+                cache.TrimWindow();
+        }
+    }
 
     private async Task BookmarkAsync(CancellationToken cancellationToken)
     {

@@ -95,13 +95,39 @@ public sealed class CacheWatcher : IDisposable
         long waiting = Interlocked.Add(ref _bytes, size);
         if ((waiting == size || waiting <= MaxBytes) && _queue.Writer.TryWrite(item))
             return true;
+        Abandon();
+        return false;
+    }
+
+    /// <summary>Returns the events that the client has missed. If they exceed the size of a queue, it gets the first revisions, and the
+    /// watch ends so that the client asks for the rest. A slow client would otherwise keep all of them in memory.</summary>
+    internal List<WatchItem> Resume(IEnumerable<CachedEvent> changes)
+    {
+        List<WatchItem> missed = [];
+        long bytes = 0;
+        foreach (WatchItem item in changes.Select(change => Translate(change, _filter)).OfType<WatchItem>())
+        {
+            if (bytes >= MaxBytes && item.Revision > missed[^1].Revision)
+            {
+                if (_bookmarks) // a selector on converted fields may still reject all of these events
+                    missed.Add(new WatchItem(WatchItemType.Bookmark, null, missed[^1].Revision));
+                Abandon();
+                break;
+            }
+            bytes += SizeOf(item);
+            missed.Add(item);
+        }
+        return missed;
+    }
+
+    private void Abandon()
+    {
         _tooSlow = true;
         _queue.Writer.TryComplete();
         while (_queue.Reader.TryRead(out _))
         {
             // Free the memory now: the client may keep the connection open for hours.
         }
-        return false;
     }
 
     private static long SizeOf(WatchItem item) => item.Change?.Size ?? item.Object?.Size ?? 0;

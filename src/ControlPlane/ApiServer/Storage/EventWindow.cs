@@ -7,10 +7,15 @@ internal sealed class EventWindow
     private const int MaxEvents = 4096;
     private const long MaxBytes = 8 << 20;
 
+    /// <summary>The limit for changes of the last seconds. Otherwise a few large objects of one tenant would push out the changes of
+    /// all others, and informers that list again would never find their revision in the window.</summary>
+    private const long MaxRecentBytes = 128 << 20;
+
     private CachedEvent[] _ring = new CachedEvent[32];
     private int _first;
     private int _count;
     private long _bytes;
+    private long _newestAtLastTrim;
 
     /// <summary>Every change after this revision is in the window.</summary>
     public long Start { get; private set; }
@@ -39,11 +44,19 @@ internal sealed class EventWindow
     {
         change.Previous?.MarkOutdated();
         _bytes += change.Size;
-        while (_count > 0 && (_count >= MaxEvents || _bytes > MaxBytes))
+        while (_count > 0 && (_count >= MaxEvents || _bytes > MaxRecentBytes))
             DropOldest();
         if (_count == _ring.Length)
             Grow();
         _ring[(_first + _count++) % _ring.Length] = change;
+    }
+
+    /// <summary>Must be called periodically. Changes that have been added since the previous call are recent, and are kept.</summary>
+    public void Trim()
+    {
+        while (_bytes > MaxBytes && _ring[_first].Revision <= _newestAtLastTrim)
+            DropOldest();
+        _newestAtLastTrim = _count == 0 ? 0 : _ring[(_first + _count - 1) % _ring.Length].Revision;
     }
 
     /// <summary>Changes after a revision that is not before <see cref="Start"/>, in order.</summary>

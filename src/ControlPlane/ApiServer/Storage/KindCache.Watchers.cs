@@ -34,7 +34,7 @@ public sealed partial class KindCache
             _watchers.Add(watcher);
         }
         // Selectors can take long, and the feed of all caches waits for the gate.
-        missed = [.. Missed(changes, filter)];
+        missed = watcher.Resume(changes);
         return watcher;
     }
 
@@ -66,6 +66,12 @@ public sealed partial class KindCache
         }
     }
 
+    internal void TrimWindow()
+    {
+        lock (_gate)
+            _window.Trim();
+    }
+
     internal void EndWatchers()
     {
         lock (_gate)
@@ -91,12 +97,5 @@ public sealed partial class KindCache
             StorageLog.SlowWatcher(_log, Resource.QualifiedResource);
             _watchers.RemoveAt(i);
         }
-    }
-
-    private static IEnumerable<WatchItem> Missed(CachedEvent[] changes, ObjectFilter filter)
-    {
-        foreach (CachedEvent change in changes)
-            if (CacheWatcher.Translate(change, filter) is { } item)
-                yield return item;
     }
 }

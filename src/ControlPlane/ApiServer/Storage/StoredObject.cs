@@ -83,7 +83,11 @@ public sealed class StoredObject : ITypedObject
     }
 
     /// <summary>The object has been replaced or deleted, and is kept only for watches.</summary>
-    internal void MarkOutdated() => _deferred?.MarkOutdated();
+    internal void MarkOutdated()
+    {
+        _typed = null;
+        _deferred?.MarkOutdated();
+    }
 
     /// <summary>Whether defaults or a conversion have added more than the limits for the stored size allow for.</summary>
     internal static bool HasGrownMuch(int storedBytes, int bytes) => bytes > (2 * storedBytes) + 4096;

@@ -19,8 +19,36 @@ public sealed class CacheWatcherTests
             _watcher.Push(new WatchItem(WatchItemType.Modified, shrunk.Object, 2, shrunk));
         }
 
+        window.Trim();
+        window.Trim();
+
         Assert.Equal(8, window.After(0).Count());
         Assert.True(_watcher.TooSlow);
+    }
+
+    [Fact]
+    public void Recent_changes_have_a_higher_limit()
+    {
+        var window = new EventWindow();
+        foreach (CachedEvent change in LargeChanges(Enumerable.Range(1, 200)))
+            window.Add(change);
+
+        window.Trim();
+        Assert.Equal(200 - 128, window.Start);
+        window.Trim();
+        Assert.Equal(200 - 8, window.Start);
+    }
+
+    [Fact]
+    public async Task A_watch_that_has_missed_much_gets_the_first_revisions_and_nothing_newer()
+    {
+        _watcher.Push(Change(1, revision: 99));
+
+        List<WatchItem> missed = _watcher.Resume(LargeChanges([1, 2, 3, 4, 5, 6, 7, 8, 8, 9, 10]));
+
+        Assert.Equal([1, 2, 3, 4, 5, 6, 7, 8, 8], missed.SkipLast(1).Select(item => item.Revision));
+        Assert.Equal(new WatchItem(WatchItemType.Bookmark, null, 8), missed[^1]);
+        Assert.False(await _watcher.WaitAsync(default));
     }
 
     [Fact]
@@ -57,17 +85,20 @@ public sealed class CacheWatcherTests
         Assert.False(_watcher.Push(Change(1)));
     }
 
-    private static WatchItem Change(int bytes) => new(
+    private static IEnumerable<CachedEvent> LargeChanges(IEnumerable<int> revisions) =>
+        revisions.Select(revision => new CachedEvent(ChangeType.Added, Change(1 << 20, revision).Object!, null));
+
+    private static WatchItem Change(int bytes, int revision = 1) => new(
         WatchItemType.Modified,
         new StoredObject
         {
             Namespace = "a",
             Name = "b",
             Key = "a/b",
-            ResourceVersion = 1,
+            ResourceVersion = revision,
             Labels = new Dictionary<string, string>(),
             Fields = [],
             Json = new byte[bytes],
         },
-        1);
+        revision);
 }

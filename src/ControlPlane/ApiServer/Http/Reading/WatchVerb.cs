@@ -77,7 +77,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             if (request.Resource.StoredAs?.Converter is not null)
             {
                 first = [.. first];
-                await request.Resource.ToServedAsync([.. first.Select(i => i.Object!)], stop); // together, not one by one
+                await request.Resource.ToServedAsync([.. first.Select(i => i.Object).OfType<StoredObject>()], stop); // in one call
             }
             foreach (WatchItem item in first)
                 await output.WriteAsync(item);
