@@ -49,6 +49,10 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Information, Message = "Removed all rules and routes of the proxy")]
     public static partial void CleanedUp(this ILogger log);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "The connection tracking table is nearly full; throttling the pods with the most entries and removing these: {Pods}")]
+    public static partial void ConnectionTableNearlyFull(this ILogger log, string pods);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "Pods can forge fragments and ICMP errors, because nftables failed: {Reason}")]
     public static partial void PodPacketsNotFiltered(this ILogger log, string reason);
 }

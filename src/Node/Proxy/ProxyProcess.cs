@@ -39,6 +39,7 @@ internal static class ProxyProcess
         var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),
             events, TimeProvider.System, log);
         using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log);
+        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], commands, TimeProvider.System, log);
         var checks = new HealthChecks();
         checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => loop.Problem);
         checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz,
@@ -53,7 +54,7 @@ internal static class ProxyProcess
                 BeforeMetrics = connections.RefreshAsync,
             }, checks, registry, logs, cancellationToken);
         await new LoopGroup().Add("informers", informers.RunAsync).Add("rules", loop.RunAsync).Add("policies", policies.RunAsync)
-            .Add("events", events.RunAsync).RunAsync(cancellationToken);
+            .Add("events", events.RunAsync).Add("connection tracking", pressure.RunAsync).RunAsync(cancellationToken);
     }
 
     private static async Task CleanUpAsync(ICommandRunner commands, ILogger log, CancellationToken cancellationToken)

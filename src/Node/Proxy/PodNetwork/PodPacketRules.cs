@@ -1,8 +1,10 @@
+using System.Net;
+using System.Net.Sockets;
 using MiniKube.Node.Proxy.Nftables;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
 
-/// <summary>Keeps pods from using raw sockets to interfere with the traffic of others. These rules need nftables in both modes, because
+/// <summary>Keeps pods from interfering with the traffic of others. These rules need nftables in both modes, because
 /// iptables sees fragments only after they have been reassembled. Pure.</summary>
 public static class PodPacketRules
 {
@@ -16,7 +18,27 @@ public static class PodPacketRules
         var table = new NftTable(Table);
         AddFragmentRules(table);
         AddErrorRules(table);
+        AddThrottling(table);
         return table;
+    }
+
+    /// <summary>The input of <c>nft</c> that limits the new connections from and to a pod for a minute.</summary>
+    public static string Throttle(IPAddress pod) =>
+        $"add element {Table} throttled-{(pod.AddressFamily == AddressFamily.InterNetwork ? "ip" : "ip6")} {{ {pod} }}\n";
+
+    /// <summary>The rules come after the addresses of Services have been translated.</summary>
+    private static void AddThrottling(NftTable table)
+    {
+        const string TooFast = "limit rate over 100/second burst 100 packets";
+        List<string> rules = ["ct state != new accept"];
+        foreach (var (ip, type) in ((string, string)[])[("ip", "ipv4_addr"), ("ip6", "ipv6_addr")])
+        {
+            table.Declare("set", $"throttled-{ip}", $"type {type}; timeout 1m");
+            table.Declare("set", $"connection-rates-{ip}", $"type {type}; flags dynamic,timeout; timeout 1m");
+            foreach (var pod in (string[])[$"{ip} saddr", $"{ip} daddr"])
+                rules.Add($"{pod} @throttled-{ip} update @connection-rates-{ip} {{ {pod} {TooFast} }} drop");
+        }
+        table.AddHook("new-connections", "type filter hook prerouting priority -90", rules);
     }
 
     /// <summary>A fragment with a forged sender could become part of another pod's datagram. Incomplete datagrams could fill the memory
