@@ -71,8 +71,12 @@ public sealed record ResourceType
     public string Path(string? ns, string? name = null, string? subresource = null)
     {
         if (name is "") throw new ArgumentException("resource name may not be empty", nameof(name));
-        var path = Namespaced && !string.IsNullOrEmpty(ns) ? $"{Root}/namespaces/{Uri.EscapeDataString(ns)}/{Plural}" : $"{Root}/{Plural}";
-        if (name is not null) path = $"{path}/{Uri.EscapeDataString(name)}";
+        var path = Namespaced && !string.IsNullOrEmpty(ns) ? $"{Root}/namespaces/{Escape(ns)}/{Plural}" : $"{Root}/{Plural}";
+        if (name is not null) path = $"{path}/{Escape(name)}";
         return subresource is null ? path : $"{path}/{subresource}";
     }
+
+    /// <summary>A reference to <c>..</c> must not lead to the namespace. Escaping it twice yields a name that no object can have.</summary>
+    private static string Escape(string name) =>
+        Uri.EscapeDataString(name is "." or ".." ? name.Replace(".", "%2E", StringComparison.Ordinal) : name);
 }
