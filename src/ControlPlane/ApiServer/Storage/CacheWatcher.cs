@@ -99,8 +99,8 @@ public sealed class CacheWatcher : IDisposable
         return false;
     }
 
-    /// <summary>Returns the events that the client has missed. If they exceed the size of a queue, it gets the first revisions, and the
-    /// watch ends so that the client asks for the rest. A slow client would otherwise keep all of them in memory.</summary>
+    /// <summary>Returns the events that the client has missed. If they exceed the size of a queue, only the earliest are returned, and
+    /// the watch ends so that the client asks for the rest. A slow client would otherwise keep all of them in memory.</summary>
     internal List<WatchItem> Resume(IEnumerable<CachedEvent> changes)
     {
         List<WatchItem> missed = [];

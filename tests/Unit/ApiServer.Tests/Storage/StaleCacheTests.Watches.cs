@@ -35,6 +35,8 @@ public sealed partial class StaleCacheTests
         await sent.Reader.ReadAsync();
         for (int revision = 101; revision < 112; revision++) // more than the cache remembers
             Replace(revision);
+        Cache.TrimWindow();
+        Cache.TrimWindow(); // now the changes are no longer recent
         GC.Collect();
 
         Assert.False(first.IsAlive);
