@@ -50,9 +50,13 @@ internal static partial class ProxyLog
     public static partial void CleanedUp(this ILogger log);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "The connection tracking table is nearly full; throttling the pods with the most entries and removing these: {Pods}")]
-    public static partial void ConnectionTableNearlyFull(this ILogger log, string pods);
+        Message = "The connection tracking table is nearly full; removing the entries of its largest clients: {Clients}")]
+    public static partial void ConnectionTableNearlyFull(this ILogger log, string clients);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Pods can forge fragments and ICMP errors, because nftables failed: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not make room in the connection tracking table: {Reason}")]
+    public static partial void ConnectionTableNotRelieved(this ILogger log, string reason);
+
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "nftables failed, so pods can forge fragments and ICMP errors, and cannot be throttled: {Reason}")]
     public static partial void PodPacketsNotFiltered(this ILogger log, string reason);
 }

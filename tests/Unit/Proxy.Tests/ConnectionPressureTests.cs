@@ -16,10 +16,10 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
     public Task DisposeAsync() => _node.RemoveAsync();
 
     [Theory]
-    [InlineData("10.244.1.2", Bystander, "10.244.1.2")]
-    [InlineData("192.0.2.1", "10.244.1.2", "10.244.1.2")]
-    [InlineData("fd00::2", "fd00::3", "fd00::2")]
-    public async Task The_pod_that_fills_the_table_loses_its_entries_and_is_throttled(string client, string server, string owner)
+    [InlineData("10.244.1.2", Bystander, true)]
+    [InlineData("192.0.2.1", Bystander, false)]
+    [InlineData("fd00::2", "fd00::3", true)]
+    public async Task The_largest_client_loses_its_entries_and_is_throttled_if_it_is_a_pod(string client, string server, bool isPod)
     {
         await new NftablesSync(_node, PodPacketRules.Table).ApplyAsync(PodPacketRules.Build(), default);
         await ConnectAsync(client, server, count: 8);
@@ -33,7 +33,7 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
 
         var running = pressure.RunAsync(stop.Token);
-        while (await PrintsAsync("conntrack", "-L", owner) || !await PrintsAsync("nft", "list ruleset", owner))
+        while (await PrintsAsync("conntrack", "-L", client) || await PrintsAsync("nft", "list ruleset", client) != isPod)
             await Task.Delay(100, stop.Token);
 
         Assert.True(await PrintsAsync("conntrack", "-L", Bystander));

@@ -13,7 +13,7 @@ public sealed class NftTable(string name)
 
     public int Chains => _rules.Count;
 
-    /// <summary>The last chain that was added with <see cref="AddHook"/>.</summary>
+    /// <summary>The last chain that was added with <see cref="AddHook"/>. It must have a rule, or the table counts as lost.</summary>
     public string? LastHook { get; private set; }
 
     /// <summary>Adds a set or a map. A declaration never changes under the same name.</summary>

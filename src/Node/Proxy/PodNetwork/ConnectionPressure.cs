@@ -8,12 +8,12 @@ using MiniKube.Node.Proxy.Commands;
 namespace MiniKube.Node.Proxy.PodNetwork;
 
 /// <summary>Keeps pods from filling the node's connection tracking table, which would block all new connections for days. When it is
-/// nearly full, the pods with the most entries lose them, and are throttled. A fixed limit per pod would be simpler, but the kernel
-/// enforces it with a list that each new connection has to search.</summary>
+/// nearly full, the clients with the most entries lose them, and pods are also throttled. A fixed limit per pod would be simpler, but
+/// the kernel enforces it with a list that each new connection has to search.</summary>
 public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICommandRunner commands, TimeProvider time, ILogger log)
 {
-    /// <summary>Fractions of the table: when entries are removed, and how many are left.</summary>
-    private const double Threshold = 0.8, Target = 0.5;
+    /// <summary>Fractions of the table: when entries are removed, how many are left, and how many any client may have.</summary>
+    private const double Threshold = 0.8, Target = 0.5, SmallShare = 0.002;
 
     /// <summary>The kernel lists entries in the order of their hashes, so the first ones are a random sample.</summary>
     private const string Sample = "conntrack -L | head -n 4000";
@@ -40,43 +40,47 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
             }
             catch (CommandException e)
             {
-                log.ConntrackFailed(e.Message);
+                log.ConnectionTableNotRelieved(e.Message);
             }
         }
     }
 
     private async Task RelieveAsync(double usage, CancellationToken cancellationToken)
     {
-        var sample = await commands.RequireAsync("sh", ["-c", Sample], null, cancellationToken);
-        var entries = sample.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        var owners = Largest(entries, allowed: entries.Length * Target / usage).ToList();
-        if (owners.Count == 0) return;
-        var pods = owners.Select(o => o.Pod).Distinct().ToList();
-        log.ConnectionTableNearlyFull(string.Join(", ", pods));
-        foreach (var (pod, filter) in owners) _removals.Add($"{filter} {pod}");
-        await commands.RequireAsync("nft", ["-f", "-"], string.Concat(pods.Select(PodPacketRules.Throttle)), cancellationToken);
+        var sample = await commands.RunAsync("sh", ["-c", Sample], null, cancellationToken);
+        var entries = sample.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        if (entries.Length == 0) throw new CommandException(sample.Error.Trim());
+        var owners = Largest(entries, excess: entries.Length * (1 - (Target / usage))).ToList();
+        log.ConnectionTableNearlyFull(string.Join(", ", owners.Select(o => $"{o.Client}").Distinct().DefaultIfEmpty("none")));
+        foreach (var (client, server) in owners) _removals.Add($"--orig-src {client}" + (server is null ? "" : $" --reply-src {server}"));
+        var throttles = string.Concat(owners.Where(o => o.Server is null).Select(o => PodPacketRules.Throttle(o.Client)));
+        if (throttles.Length > 0) await commands.RequireAsync("nft", ["-f", "-"], throttles, cancellationToken);
     }
 
-    /// <summary>The owners whose entries must go, so that pods have no more than the allowed number.</summary>
-    private IEnumerable<Owner> Largest(string[] entries, double allowed)
+    /// <summary>The largest owners that together have the excess. Small ones, such as the clients of a busy server, are spared.</summary>
+    private IEnumerable<Owner> Largest(string[] entries, double excess)
     {
-        var counts = entries.Select(OwnerOf).OfType<Owner>().CountBy(o => o).OrderByDescending(c => c.Value).ToList();
-        var left = counts.Sum(c => c.Value);
-        foreach (var (owner, count) in counts.TakeWhile(_ => left > allowed))
+        foreach (var (owner, count) in entries.Select(OwnerOf).OfType<Owner>().CountBy(o => o).OrderByDescending(c => c.Value))
         {
-            left -= count;
+            if (excess <= 0 || count < entries.Length * SmallShare) yield break;
+            excess -= count;
             yield return owner;
         }
     }
 
-    /// <summary>An entry belongs to its client if that is a pod, and otherwise to its server: a node port can hide the client.</summary>
-    private Owner? OwnerOf(string entry) => entry.Split(' ').Where(word => word.StartsWith("src=", StringComparison.Ordinal))
-        .Zip(["--orig-src", "--reply-src"], (word, filter) => new Owner(IPAddress.Parse(word["src=".Length..]), filter))
-        .FirstOrDefault(owner => podNetworks.Any(n => n.Contains(owner.Pod)));
+    /// <summary>A client that is not a pod may be a node that forwards for many, so it has a separate count for each server.</summary>
+    private Owner? OwnerOf(string entry) =>
+        entry.Split(" src=").Skip(1).Select(rest => IPAddress.Parse(rest.Split(' ')[0])).ToList() is [var client, var server]
+            ? new Owner(client, podNetworks.Any(n => n.Contains(client)) ? null : server)
+            : null;
 
-    /// <summary>conntrack prints each entry that it removes, which can be 50 MB.</summary>
-    private Task RemoveAsync(string filter, CancellationToken cancellationToken) =>
-        commands.RunAsync("sh", ["-c", $"exec conntrack -D {filter} >/dev/null"], null, cancellationToken);
+    /// <summary>conntrack prints each entry that it removes, which can be 50 MB. It also fails if there are none.</summary>
+    private async Task RemoveAsync(string filter, CancellationToken cancellationToken)
+    {
+        var result = await commands.RunAsync("sh", ["-c", $"exec conntrack -D {filter} >/dev/null"], null, cancellationToken);
+        if (result.ExitCode != 0 && !result.Error.Contains("flow entries", StringComparison.Ordinal))
+            log.ConnectionTableNotRelieved(result.Error.Trim());
+    }
 
     /// <summary>The settings exist only once the kernel has loaded connection tracking.</summary>
     private static double Setting(string name)
@@ -85,6 +89,6 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
         return File.Exists(file) ? double.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture) : 0;
     }
 
-    /// <param name="Filter">The option of conntrack that selects the entries.</param>
-    private sealed record Owner(IPAddress Pod, string Filter);
+    /// <param name="Server">Null if the client is a pod.</param>
+    private sealed record Owner(IPAddress Client, IPAddress? Server);
 }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Nftables;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -22,11 +23,10 @@ public static class PodPacketRules
         return table;
     }
 
-    /// <summary>The input of <c>nft</c> that limits the new connections from and to a pod for a minute.</summary>
+    /// <summary>The input of <c>nft</c> that limits the new connections of a pod for a minute.</summary>
     public static string Throttle(IPAddress pod) =>
-        $"add element {Table} throttled-{(pod.AddressFamily == AddressFamily.InterNetwork ? "ip" : "ip6")} {{ {pod} }}\n";
+        $"add element {Table} throttled-{(pod.AddressFamily == AddressFamily.InterNetwork ? "ip" : "ip6")} {{ {IpFamily.Text(pod)} }}\n";
 
-    /// <summary>The rules come after the addresses of Services have been translated.</summary>
     private static void AddThrottling(NftTable table)
     {
         const string TooFast = "limit rate over 100/second burst 100 packets";
@@ -35,10 +35,9 @@ public static class PodPacketRules
         {
             table.Declare("set", $"throttled-{ip}", $"type {type}; timeout 1m");
             table.Declare("set", $"connection-rates-{ip}", $"type {type}; flags dynamic,timeout; timeout 1m");
-            foreach (var pod in (string[])[$"{ip} saddr", $"{ip} daddr"])
-                rules.Add($"{pod} @throttled-{ip} update @connection-rates-{ip} {{ {pod} {TooFast} }} drop");
+            rules.Add($"{ip} saddr @throttled-{ip} update @connection-rates-{ip} {{ {ip} saddr {TooFast} }} drop");
         }
-        table.AddHook("new-connections", "type filter hook prerouting priority -90", rules);
+        table.AddHook("new-connections", "type filter hook prerouting priority -190", rules);
     }
 
     /// <summary>A fragment with a forged sender could become part of another pod's datagram. Incomplete datagrams could fill the memory
