@@ -17,6 +17,16 @@ internal static partial class DnsLog
     [LoggerMessage(Level = LogLevel.Error, Message = "Query failed")]
     public static partial void QueryFailed(this ILogger log, Exception error);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "{Kind} {Key} is left out: its namespace would exceed its {Limit} KiB. Delete Services, or raise the memory limit")]
+    public static partial void LeftOut(this ILogger log, string kind, string key, long limit);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot list the {Kind}s that were left out of {Namespace}: {Problem}")]
+    public static partial void RefillFailed(this ILogger log, string kind, string @namespace, string problem);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Cannot update the records of Service {Key}")]
+    public static partial void UpdateFailed(this ILogger log, Exception error, string key);
+
     [LoggerMessage(Level = LogLevel.Debug, Message = "No answer from {Server}: {Problem}")]
     public static partial void NoAnswer(this ILogger log, string server, string problem);
 }

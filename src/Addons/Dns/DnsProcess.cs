@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Dns.Forwarding;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Serving;
-using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Loops;
@@ -21,8 +20,8 @@ internal static class DnsProcess
         await using var client = options.Kubeconfig.Length > 0
             ? KubeClient.FromKubeConfig(options.Kubeconfig, clientOptions)
             : KubeClient.InCluster(clientOptions);
-        var informers = new InformerFactory(client, logs, TimeProvider.System);
-        var watcher = new ClusterWatcher(informers, options.ClusterDomain.Trim('.').ToLowerInvariant());
+        var memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        var watcher = new ClusterWatcher(options.ClusterDomain.Trim('.').ToLowerInvariant(), memory, log);
 
         var registry = new MetricRegistry();
         var metrics = new DnsMetrics(registry, options.Port);
@@ -42,7 +41,7 @@ internal static class DnsProcess
         await using var health = await ServeAsync(options.HealthPort, null);
         await using var metricsServer = await ServeAsync(options.MetricsPort, registry);
         await new LoopGroup()
-            .Add("informers", informers.RunAsync)
+            .Add("watcher", token => watcher.RunAsync(client, TimeProvider.System, token))
             .Add("DNS over UDP", udp.RunAsync)
             .Add("DNS over TCP", tcp.RunAsync)
             .AddTask("loop check", token => CheckLoopsAsync(watcher, forwarder, log, token))

@@ -13,7 +13,7 @@ namespace MiniKube.Dns.Tests;
 public sealed class HostileTenantTests
 {
     [Fact]
-    public void The_memory_of_a_Service_does_not_grow_with_its_ports_times_its_endpoints()
+    public void The_cost_of_a_Service_does_not_grow_with_its_ports_times_its_endpoints()
     {
         var service = new Service
         {
@@ -27,11 +27,15 @@ public sealed class HostileTenantTests
             Ports = [.. Enumerable.Range(1, 1000).Select(n => new EndpointPort { Name = $"p{n}", Port = n })],
         };
 
+        slice = ClusterWatcher.Kept(slice);
         var before = GC.GetAllocatedBytesForCurrentThread();
         var records = SmallCluster.Of(service, slice);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1 << 20);
         Assert.Equal(100, records.Find("_p7._tcp.s.n.svc.cluster.local")!.Count(r => r.Type == RecordType.SRV));
+        var cluster = SmallCluster.Records.With("s.n", records);
+        Assert.Equal(33, cluster.Find("_p1000._tcp.s.n.svc.cluster.local", RecordType.SRV, limit: 512)!.Records.Count);
+        Assert.Null(records.Find("_p7._udp.s.n.svc.cluster.local") ?? records.Find("_sctp.s.n.svc.cluster.local"));
     }
 
     [Fact]
@@ -47,7 +51,7 @@ public sealed class HostileTenantTests
     }
 
     [Fact]
-    public void A_server_that_is_behind_drops_only_the_queries_of_a_flood()
+    public void A_server_that_is_behind_drops_only_the_queries_of_those_who_take_its_time()
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = 64 << 10 };
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
@@ -58,11 +62,17 @@ public sealed class HostileTenantTests
             for (var i = 0; i < queries; i++) socket.SendTo(new byte[50], socket.LocalEndPoint!);
         }
 
+        for (var i = 0; i < 900; i++)
+        {
+            clients.Charge(flood, TimeSpan.FromMilliseconds(1));
+            clients.Charge(other, TimeSpan.FromMicroseconds(10));
+        }
+
         Queue(40);
-        Assert.DoesNotContain(Enumerable.Range(0, 5000), _ => clients.ShouldDrop(flood));
+        Assert.False(clients.ShouldDrop(flood));
         Queue(1000);
         Assert.True(clients.ShouldDrop(flood));
-        Assert.Equal(1000, Enumerable.Range(0, 5000).Count(_ => !clients.ShouldDrop(other)));
+        Assert.False(clients.ShouldDrop(other));
     }
 
     private sealed class StoppedClock : TimeProvider

@@ -19,6 +19,9 @@ public sealed record ClusterRecords(string Domain)
     /// <summary>Aliases that lead to other aliases are followed up to here.</summary>
     private const int MaxAliases = 8;
 
+    /// <summary>The bytes of an A record in a response.</summary>
+    private const int SmallestRecord = 16;
+
     private ImmutableDictionary<string, ServiceRecords> Services { get; init; } =
         ImmutableDictionary.Create<string, ServiceRecords>(StringComparer.Ordinal);
 
@@ -63,13 +66,19 @@ public sealed record ClusterRecords(string Domain)
     }
 
     /// <summary>Null if the name is not part of the cluster.</summary>
-    public Answer? Find(string name, RecordType type)
+    /// <param name="limit">The largest response, in bytes. Records are only collected until it is certain that they do not fit.</param>
+    public Answer? Find(string name, RecordType type, int limit = ushort.MaxValue)
     {
-        if (Pointers.TryGetValue(name, out var pointers)) return AnswerOf(pointers, type);
+        var most = (limit / SmallestRecord) + 1;
+        if (Pointers.TryGetValue(name, out var pointers))
+            return AnswerOf(type is RecordType.PTR or RecordType.ANY ? pointers : [], type, most);
         if (!IsInDomain(name)) return null;
-        var records = RecordsOf(name);
-        if (records is null) return Nothing(ResponseCode.NXDomain);
-        return records is [{ Type: RecordType.CNAME }] && type != RecordType.CNAME ? Follow(records[0], type) : AnswerOf(records, type);
+        return RecordsOf(name, most) switch
+        {
+            null => Nothing(ResponseCode.NXDomain),
+            [{ Type: RecordType.CNAME } alias] when type != RecordType.CNAME => Follow(alias, type, most),
+            var records => AnswerOf(records, type, most),
+        };
     }
 
     private bool IsInDomain(string name) =>
@@ -77,24 +86,23 @@ public sealed record ClusterRecords(string Domain)
 
     private Answer Nothing(ResponseCode code) => new(code, []) { Authority = DnsRecord.Authority(Domain, Serial, Ttl) };
 
-    private Answer AnswerOf(IReadOnlyList<DnsRecord> records, RecordType type)
+    private Answer AnswerOf(IReadOnlyList<DnsRecord> records, RecordType type, int most)
     {
-        IReadOnlyList<DnsRecord> found = [.. records.Where(r => r.Type == type || type == RecordType.ANY)];
+        IReadOnlyList<DnsRecord> found = [.. records.Where(r => r.Type == type || type == RecordType.ANY).Take(most)];
         if (found.Count == 0) return Nothing(ResponseCode.NoError);
-        var targets = type == RecordType.SRV ? found.SelectMany(AddressesOfTarget) : [];
-        return new Answer(ResponseCode.NoError, found) { Additional = [.. targets.Distinct()] };
+        var targets = type == RecordType.SRV && found.Count < most ? found.Select(TargetOf).OfType<string>().Distinct() : [];
+        var addresses = targets.SelectMany(t => RecordsOf(t) ?? []).Where(r => r.Type is RecordType.A or RecordType.AAAA);
+        return new Answer(ResponseCode.NoError, found) { Additional = [.. addresses.Take(most)] };
     }
 
-    private IEnumerable<DnsRecord> AddressesOfTarget(DnsRecord service)
+    private static string? TargetOf(DnsRecord service)
     {
         const int target = 6;
         var offset = target;
-        return WireName.TryRead(service.Data, ref offset, out var name)
-            ? (RecordsOf(name) ?? []).Where(r => r.Type is RecordType.A or RecordType.AAAA)
-            : [];
+        return WireName.TryRead(service.Data, ref offset, out var name) ? name : null;
     }
 
-    private Answer Follow(DnsRecord alias, RecordType type)
+    private Answer Follow(DnsRecord alias, RecordType type, int most)
     {
         List<DnsRecord> chain = [alias];
         while (true)
@@ -102,16 +110,16 @@ public sealed record ClusterRecords(string Domain)
             var offset = 0;
             WireName.TryRead(chain[^1].Data, ref offset, out var target);
             if (!IsInDomain(target!)) return new Answer(ResponseCode.NoError, chain) { ExternalTarget = target };
-            var records = RecordsOf(target!) ?? [];
+            var records = RecordsOf(target!, most) ?? [];
             if (records is not [{ Type: RecordType.CNAME }])
-                return new Answer(ResponseCode.NoError, [.. chain, .. records.Where(r => r.Type == type)]);
+                return new Answer(ResponseCode.NoError, [.. chain, .. records.Where(r => r.Type == type).Take(most)]);
             if (chain.Count == MaxAliases) return new Answer(ResponseCode.ServFail, []);
             chain.Add(records[0]);
         }
     }
 
     /// <summary>Empty if there are only names below this one, and null if it does not exist.</summary>
-    private IReadOnlyList<DnsRecord>? RecordsOf(string name)
+    private IReadOnlyList<DnsRecord>? RecordsOf(string name, int most = int.MaxValue)
     {
         if (name.Length == Domain.Length)
             return [DnsRecord.Authority(Domain, Serial, Ttl), DnsRecord.NameServer(Domain, $"ns.dns.{Domain}")];
@@ -124,7 +132,7 @@ public sealed record ClusterRecords(string Domain)
             ["ns", "dns"] => NameServers(name),
             [var address, _, "pod"] => PodRecord(name, address),
             [var ns, "svc"] => Namespaces.ContainsKey(ns) ? [] : null,
-            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name),
+            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, most),
             _ => null,
         };
     }

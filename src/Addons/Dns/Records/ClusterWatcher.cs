@@ -1,9 +1,10 @@
+using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
-using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
@@ -15,26 +16,53 @@ public sealed class ClusterWatcher
 {
     private const string ByService = "service";
     private readonly Lock _gate = new();
-    private readonly SharedInformer<Service> _services;
-    private readonly SharedInformer<EndpointSlice> _slices;
+    private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly BoundedCache<Service> _services;
+    private readonly BoundedCache<EndpointSlice> _slices;
+    private readonly ILogger _log;
     private ClusterRecords _records;
 
-    public ClusterWatcher(InformerFactory informers, string domain)
+    /// <param name="memory">The limit of the heap, in bytes. About a third remains for queries and for the changes in progress.</param>
+    public ClusterWatcher(string domain, long memory, ILogger log)
     {
-        _records = new ClusterRecords(domain);
-        _services = informers.For<Service, Service>(Kept);
-        _slices = informers.For<EndpointSlice, EndpointSlice>(Kept);
-        _slices.AddIndex(ByService, s => ServiceOf(s) is { } service ? [service] : []);
-        _services.AddHandler(s => Update(s.Key), (_, s) => Update(s.Key), s => Update(s.Key));
-        _slices.AddHandler(s => Update(ServiceOf(s)), SliceChanged, s => Update(ServiceOf(s)));
+        (_records, _log) = (new ClusterRecords(domain), log);
+        _services = new(memory / 4, SizeOf, (old, now) => Changed(old?.Key, now?.Key), log);
+        _slices = new(memory * 2 / 5, SizeOf, (old, now) => Changed(ServiceOf(old), ServiceOf(now)), log);
+        _slices.Objects.AddIndex(ByService, s => ServiceOf(s) is { } service ? [service] : []);
     }
 
     public ClusterRecords Records => Volatile.Read(ref _records);
 
-    public bool HasSynced => _services.HasSynced && _slices.HasSynced;
+    public bool HasSynced => _synced.Task.IsCompleted;
 
-    public Task WaitForSyncAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_services.WaitForSyncAsync(cancellationToken), _slices.WaitForSyncAsync(cancellationToken));
+    public Task WaitForSyncAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
+
+    public Task RunAsync(KubeClient client, TimeProvider time, CancellationToken cancellationToken) => Task.WhenAll(
+        _services.RunAsync(client.Resource<Service>(ObjectReader.Default), Kept, time, cancellationToken),
+        _slices.RunAsync(client.Resource<EndpointSlice>(ObjectReader.Default), Kept, time, cancellationToken),
+        SyncAsync(cancellationToken));
+
+    /// <summary>Creates the first records when both lists are complete, instead of once for each slice.</summary>
+    private async Task SyncAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(_services.Synced, _slices.Synced).WaitAsync(cancellationToken);
+        lock (_gate)
+        {
+            foreach (var service in _services.Objects.List()) Update(service.Key);
+            _synced.SetResult();
+        }
+    }
+
+    /// <summary>Estimates the bytes of an object and its records. Names count several times, because records repeat them.</summary>
+    private static long SizeOf(Service service) => 1800 + (10 * service.Key.Length) + (3 * (service.Spec?.ExternalName?.Length ?? 0))
+        + (service.Spec?.Ports ?? []).Sum(p => 200L + (2 * (p.Name?.Length ?? 0)));
+
+    private static long SizeOf(EndpointSlice slice)
+    {
+        var address = 1000L + (3 * (ServiceOf(slice)?.Length ?? 0));
+        return 1000 + (6 * slice.Key.Length) + (slice.Ports ?? []).Sum(p => 100L + (2 * (p.Name?.Length ?? 0)))
+            + (slice.Endpoints ?? []).Sum(e => e.Addresses.Count * (address + (5 * (e.Hostname?.Length ?? 0))));
+    }
 
     /// <summary>The server's memory is limited, and any user can write objects of a megabyte. So it keeps only what records need.</summary>
     private static Service Kept(Service service) => new()
@@ -55,7 +83,7 @@ public sealed class ClusterWatcher
     {
         Metadata = slice.Identity with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
         AddressType = slice.AddressType,
-        Ports = slice.Ports?.Select(Kept).ToList(),
+        Ports = slice.Ports?.Select(Kept).Order(ServiceRecords.PortOrder).ToArray(),
         Endpoints = slice.Endpoints?
             .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname, Conditions = e.Conditions }).ToList(),
     };
@@ -64,24 +92,31 @@ public sealed class ClusterWatcher
     private static EndpointPort Kept(EndpointPort port) => SharedValues.Of(
         new EndpointPort { Name = SharedValues.Of(port.Name), Protocol = SharedValues.Of(port.Protocol), Port = port.Port });
 
-    private static string? ServiceOf(EndpointSlice slice) =>
-        slice.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;
+    private static string? ServiceOf(EndpointSlice? slice) =>
+        slice?.Labels.GetValueOrDefault(WellKnownLabels.ServiceName) is { Length: > 0 } name ? $"{slice.Namespace}/{name}" : null;
 
-    private void SliceChanged(EndpointSlice old, EndpointSlice now)
+    private void Changed(string? oldKey, string? newKey)
     {
-        Update(ServiceOf(now));
-        if (ServiceOf(old) != ServiceOf(now)) Update(ServiceOf(old));
-    }
-
-    private void Update(string? key)
-    {
-        if (key is null) return;
         lock (_gate)
         {
-            var service = _services.Lister.Get(key);
+            if (!HasSynced) return;
+            if (newKey is not null) Update(newKey);
+            if (oldKey is not null && oldKey != newKey) Update(oldKey);
+        }
+    }
+
+    private void Update(string key)
+    {
+        try
+        {
+            var service = _services.Objects.Get(key);
             var name = string.Join('.', key.Split('/').Reverse());
-            var records = service is null ? null : ServiceRecords.Of(service, _slices.Lister.ByIndex(ByService, key), _records.Domain);
+            var records = service is null ? null : ServiceRecords.Of(service, _slices.Objects.ByIndex(ByService, key), _records.Domain);
             if (service is not null || _records.Has(name)) Volatile.Write(ref _records, _records.With(name, records));
+        }
+        catch (Exception e)
+        {
+            _log.UpdateFailed(e, key);
         }
     }
 }

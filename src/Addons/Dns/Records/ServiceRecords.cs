@@ -10,11 +10,14 @@ namespace MiniKube.Addons.Dns.Records;
 /// <summary>All records of a Service, as the specification of Kubernetes' DNS defines them. Immutable.</summary>
 public sealed class ServiceRecords
 {
+    internal static readonly Comparer<EndpointPort> PortOrder = Comparer<EndpointPort>.Create((a, b) =>
+        CompareProtocols(a, b) is var order and not 0 ? order : string.CompareOrdinal(a.Name, b.Name));
+
     private readonly Dictionary<string, List<DnsRecord>> _names = new(StringComparer.Ordinal);
     private readonly List<DnsRecord> _pointers = [];
 
     /// <summary>Each port has an SRV record for each host. There can be millions, so they are created when they are asked for.</summary>
-    private readonly List<(IReadOnlyList<EndpointPort> Ports, IReadOnlyList<string> Hosts)> _ports = [];
+    private readonly List<(EndpointPort[] Ports, IReadOnlyList<string> Hosts)> _ports = [];
     private readonly string _name;
     private int _weight = 100;
 
@@ -23,7 +26,7 @@ public sealed class ServiceRecords
     /// <summary>The records that lead from an address back to its name.</summary>
     public IReadOnlyList<DnsRecord> Pointers => _pointers;
 
-    /// <param name="slices">The EndpointSlices of the Service.</param>
+    /// <param name="slices">The EndpointSlices of the Service, with their ports in <see cref="PortOrder"/>.</param>
     public static ServiceRecords Of(Service service, IEnumerable<EndpointSlice> slices, string domain)
     {
         var records = new ServiceRecords($"{service.Name}.{service.Namespace}.svc.{domain}");
@@ -41,7 +44,8 @@ public sealed class ServiceRecords
     }
 
     /// <summary>The records of a name; empty if there are only names below it, and null if it does not exist.</summary>
-    public IReadOnlyList<DnsRecord>? Find(string name) => _names.GetValueOrDefault(name) ?? FindPort(name);
+    /// <param name="most">No more SRV records than this are created.</param>
+    public IReadOnlyList<DnsRecord>? Find(string name, int most = int.MaxValue) => _names.GetValueOrDefault(name) ?? FindPort(name, most);
 
     /// <summary>An address is not a name, so it cannot be the target of an alias. Neither can a name that does not fit into a message, which
     /// the API server accepts.</summary>
@@ -70,7 +74,7 @@ public sealed class ServiceRecords
 
         if (_names.Count == 0) return;
         var ports = (spec.Ports ?? []).Select(p => new EndpointPort { Name = p.Name, Protocol = p.Protocol, Port = p.Port });
-        _ports.Add(([.. ports], [_name]));
+        _ports.Add(([.. ports.Order(PortOrder)], [_name]));
     }
 
     private void AddEndpoints(IReadOnlyList<EndpointSlice> slices, bool isHeadless)
@@ -88,7 +92,8 @@ public sealed class ServiceRecords
 
         if (!isHeadless) return;
         _weight = Math.Max(1, 100 / Math.Max(1, ready.Count));
-        foreach (var hosts in ready.GroupBy(e => e.Slice.Ports ?? [], e => e.Host)) _ports.Add((hosts.Key, [.. hosts]));
+        foreach (var hosts in ready.GroupBy(e => e.Slice.Ports ?? [], e => e.Host))
+            _ports.Add((hosts.Key as EndpointPort[] ?? [.. hosts.Key], [.. hosts]));
     }
 
     /// <summary>An endpoint without a host name is named after its address.</summary>
@@ -96,22 +101,32 @@ public sealed class ServiceRecords
         $"{(endpoint.Hostname is { Length: > 0 } name ? name : address.Replace('.', '-').Replace(':', '-'))}.{_name}";
 
     /// <summary>The records of <c>_port._protocol.service</c>. The name <c>_protocol.service</c> exists too, without records.</summary>
-    private List<DnsRecord>? FindPort(string name)
+    private List<DnsRecord>? FindPort(string name, int most)
     {
         if (!name.EndsWith($".{_name}", StringComparison.Ordinal)) return null;
         var labels = name[..^(_name.Length + 1)].Split('.');
         if (labels.Length > 2 || !labels.All(l => l.StartsWith('_'))) return null;
-        var (protocol, wanted) = (labels[^1][1..], labels[0][1..]);
+        // "!" sorts after the ports without a name, and before all others.
+        var wanted = new EndpointPort { Protocol = labels[^1][1..], Name = labels.Length == 1 ? "!" : labels[0][1..] };
         var ports =
             from known in _ports
-            from port in known.Ports
-            where !string.IsNullOrEmpty(port.Name) && protocol.Equals(port.Protocol ?? "TCP", StringComparison.OrdinalIgnoreCase)
+            let port = FirstFrom(known.Ports, wanted)
+            where !string.IsNullOrEmpty(port?.Name) && CompareProtocols(port, wanted) == 0
             select (port.Name, Number: port.Port ?? 0, known.Hosts);
         if (labels.Length == 1) return ports.Any() ? [] : null;
-        List<DnsRecord> records = [.. ports.Where(p => p.Name == wanted).SelectMany(p => p.Hosts.Select(host => (p.Number, Host: host)))
-            .Distinct().Select(target => DnsRecord.Service(name, target.Number, _weight, target.Host))];
+        var targets = ports.Where(p => p.Name == wanted.Name).SelectMany(p => p.Hosts.Select(host => (p.Number, Host: host)));
+        List<DnsRecord> records = [.. targets.Distinct().Take(most).Select(t => DnsRecord.Service(name, t.Number, _weight, t.Host))];
         return records.Count > 0 ? records : null;
     }
+
+    private static EndpointPort? FirstFrom(EndpointPort[] sorted, EndpointPort wanted)
+    {
+        var index = Array.BinarySearch(sorted, wanted, PortOrder);
+        return sorted.ElementAtOrDefault(index < 0 ? ~index : index);
+    }
+
+    private static int CompareProtocols(EndpointPort a, EndpointPort b) =>
+        StringComparer.OrdinalIgnoreCase.Compare(a.Protocol ?? "TCP", b.Protocol ?? "TCP");
 
     private void Add(DnsRecord record)
     {

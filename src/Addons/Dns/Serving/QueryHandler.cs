@@ -10,7 +10,10 @@ namespace MiniKube.Addons.Dns.Serving;
 /// <param name="records">The snapshot. While there is none, every query fails, so that clients ask another server.</param>
 public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwarder, DnsMetrics metrics, TimeProvider time)
 {
-    private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent);
+    private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent / 2);
+
+    /// <summary>Two dozen clients can use up the other slots. Of these, each gets at most four, so they last for 250 clients.</summary>
+    private readonly FairShares<IPAddress> _reserve = new(Forwarder.MaxConcurrent / 2, divisor: 128);
     private int _rotation;
 
     /// <param name="packet">Must not change any more.</param>
@@ -24,7 +27,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
             return refusal is { } code ? ResponseWriter.Refusal(packet.Span, code) : null;
         if (records() is not { } snapshot) return ResponseWriter.Empty(query, ResponseCode.ServFail);
         var limit = isUdp ? query.UdpLimit : ushort.MaxValue;
-        var answer = snapshot.Find(query.Name, query.Type);
+        var answer = snapshot.Find(query.Name, query.Type, limit);
         var response = answer switch
         {
             null => await ForwardAsync(query, client, cancellationToken),
@@ -42,7 +45,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 
     private async Task<byte[]> ForwardAsync(Query query, IPAddress client, CancellationToken cancellationToken)
     {
-        using var slot = _forwarded.TryTake(client);
+        using var slot = _forwarded.TryTake(client) ?? _reserve.TryTake(client);
         if (slot is not null) return await forwarder.AskAsync(query, cancellationToken);
         forwarder.Counts.CountRejected();
         return ResponseWriter.Empty(query, ResponseCode.ServFail);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -11,17 +12,29 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
 {
     private const int LargestQuery = 4096;
     private const int MaxConnections = 256;
+
+    /// <summary>Socket buffers count towards the memory limit, and would grow to megabytes for a client that does not read.</summary>
+    private const int SocketBuffer = 16 << 10;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>A client that needs longer connects again, so that nobody keeps what others need.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
     private readonly TcpListener _listener = new(address);
-    private readonly FairShares<IPAddress> _connections = new(MaxConnections);
+    private readonly ConnectionShares _connections = new(MaxConnections);
 
+    /// <summary>One for each client, found by a hash of its address.</summary>
+    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
+
+    /// <returns>The address with the real port.</returns>
     /// <exception cref="SocketException">The port is taken.</exception>
-    public void Bind() => _listener.Start();
+    public IPEndPoint Bind()
+    {
+        _listener.Server.SendBufferSize = _listener.Server.ReceiveBufferSize = SocketBuffer;
+        _listener.Start();
+        return (IPEndPoint)_listener.LocalEndpoint;
+    }
 
-    /// <summary>Runs until cancelled. Connections of a client that has too many are closed.</summary>
+    /// <summary>Runs until cancelled. When all connections are taken, the client that has the most loses one.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync(cancellationToken), cancellationToken);
@@ -35,14 +48,16 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
         {
             using (client)
             {
-                var from = ((IPEndPoint)client.Client.RemoteEndPoint!).Address;
-                using var slot = _connections.TryTake(from);
-                if (slot is not null) await ServeAsync(client.GetStream(), from, cancellationToken);
+                var (from, stream) = ((IPEndPoint)client.Client.RemoteEndPoint!, client.GetStream());
+                using var life = new CancellationTokenSource(Lifetime);
+                using var limit = CancellationTokenSource.CreateLinkedTokenSource(life.Token, cancellationToken);
+                await using var connection = new Connection(client.Client, limit) { RemoteEndPoint = from };
+                await _connections.Limit(_ => ServeAsync(stream, from.Address, limit))(connection);
             }
         }
-        catch (Exception e) when (e is IOException or OperationCanceledException)
+        catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The client has gone, or has nothing more to ask.
+            // The client has gone, was replaced, or has nothing more to ask.
         }
         catch (Exception e)
         {
@@ -50,27 +65,52 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
         }
     }
 
-    private async Task ServeAsync(NetworkStream stream, IPAddress client, CancellationToken cancellationToken)
+    private async Task ServeAsync(NetworkStream stream, IPAddress client, CancellationTokenSource limit)
     {
-        using var life = new CancellationTokenSource(Lifetime);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(life.Token, cancellationToken);
         do limit.CancelAfter(IdleTimeout);
         while (await ServeOneAsync(stream, client, limit.Token));
     }
 
     private async Task<bool> ServeOneAsync(NetworkStream stream, IPAddress client, CancellationToken cancellationToken)
     {
-        // A client that sends queries without a pause would keep the thread, and with it the loop that accepts the others.
-        await Task.Yield();
         var size = new byte[2];
         await stream.ReadExactlyAsync(size, cancellationToken);
         var length = BinaryPrimitives.ReadUInt16BigEndian(size);
         if (length > LargestQuery) return false;
         var packet = new byte[length];
         await stream.ReadExactlyAsync(packet, cancellationToken);
-        if (await handler.AnswerAsync(packet, client, isUdp: false, cancellationToken) is not { } response) return false;
+        if (await AnswerInTurnAsync(packet, client, cancellationToken) is not { } response) return false;
         BinaryPrimitives.WriteUInt16BigEndian(size, (ushort)response.Length);
         await stream.WriteAsync((byte[])[.. size, .. response], cancellationToken);
         return true;
+    }
+
+    /// <summary>A client has only one query in the queue of the thread pool, however many connections it has.</summary>
+    private async Task<byte[]?> AnswerInTurnAsync(byte[] packet, IPAddress client, CancellationToken cancellationToken)
+    {
+        var turn = _turns[(uint)HashCode.Combine(client) % _turns.Length];
+        await turn.WaitAsync(cancellationToken);
+        // A client that sends queries without a pause would keep the thread, and with it the loop that accepts the others.
+        await Task.Yield();
+        // Not cancelled with the connection: a forwarded query goes on, and must count against its client until it ends.
+        var answer = handler.AnswerAsync(packet, client, isUdp: false, CancellationToken.None);
+        turn.Release();
+        return await answer;
+    }
+
+    private sealed class Connection(Socket socket, CancellationTokenSource limit) : DefaultConnectionContext
+    {
+        public override void Abort(ConnectionAbortedException abortReason)
+        {
+            socket.Close(timeout: 0);
+            try
+            {
+                limit.Cancel();
+            }
+            catch (ObjectDisposedException)
+            {
+                // The connection has ended already.
+            }
+        }
     }
 }

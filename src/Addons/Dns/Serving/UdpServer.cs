@@ -41,10 +41,12 @@ public sealed class UdpServer(QueryHandler handler, TimeProvider time, ILogger l
             {
                 var length = _socket.ReceiveFrom(buffer, SocketFlags.None, client);
                 var from = (IPEndPoint)AnyClient.Create(client);
+                var started = time.GetTimestamp();
                 // Nothing can be sent to port 0, and each attempt would be logged.
-                if (busiest.ShouldDrop(from.Address) || from.Port == 0) continue;
-                if (!RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken).IsCompleted)
+                if (from.Port != 0 && !busiest.ShouldDrop(from.Address)
+                    && !RespondAsync(buffer.AsSpan(0, length).ToArray(), client, from.Address, cancellationToken).IsCompleted)
                     client = new SocketAddress(AddressFamily.InterNetwork);
+                busiest.Charge(from.Address, time.GetElapsedTime(started));
             }
         }
         catch (Exception e) when (e is SocketException or ObjectDisposedException && cancellationToken.IsCancellationRequested)

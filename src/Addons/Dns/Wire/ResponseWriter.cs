@@ -98,6 +98,7 @@ public static class ResponseWriter
 
         public void Record(Query query, DnsRecord record, uint ttl)
         {
+            if (IsFull) return;
             if (record.Name == query.Name) Number(PointerToQuestion);
             else Bytes(WireName.Encode(record.Name));
             Number((ushort)record.Type);

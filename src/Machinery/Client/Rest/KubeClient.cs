@@ -55,7 +55,7 @@ public sealed class KubeClient : IAsyncDisposable
     public ResourceClient<PartialObject> Metadata(ResourceType type) => new(Raw, type, PartialObject.FormatOf(type));
 
     /// <summary>As <see cref="Resource{T}()"/>, for objects that are kept in memory.</summary>
-    internal ResourceClient<T> Resource<T>(ObjectReader reader)
+    public ResourceClient<T> Resource<T>(ObjectReader reader)
         where T : class, IKubeObject => new(Raw, BuiltInResources.Of<T>(), new ObjectFormat<T>(reader.Read<T>));
 
     public ValueTask DisposeAsync()

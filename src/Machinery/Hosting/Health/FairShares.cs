@@ -2,7 +2,8 @@ namespace MiniKube.Machinery.Hosting.Health;
 
 /// <summary>Divides a limited number of slots, such as sockets, among holders that do not trust each other. Each may hold a quarter of what
 /// is free, which is a fifth of all if it is alone. So a few holders together cannot take everything. Thread-safe.</summary>
-public sealed class FairShares<THolder>(int most) where THolder : notnull
+/// <param name="divisor">A larger one gives each holder less than a quarter, so that it takes more of them to use all slots.</param>
+public sealed class FairShares<THolder>(int most, int divisor = 4) where THolder : notnull
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<THolder, int> _held = [];
@@ -15,7 +16,7 @@ public sealed class FairShares<THolder>(int most) where THolder : notnull
         lock (_gate)
         {
             var held = _held.GetValueOrDefault(holder);
-            if (4 * held >= most - _total) return null;
+            if (divisor * held >= most - _total) return null;
             (_held[holder], _total) = (held + 1, _total + 1);
         }
 
