@@ -57,7 +57,6 @@ public sealed partial class KindCache
         {
             Decoded now = change.Type == Event.Types.EventType.Delete ? default : TryDecode(change.Kv);
             Decoded before = change.PrevKv is { } value ? TryDecode(value) : default;
-            now.Object?.MarkOutdated(); // if it is current, the contents have their own copy
             if (now.IsUnreadable || before.IsUnreadable)
                 start = change.Kv.ModRevision; // no event can tell this change, so no watch can continue from before it
             else if (ToCachedEvent(change, now.Object, before.Object) is { } cached)

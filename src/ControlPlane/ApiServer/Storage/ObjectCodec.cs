@@ -138,13 +138,9 @@ public static class ObjectCodec
         return [.. text[..start], .. version, .. text[(start + old.Length)..]];
     }
 
-    private static StoredObject DeferredAt(StoredObject obj, long revision)
-    {
-        var deleted = new StoredObject(obj.Key, obj.Namespace.Length > 0, revision, obj.Labels, obj.Size,
+    private static StoredObject DeferredAt(StoredObject obj, long revision) =>
+        new(obj.Key, obj.Namespace.Length > 0, revision, obj.Labels, obj.Size,
             () => (ReplaceResourceVersion(obj.Json, revision), obj.Fields));
-        deleted.MarkOutdated();
-        return deleted;
-    }
 
     /// <exception cref="JsonException">The value is not a JSON object with metadata.</exception>
     internal static IReadOnlyDictionary<string, string> Labels(ReadOnlySpan<byte> value) => Scan(value).Labels ?? NoLabels;

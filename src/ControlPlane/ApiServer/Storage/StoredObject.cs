@@ -54,6 +54,9 @@ public sealed class StoredObject : ITypedObject
     /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 
+    /// <summary>The length of <see cref="Json"/>. Deferred JSON that has been released is not made again for it.</summary>
+    internal int JsonLength => _deferred?.Length ?? Json.Length;
+
     internal bool IsDeferred => _deferred is not null;
 
     /// <summary>Identifies the key that the stored value is encrypted with; empty if it is not encrypted.</summary>
@@ -82,12 +85,11 @@ public sealed class StoredObject : ITypedObject
         return decoded;
     }
 
-    /// <summary>The object has been replaced or deleted, and is kept only for watches.</summary>
-    internal void MarkOutdated()
-    {
-        _typed = null;
-        _deferred?.MarkOutdated();
-    }
+    /// <summary>Frees the typed record of an object that has been replaced or deleted, and is kept only for watches.</summary>
+    internal void MarkOutdated() => _typed = null;
+
+    /// <summary>Makes deferred JSON available, so that concurrent readers of <see cref="Json"/> do not block a thread each.</summary>
+    internal Task LoadAsync() => _deferred?.LoadAsync() ?? Task.CompletedTask;
 
     /// <summary>Whether defaults or a conversion have added more than the limits for the stored size allow for.</summary>
     internal static bool HasGrownMuch(int storedBytes, int bytes) => bytes > (2 * storedBytes) + 4096;

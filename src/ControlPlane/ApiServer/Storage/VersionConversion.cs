@@ -38,11 +38,14 @@ public static class VersionConversion
     private static readonly ConditionalWeakTable<StoredObject, WeakReference<StoredObject>> Grown = new();
 
     /// <summary>A cached object in the version of its resource.</summary>
-    public static ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
-        CancellationToken cancellationToken) =>
-            resource.StoredAs?.Converter is not { } converter || IsServed(resource, obj)
-                ? ValueTask.FromResult(obj)
-                : new(ConvertOnceAsync(resource, converter, obj, cancellationToken));
+    public static async ValueTask<StoredObject> ToServedAsync(this ResourceDescriptor resource, StoredObject obj,
+        CancellationToken cancellationToken)
+    {
+        await obj.LoadAsync().WaitAsync(cancellationToken);
+        return resource.StoredAs?.Converter is not { } converter || IsServed(resource, obj)
+            ? obj
+            : await ConvertOnceAsync(resource, converter, obj, cancellationToken);
+    }
 
     public static async ValueTask<IReadOnlyList<StoredObject>> ToServedAsync(this ResourceDescriptor resource,
         IReadOnlyList<StoredObject> objects, CancellationToken cancellationToken)
@@ -206,7 +209,7 @@ public static class VersionConversion
 
     /// <summary>The store limits the memory for objects, but not for what a webhook makes of them.</summary>
     private static bool MayKeep(StoredObject obj, StoredObject converted) =>
-        !StoredObject.HasGrownMuch(obj.Json.Length, converted.Json.Length);
+        !StoredObject.HasGrownMuch(obj.Size, converted.Json.Length);
 
     /// <summary>All watches that wait for an object share one conversion. It does not end with the request that was first.</summary>
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,

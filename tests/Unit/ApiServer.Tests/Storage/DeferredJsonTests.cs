@@ -6,24 +6,34 @@ namespace MiniKube.ApiServer.Tests.Storage;
 public sealed class DeferredJsonTests
 {
     [Theory]
-    [InlineData(200, true, 1)]
-    [InlineData(20_000, false, 1)]
-    [InlineData(20_000, true, 3)]
-    public void The_window_does_not_keep_the_JSON_of_a_replaced_object_that_has_grown(int bytes, bool isReplaced, int expectedReads)
+    [InlineData(200, DeferredJson.MaxGrownBytes, 1)]
+    [InlineData(20_000, 20_000, 1)]
+    [InlineData(20_000, DeferredJson.MaxGrownBytes, 2)]
+    public void Objects_that_have_grown_share_a_budget(int bytes, int otherBytes, int expectedReads)
     {
         int reads = 0;
         var obj = new StoredObject("x", false, 1, new Dictionary<string, string>(), 100, () => (new byte[bytes], [$"{++reads}"]));
         Assert.Equal(bytes, Length(obj));
+        Assert.Equal(otherBytes, new DeferredJson(100, () => (new byte[otherBytes], [])).Length);
+        GC.Collect();
 
-        if (isReplaced)
-            new EventWindow().Add(new CachedEvent(ChangeType.Deleted, ObjectCodec.AtRevision(obj, 2), obj));
-        for (int i = 0; i < 2; i++)
-        {
-            GC.Collect();
-            Assert.Equal(bytes, Length(obj));
-        }
+        Assert.Equal((bytes, 1), (obj.JsonLength, reads));
+        Assert.Equal((bytes, expectedReads), (Length(obj), reads));
+    }
 
-        Assert.Equal(expectedReads, reads);
+    [Fact]
+    public async Task A_second_reader_waits_without_blocking_its_thread()
+    {
+        using var reading = new Barrier(2);
+        var json = new DeferredJson(1, () => reading.SignalAndWait(-1) && reading.SignalAndWait(-1) ? (new byte[1], []) : default);
+        var first = Task.Run(json.LoadAsync);
+        reading.SignalAndWait();
+
+        Task second = json.LoadAsync();
+        Assert.False(second.IsCompleted);
+        reading.SignalAndWait();
+        await Task.WhenAll(first, second);
+        Assert.Single(json.Value.Json);
     }
 
     [Fact]

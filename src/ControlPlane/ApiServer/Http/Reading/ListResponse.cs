@@ -23,7 +23,7 @@ public static class ListResponse
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
         var writer = new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
-        long size = page.Items.Sum(i => (long)i.Json.Length + 1);
+        long size = page.Items.Sum(i => (long)i.JsonLength + 1);
         if (request.Context.Audit is { } audit && audit.TakesResponse(size))
             audit.SetResponse(Whole(writer, page, size));
         if (format.Protobuf)
