@@ -46,7 +46,9 @@ public sealed class RequestCosts(CacheSet caches)
     private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
     {
         long values = Math.Max(ObjectWeight.ValuesIn(body), body.CountAny(LineEnds));
-        return ObjectWeight.SizeOf(body.Length, values > 0 && resource.IsCustom ? values * resource.Schema.DefaultGrowth : values);
+        if (values > 0 && resource.IsCustom)
+            values = (values + resource.Schema.DefaultValues) * resource.Schema.DefaultGrowth;
+        return ObjectWeight.SizeOf(body.Length, values);
     }
 
     /// <summary>However small a request is, it may parse and copy the whole object, which then takes fifty times its size.</summary>

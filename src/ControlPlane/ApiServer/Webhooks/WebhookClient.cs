@@ -69,9 +69,12 @@ public sealed class WebhookClient
 
     /// <summary>The large responses for a namespace are parsed one at a time, outside the thread pool. No timeout ends the wait, because a
     /// user who causes many such responses could then have a refusal ignored.</summary>
-    public async ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse, string ns = "")
+    public ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse, string ns = "") => ParseAsync(ObjectWeight.Of(response), parse, ns);
+
+    /// <param name="weight">The <see cref="ObjectWeight"/> of the result, which is also large if it has many small values.</param>
+    internal async ValueTask<T> ParseAsync<T>(long weight, Func<T> parse, string ns)
     {
-        if (response.Length <= LongWork.LargeTextBytes)
+        if (weight <= ObjectWeight.Of(LongWork.LargeTextBytes, values: 0))
             return parse();
         using IDisposable turn = await _parsing.EnterAsync(ns, CancellationToken.None);
         return LongWork.Parse(ns.Length > 0 ? ns : _address.Url.ToString(), parse);

@@ -35,6 +35,10 @@ public sealed class Defaulter
         return schema.DefaultedFields.Select(field => GrowthOf(field.Node, isRepeated)).Append(own).Max();
     }
 
+    /// <summary>The number of values in the defaults that are not below a list or map. The schema must be structural.</summary>
+    internal static long UnrepeatedValuesOf(SchemaNode schema) => schema.DefaultedFields.Sum(
+        field => (field.Default is null ? 0 : JsonExtent.Of(field.Default).Values) + UnrepeatedValuesOf(field.Node));
+
     private static long ValuesOf(JsonNode? value, SchemaNode schema) =>
         value is null ? 0 : JsonExtent.Of(value).Values + schema.DefaultedFields.Sum(field => ValuesOf(field.Default, field.Node));
 
@@ -61,7 +65,7 @@ public sealed class Defaulter
         foreach (var field in schema.DefaultedFields)
         {
             if (_bytes < 0 || !_budget.Spend(1)) return;
-            if (field.Default is { } value && IsAbsent(obj, field)) obj[field.Name] = Copy(value, field.DefaultBytes);
+            if (field.Default is { } value && IsAbsent(obj, field) && Copy(value, field.DefaultBytes) is { } copy) obj[field.Name] = copy;
             if (field.Node is { IsContainer: true, HasDefaults: true } && obj[field.Name] is { } child) Fill(child, field.Node);
         }
     }
@@ -76,10 +80,11 @@ public sealed class Defaulter
         return added;
     }
 
-    private JsonNode Copy(JsonNode value, long bytes)
+    /// <returns>Null if the budget is exceeded. A default that makes the object too large is copied, so that it is refused.</returns>
+    private JsonNode? Copy(JsonNode value, long bytes)
     {
         _bytes -= bytes;
-        _budget.Spend(bytes);
+        if (!_budget.Spend(bytes) && _bytes >= 0) return null;
         _filled = true;
         return value.DeepClone();
     }

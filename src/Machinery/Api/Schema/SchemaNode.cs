@@ -34,6 +34,7 @@ public sealed class SchemaNode
 {
     private readonly Content? _content;
     private SchemaNode? _definition;
+    private long _defaultValues = -1;
 
     /// <summary>A value without anything below it.</summary>
     internal SchemaNode(SchemaType type, string goName) => (Type, GoName) = (type, goName);
@@ -123,6 +124,9 @@ public sealed class SchemaNode
     /// <summary>An estimate of the largest factor by which the defaults of a structural schema multiply the values of an object.</summary>
     public long DefaultGrowth => field > 0 ? field : field = 1 + Defaulter.GrowthOf(this);
 
+    /// <summary>The number of values that the defaults of a structural schema can add to an object once, however small it is.</summary>
+    public long DefaultValues => _defaultValues >= 0 ? _defaultValues : _defaultValues = Defaulter.UnrepeatedValuesOf(this);
+
     /// <summary>Object, map or list: it has something below it.</summary>
     public bool IsContainer => Type is SchemaType.Object or SchemaType.Map or SchemaType.List;
 
@@ -142,16 +146,18 @@ public sealed class SchemaNode
         return copy;
     }
 
-    /// <summary>What is below a type, shared by all places that use it. Two threads may resolve it at once and find the same.</summary>
+    /// <summary>What is below a type, shared by all places that use it. Only one thread resolves the fields and the element,
+    /// because that parses their defaults, which can be large.</summary>
     private sealed class Content(Func<IReadOnlyList<SchemaField>>? fields, Func<SchemaNode>? element)
     {
         private IReadOnlyList<SchemaField>? _fields;
         private FrozenDictionary<string, SchemaField>? _byName;
         private SchemaNode? _element;
+        private object? _gate;
         private volatile DefaultsBelow _defaults;
 
         public IReadOnlyList<SchemaField> Fields =>
-            _fields ?? Interlocked.CompareExchange(ref _fields, fields?.Invoke() ?? [], null) ?? _fields!;
+            fields is null ? [] : _fields ?? LazyInitializer.EnsureInitialized(ref _fields, ref _gate, fields);
 
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 
@@ -159,7 +165,8 @@ public sealed class SchemaNode
 
         public SchemaField[] Defaulted => field ??= [.. Fields.Where(f => f.Default is not null || f.Node.HasDefaults)];
 
-        public SchemaNode? Element => _element ??= element?.Invoke();
+        public SchemaNode? Element =>
+            element is null ? null : _element ?? LazyInitializer.EnsureInitialized(ref _element, ref _gate, element);
 
         public bool HasDefaults
         {

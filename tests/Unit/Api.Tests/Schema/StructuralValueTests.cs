@@ -89,6 +89,33 @@ public sealed class StructuralValueTests
     [InlineData("{'type':'array','items':{'type':'object','default':{},'properties':{'a':{'default':1}}}}", 3)]
     public void Only_repeated_defaults_multiply_an_object(string schema, int factor) => Assert.Equal(factor, Kind(schema).DefaultGrowth);
 
+    [Fact]
+    public void A_default_that_exceeds_the_budget_is_not_copied()
+    {
+        var budget = new SchemaBudget(10);
+        Assert.False(Defaulter.Apply(new JsonObject(), Kind("{'default':[1,2,3,4,5,6,7,8,9]}"), budget));
+        Assert.True(budget.IsExceeded);
+    }
+
+    [Fact]
+    public void Concurrent_readers_resolve_a_schema_once()
+    {
+        using var resolvers = new CountdownEvent(2);
+        var schema = new SchemaNode(SchemaType.Object, "object", Resolve, null);
+        var other = new Thread(() => _ = schema.Fields);
+        other.Start();
+        Assert.Empty(schema.Fields);
+        other.Join();
+        Assert.Equal(1, resolvers.CurrentCount);
+
+        SchemaField[] Resolve()
+        {
+            resolvers.Signal();
+            resolvers.Wait(200);
+            return [];
+        }
+    }
+
     private static SchemaNode Kind(string schema) => OpenApiSchemaReader.ReadKind(
         JsonElement.Parse($"{{'properties':{{'f':{schema}}}}}".Replace('\'', '"')), new ApiKindAttribute("example.com", "v1", "A"), "");
 

@@ -255,6 +255,15 @@ public sealed class WebhookTests : IAsyncLifetime
         Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(write, default).AsTask())).Code);
     }
 
+    [Fact]
+    public async Task A_patch_that_may_make_an_object_large_is_applied_in_turn()
+    {
+        _answer = (_, _) => Patch("""[{"op":"copy","from":"/nothing","path":"/data/x"}]""");
+        Register("mutating", "a");
+        var failure = await Assert.ThrowsAsync<StatusException>(() => Mutating().AdmitAsync(Write(), default).AsTask());
+        Assert.Contains(nameof(ControlPlane.ApiServer.FlowControl.LongWork), failure.InnerException!.StackTrace, StringComparison.Ordinal);
+    }
+
     private static JsonObject Patch(string patch) => new()
     {
         ["allowed"] = true,

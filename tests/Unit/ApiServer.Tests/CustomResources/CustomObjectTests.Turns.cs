@@ -1,4 +1,7 @@
+using Microsoft.AspNetCore.Http;
+using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 
@@ -15,5 +18,22 @@ public sealed partial class CustomObjectTests
             c, "status", Thing($"\"spec\":\"{new string('a', length)}x\""), Thing("\"status\":1")).Count();
 
         Assert.Equal(0, await ExpectTurnAsync(LongWork.Expressions, () => Errors(1), () => Errors(1900)));
+    }
+
+    [Theory]
+    [InlineData(10, 1)]
+    [InlineData(5000, 4)]
+    public void A_small_body_needs_the_seats_of_its_defaults(int values, int seats)
+    {
+        var c = Context(Describe($$"""{"spec":{"type":"array","default":[{{string.Join(',', new int[values])}}]} }"""));
+        Assert.Equal(seats, new RequestCosts(null!).SeatsOf(new DefaultHttpContext().Request, c, [.. "{}"u8]));
+    }
+
+    [Fact]
+    public async Task A_short_response_with_many_values_is_parsed_outside_the_thread_pool()
+    {
+        var client = FakeWebhook.Clients(_objects).For(new WebhookClientConfig { Url = "https://example.com" });
+        byte[] response = [.. Enumerable.Repeat((byte)',', 20_000)];
+        Assert.False(await Task.Run(() => client.ParseAsync(response, () => Thread.CurrentThread.IsThreadPoolThread).AsTask()));
     }
 }

@@ -25,14 +25,17 @@ internal static class WebhookPatch
         CancellationToken cancellationToken)
     {
         if (patch.AsSpan().Trim(" \n"u8) is var text && (text.SequenceEqual("[]"u8) || text.SequenceEqual("null"u8))) return false;
-        var body = PatchBody.Parse(PatchMediaTypes.Json, patch);
         if (a.Object is null || call.Request.Object is null || a.Operation == AdmissionOperation.Connect)
             throw ApiErrors.InternalError(
                 $"admission webhook \"{call.Webhook.Name}\" attempted to modify the object, which is not supported for this operation");
         var schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? call.Resource.Schema;
-        var patched = new ApiObject(BodyDecoder.Decode(body.Apply(call.Request.Object.Document, schema), schema, FieldValidation.Ignore));
+        var obj = call.Request.Object;
+        var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => Apply(patch, obj, schema), a.Namespace);
         if (!ReferenceEquals(call.Request, a))
             patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);
         return ObjectChange.Set(a, patched, schema);
     }
+
+    private static ApiObject Apply(byte[] patch, ApiObject obj, SchemaNode schema) =>
+        new(BodyDecoder.Decode(PatchBody.Parse(PatchMediaTypes.Json, patch).Apply(obj.Document, schema), schema, FieldValidation.Ignore));
 }
