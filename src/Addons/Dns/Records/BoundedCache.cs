@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Addons.Dns.Records;
 
@@ -28,13 +29,13 @@ internal sealed class BoundedCache<T>(long bytes, Func<T, long> sizeOf, Action<T
     {
         var client = resource.Keeping(o => new Received<T> { Value = kept(o) });
         var reflector = new Reflector<Received<T>>(client.Observing((item, _) => Listed(item)), new(), this, time, log);
-        await Task.WhenAll(reflector.RunAsync(cancellationToken), KeepRefillingAsync());
+        await new LoopGroup(time).Add("watch", reflector.RunAsync).Add("refill", KeepRefillingAsync).RunAsync(cancellationToken);
 
-        async Task KeepRefillingAsync()
+        async Task KeepRefillingAsync(CancellationToken stop)
         {
             using var timer = new PeriodicTimer(RefillInterval, time);
-            while (await timer.WaitForNextTickAsync(cancellationToken))
-                await RefillAsync((ns, listed) => client.Observing((item, _) => listed(item)).ListAsync(ns, null, cancellationToken));
+            while (await timer.WaitForNextTickAsync(stop))
+                await RefillAsync((ns, listed) => client.Observing((item, _) => listed(item)).ListAsync(ns, null, stop));
         }
     }
 

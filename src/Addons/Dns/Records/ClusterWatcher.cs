@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Loops;
 using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.Addons.Dns.Records;
@@ -37,10 +38,11 @@ public sealed class ClusterWatcher
 
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
 
-    public Task RunAsync(KubeClient client, TimeProvider time, CancellationToken cancellationToken) => Task.WhenAll(
-        _services.RunAsync(client.Resource<Service>(ObjectReader.Default), Kept, time, cancellationToken),
-        _slices.RunAsync(client.Resource<EndpointSlice>(ObjectReader.Default), Kept, time, cancellationToken),
-        SyncAsync(cancellationToken));
+    public Task RunAsync(KubeClient client, TimeProvider time, CancellationToken cancellationToken) => new LoopGroup(time)
+        .Add("services", stop => _services.RunAsync(client.Resource<Service>(ObjectReader.Default), Kept, time, stop))
+        .Add("endpoint slices", stop => _slices.RunAsync(client.Resource<EndpointSlice>(ObjectReader.Default), Kept, time, stop))
+        .AddTask("first records", SyncAsync)
+        .RunAsync(cancellationToken);
 
     /// <summary>Creates the first records when both lists are complete, instead of once for each slice.</summary>
     private async Task SyncAsync(CancellationToken cancellationToken)
