@@ -1,4 +1,4 @@
-# The default StorageClass, and the provisioner that creates its volumes as folders on the nodes.
+# The StorageClasses, and the provisioner that creates their volumes as folders on the nodes.
 apiVersion: storage.k8s.io/v1
 kind: StorageClass
 metadata:
@@ -8,6 +8,16 @@ provisioner: mk.dev/local
 volumeBindingMode: WaitForFirstConsumer
 reclaimPolicy: Delete
 allowVolumeExpansion: true
+---
+# Each volume is a file system of its own, so the kernel enforces its size.
+apiVersion: storage.k8s.io/v1
+kind: StorageClass
+metadata: {name: limited}
+provisioner: mk.dev/local
+parameters: {fsType: ext4}
+volumeBindingMode: WaitForFirstConsumer
+reclaimPolicy: Delete
+allowVolumeExpansion: false
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -98,6 +108,30 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: {name: mk-local-provisioner}
 spec: {policyName: mk-local-provisioner, validationActions: [Deny]}
+---
+# Without its finalizer, a claim could be deleted while a pod uses it. The image would keep its space, and no quota would count it.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: mk-limited-claims}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [persistentvolumeclaims]}]
+  matchConditions:
+  - name: limited
+    expression: >-
+      object.metadata.?annotations[?'volume.beta.kubernetes.io/storage-class'].or(object.spec.?storageClassName).orValue('') == 'limited'
+  validations:
+  - expression: >-
+      'kubernetes.io/pvc-protection' in object.metadata.?finalizers.orValue([])
+      || has(oldObject.metadata.deletionTimestamp) && !('kubernetes.io/pvc-protection' in oldObject.metadata.?finalizers.orValue([]))
+      || authorizer.group('').resource('persistentvolumeclaims').check('update').allowed()
+    message: a claim of the class limited must keep the finalizer kubernetes.io/pvc-protection
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: mk-limited-claims}
+spec: {policyName: mk-limited-claims, validationActions: [Deny]}
 ---
 apiVersion: apps/v1
 kind: DaemonSet

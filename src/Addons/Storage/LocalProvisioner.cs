@@ -168,6 +168,7 @@ internal sealed class LocalProvisioner
     /// <summary>Grows a volume to what its claim requests. Nothing happens to the folder: the kubelet looks at its size.</summary>
     private async Task GrowAsync(PersistentVolumeClaim claim, PersistentVolume volume, CancellationToken cancellationToken)
     {
+        if (volume.Spec?.Local?.FsType is { Length: > 0 }) return; // A disk image cannot grow.
         if (!volume.IsReservedFor(claim) || claim.Status is not { Phase: "Bound" } status) return;
         var size = new Dictionary<string, Quantity> { ["storage"] = claim.RequestedStorage };
         // The claim comes first. Until its status has the new capacity, its owner can lower the request again, and quotas count that.

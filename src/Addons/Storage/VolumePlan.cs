@@ -13,14 +13,20 @@ internal static class VolumePlan
     /// <summary>Keeps a volume that is deleted until its folder is deleted. Provisioners share this name.</summary>
     public const string Finalizer = "external-provisioner.volume.kubernetes.io/finalizer";
 
+    /// <summary>The parameter of a class that gives each volume its own file system, which the kubelet creates in the folder.</summary>
+    private const string FsType = "fsType";
+
     private static readonly string[] Modes = ["ReadWriteOnce", "ReadWriteOncePod"];
 
     /// <summary>Why a folder on one node cannot be what the claim or its class asks for, or null.</summary>
     public static string? WhyImpossible(PersistentVolumeClaim claim, StorageClass storageClass)
     {
         var spec = claim.Spec ?? new PersistentVolumeClaimSpec();
-        if (storageClass.Parameters?.Keys.Order(StringComparer.Ordinal).FirstOrDefault() is { } parameter)
+        if (storageClass.Parameters?.Keys.Order(StringComparer.Ordinal).FirstOrDefault(k => k != FsType) is { } parameter)
             return $"parameter \"{parameter}\" of the class is not supported";
+        if (storageClass.Parameters?.GetValueOrDefault(FsType) is { } type
+            && (type != "ext4" || storageClass.AllowVolumeExpansion == true))
+            return "fsType is only supported with the value ext4, and without allowVolumeExpansion";
         if (spec.AccessModes?.FirstOrDefault(m => !Modes.Contains(m)) is { } mode)
             return $"access mode {mode} is not supported: only {string.Join(" and ", Modes)} are";
         if (spec.VolumeMode == "Block") return "volumeMode Block is not supported";
@@ -47,7 +53,7 @@ internal static class VolumePlan
                 PersistentVolumeReclaimPolicy = storageClass.ReclaimPolicy ?? "Delete",
                 StorageClassName = storageClass.Name,
                 MountOptions = storageClass.MountOptions,
-                Local = new LocalVolumeSource { Path = path },
+                Local = new LocalVolumeSource { Path = path, FsType = storageClass.Parameters?.GetValueOrDefault(FsType) },
                 NodeAffinity = new VolumeNodeAffinity { Required = Only(node) },
                 ClaimRef = ObjectReferences.To(claim),
             },

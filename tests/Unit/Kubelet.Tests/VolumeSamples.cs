@@ -28,6 +28,11 @@ internal static class VolumeSamples
         ["hostPath by claim"] = data => Claimed(new PersistentVolumeSpec { HostPath = Host(data) }),
         ["local by claim"] = data => Claimed(
             new PersistentVolumeSpec { Local = new LocalVolumeSource { Path = Directory.CreateDirectory(data).FullName } }),
+        ["disk image by claim"] = data => Claimed(new PersistentVolumeSpec
+        {
+            Local = new LocalVolumeSource { Path = Directory.CreateDirectory(data).FullName, FsType = "ext4" },
+            Capacity = new Dictionary<string, Quantity> { ["storage"] = Quantity.Parse("1Mi") },
+        }, new() { ["pv.kubernetes.io/provisioned-by"] = "mk.dev/local" }),
         ["csi by claim"] = data => Claimed(new PersistentVolumeSpec
         {
             Csi = new CSIPersistentVolumeSource { Driver = RunningDriver.Name, VolumeHandle = Path.GetFileName(data), FsType = "ext4" },
@@ -58,11 +63,11 @@ internal static class VolumeSamples
 
     private static ResolvedVolume Inline(Volume volume) => new(volume with { Name = "v" });
 
-    private static ResolvedVolume Claimed(PersistentVolumeSpec spec) => new(
+    private static ResolvedVolume Claimed(PersistentVolumeSpec spec, Dictionary<string, string>? annotations = null) => new(
         new Volume { Name = "v", PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = "data" } },
         new PersistentVolume
         {
-            Metadata = new ObjectMeta { Name = "pv" },
+            Metadata = new ObjectMeta { Name = "pv", Annotations = annotations },
             Spec = spec with { AccessModes = ["ReadWriteOnce"], ClaimRef = new ObjectReference { Uid = "1" } },
         });
 }

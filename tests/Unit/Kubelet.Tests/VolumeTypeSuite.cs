@@ -76,7 +76,8 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
                 await Kubelet(volume).TearDownAsync(pod.Uid, CancellationToken.None);
                 AssertNothingLeft(pod);
             }
-            if (resumes && volume.Persistent is not null) Assert.True(File.Exists(Path.Combine(Data, "disk", "kept")));
+            if (resumes && volume.Persistent is not null)
+                Assert.True(File.Exists(Path.Combine(Data, "disk", volume.IsDiskImage ? "disk.img" : "kept")));
         }
     }
 

@@ -171,6 +171,19 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
         await _api.UntilAsync(() => Volume("pvc-" + early.Uid) is not null, "the volume in the zone");
     }
 
+    [Theory]
+    [InlineData("ext4", false, true)]
+    [InlineData("ext4", true, false)]
+    [InlineData("xfs", false, false)]
+    public async Task A_class_can_ask_for_an_ext4_file_system_of_a_fixed_size(string type, bool expands, bool isPossible)
+    {
+        var parameters = new Dictionary<string, string> { ["fsType"] = type };
+        var limited = Class("limited", "Delete") with { Parameters = parameters, AllowVolumeExpansion = expands };
+        var claim = await ClaimAsync("data", "limited", "n1");
+        Assert.Equal(isPossible, VolumePlan.WhyImpossible(claim, limited) is null);
+        Assert.Equal(type, VolumePlan.Create("pv", claim, limited, new Node(), "/pv").Spec!.Local!.FsType);
+    }
+
     private static VolumeResourceRequirements Request(string size) =>
         new() { Requests = new Dictionary<string, Quantity> { ["storage"] = new Quantity(size) } };
 

@@ -37,6 +37,9 @@ public sealed class KubeletPaths(string root, string logRoot)
     public string CsiStaging(string driver, string volume) =>
         Path.Combine(root, "plugins", "kubernetes.io", "csi", Step(driver), Step(volume), "globalmount");
 
+    /// <summary>Where the disk image of a local volume is mounted for all pods of the node.</summary>
+    public string LoopStaging(string volume) => Path.Combine(root, "plugins", "mk.dev", "loop", Step(volume));
+
     public string VolumeRecord(string podUid, string volume) => Path.Combine(VolumeRecords, $"{Step(podUid)}_{Step(volume)}.json");
 
     public string Pod(string uid) => Path.Combine(Pods, Step(uid));

@@ -240,6 +240,9 @@ public class AdmissionTests
     [Theory]
     [InlineData("""{"hard":{"gold.storageclass.storage.k8s.io/persistentvolumeclaims":"0"}}""", "persistentvolumeclaims", null,
         """{"metadata":{"annotations":{"volume.beta.kubernetes.io/storage-class":"gold"}},"spec":{"resources":{"requests":{"storage":1}}}}""")]
+    [InlineData("""{"hard":{"gold.storageclass.storage.k8s.io/persistentvolumeclaims":"0"}}""", "persistentvolumeclaims",
+        """{"spec":{"resources":{"requests":{"storage":1}}}}""",
+        """{"spec":{"storageClassName":"gold","resources":{"requests":{"storage":1}}}}""")]
     [InlineData("""{"hard":{"pods":"0"},"scopes":["Terminating"]}""", "pods", """{"spec":{"containers":[]}}""",
         """{"spec":{"containers":[],"activeDeadlineSeconds":9}}""")]
     public async Task A_quota_cannot_be_avoided_by_a_detour(string quota, string resource, string? old, string now)

@@ -89,6 +89,22 @@ public sealed class ProvisionerPolicyTests
         return CheckAsync("persistentvolumeclaims", Claim(now, more), Claim(old, ""), isAllowed, "status");
     }
 
+    [Theory]
+    [InlineData("limited", "kubernetes.io/pvc-protection", true)]
+    [InlineData("limited", "a/b", false)]
+    [InlineData("standard", "a/b", true)]
+    public async Task A_tenant_cannot_remove_the_protection_of_a_limited_claim(string storageClass, string finalizer, bool isAllowed)
+    {
+        const string Resource = "persistentvolumeclaims";
+        string? Claim(string kept) =>
+            WithKind($$"""{"metadata":{"name":"a","finalizers":["{{kept}}"]},"spec":{"storageClassName":"{{storageClass}}"} }""", Resource);
+        var write = Requests.Write(_objects, Resource, Claim(finalizer), old: Claim("kubernetes.io/pvc-protection"),
+            user: new UserInfo { Name = "tenant" }, operation: AdmissionOperation.Update);
+        var error = await Record.ExceptionAsync(async () => await ManifestPolicies.Plugin(_objects).ValidateAsync(write, default));
+        if (isAllowed) Assert.Null(error);
+        else Assert.Contains("must keep the finalizer", error?.Message, StringComparison.Ordinal);
+    }
+
     private async Task CheckAsync(string resource, string? now, string? old, bool isAllowed, string subresource = "")
     {
         var plugin = ManifestPolicies.Plugin(_objects);

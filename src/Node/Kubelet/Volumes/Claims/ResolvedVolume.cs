@@ -18,9 +18,14 @@ public sealed record ResolvedVolume(Volume Volume, PersistentVolume? Persistent 
     /// <summary>Whether containers get a device instead of a directory.</summary>
     public bool IsBlock => Persistent?.Spec?.VolumeMode == "Block";
 
+    /// <summary>Whether the volume's folder holds an image of a file system. For folders that are not from our provisioner, <c>fsType</c>
+    /// has no effect, as in Kubernetes.</summary>
+    public bool IsDiskImage => !IsBlock && Persistent is { Spec.Local.FsType: "ext4" } persistent
+        && persistent.Annotations.GetValueOrDefault(VolumeAnnotations.ProvisionedBy) == "mk.dev/local";
+
     /// <summary>How many bytes may be in the volume, if it is a folder that a provisioner has created for the claim. Null for any other,
     /// such as a disk of the node, which has a size of its own.</summary>
-    public long? FolderLimit => !IsBlock && Persistent is { Spec.Local: not null } persistent
+    public long? FolderLimit => !IsBlock && !IsDiskImage && Persistent is { Spec.Local: not null } persistent
         && persistent.Annotations.ContainsKey(VolumeAnnotations.ProvisionedBy) ? Amount.Units(persistent.Spec.Capacity, "storage") : null;
 
     /// <summary>Whether only a single pod may use it.</summary>

@@ -44,6 +44,7 @@ public static class VolumeTypes
         new EmptyDirType(services.Paths),
         new HostPathType(),
         new LocalType(NodePressures.IsScarceAt),
+        new LoopType(services.Paths),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time)),
         new CsiType(services.Drivers, new CsiAttachments(services.Storage, services.NodeName, services.IsReportedInUse, services.Time),
             services.Storage, services.Tokens, services.Paths),

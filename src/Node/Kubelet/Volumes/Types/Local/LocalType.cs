@@ -9,7 +9,7 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
 {
     public string Name => "kubernetes.io/local-volume";
 
-    public bool Handles(ResolvedVolume volume) => volume.Persistent?.Spec?.Local is not null;
+    public bool Handles(ResolvedVolume volume) => volume.Persistent?.Spec?.Local is not null && !volume.IsDiskImage;
 
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
@@ -18,9 +18,15 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
         if (source.FolderLimit is { } limit && !context.MayBeInUse && isScarce(path)
             && DiskUsage.Of(path).Bytes is var used && used > limit)
             throw new VolumeException($"the volume is full: it contains {used} bytes, and its claim requests {limit}");
+        return Task.FromResult(Publish(context, path));
+    }
+
+    internal static MountedVolume Publish(VolumeContext context, string path)
+    {
+        var source = context.Source;
         if (context.FsGroup is { } group && !source.IsBlock && !source.IsReadOnly)
             VolumeOwnership.Apply(path, group,
                 context.MayBeInUse ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy);
-        return Task.FromResult(new MountedVolume(path, source.IsReadOnly));
+        return new MountedVolume(path, source.IsReadOnly);
     }
 }
