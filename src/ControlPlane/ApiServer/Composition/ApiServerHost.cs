@@ -9,6 +9,7 @@ using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Health;
@@ -34,7 +35,8 @@ public static class ApiServerHost
         MetricRegistry metrics = storage.Metrics;
         using var lifetime = new ServerLifetime();
         await using ServiceProvider services = ServerServices.Build(options, storage, lifetime, time, logs);
-        ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, logs);
+        var readers = new SlowReaders(time);
+        ApiPipeline pipeline = RequestParts.Pipeline(options, storage, services, health, metrics, readers, logs);
         ServerHealth.AddChecks(health, storage.Caches, lifetime);
         ServerHealth.AddMetrics(metrics, storage.Caches);
         var custom = new CustomResourceLoops(storage.Served, storage.Caches, storage.Reader, services.GetRequiredService<IObjectWriter>(),
@@ -71,6 +73,7 @@ public static class ApiServerHost
             .Add("custom resources", custom.RunAsync)
             .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
             .Add("space of the store", storage.Space.RunAsync)
+            .Add("slow readers", readers.RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);

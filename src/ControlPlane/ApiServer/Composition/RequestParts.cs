@@ -27,7 +27,7 @@ public static class RequestParts
 
     public static ApiPipeline Pipeline(
         ApiServerOptions options, StorageParts storage, IServiceProvider services, HealthChecks health, MetricRegistry metrics,
-        ILoggerFactory logs)
+        SlowReaders readers, ILoggerFactory logs)
     {
         ILogger log = logs.CreateLogger("http");
         TimeProvider time = services.GetRequiredService<TimeProvider>();
@@ -35,7 +35,7 @@ public static class RequestParts
         FlowGate flows = Flows(options, storage, services, metrics, log);
         var reach = new ServerReach(time, storage.Reader, services.GetRequiredService<IObjectWriter>(), services);
         ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services), authorizer, services.GetRequiredService<ServerLifetime>(),
-            time);
+            readers, time);
         return new ApiPipeline
         {
             Authenticator = services.GetRequiredService<IAuthenticator>(),
@@ -87,16 +87,16 @@ public static class RequestParts
         services.GetService<IReadOnlyList<IMutatingAdmission>>() ?? [], services.GetService<IReadOnlyList<IValidatingAdmission>>() ?? []);
 
     private static ResourceDispatcher Dispatcher(StorageParts s, IAdmissionGate admission, IAuthorizer authorizer, ServerLifetime lifetime,
-        TimeProvider time)
+        SlowReaders readers, TimeProvider time)
     {
         var creating = new CreationPermission(admission, authorizer);
         var get = new GetVerb(s.Caches);
-        var list = new ListVerb(s.Caches, s.Compactor);
+        var list = new ListVerb(s.Caches, s.Compactor, readers);
         return new ResourceDispatcher
         {
             Get = get,
             List = list,
-            Watch = new WatchVerb(s.Caches, time, lifetime),
+            Watch = new WatchVerb(s.Caches, time, lifetime, readers),
             Create = new CreateVerb(s.Registry, admission),
             Update = new UpdateVerb(s.Registry, creating),
             Patch = new PatchVerb(s.Registry, creating, s.Fields),

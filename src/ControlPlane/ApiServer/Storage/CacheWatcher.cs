@@ -23,6 +23,7 @@ public sealed class CacheWatcher : IDisposable
     private readonly ObjectFilter _filter;
     private readonly bool _bookmarks;
     private long _bytes;
+    private long _sendingBytes;
     private volatile bool _tooSlow;
 
     internal CacheWatcher(KindCache cache, ObjectFilter filter, bool bookmarks)
@@ -43,15 +44,18 @@ public sealed class CacheWatcher : IDisposable
     /// <summary>The size of the queued objects.</summary>
     public long QueuedBytes => Volatile.Read(ref _bytes);
 
+    /// <summary>The size of the queued objects, and of the one that is being sent.</summary>
+    public long HeldBytes => QueuedBytes + Volatile.Read(ref _sendingBytes);
+
     /// <returns>False when the watch has ended.</returns>
     public ValueTask<bool> WaitAsync(CancellationToken cancellationToken) => _queue.Reader.WaitToReadAsync(cancellationToken);
 
     public bool TryRead(out WatchItem item)
     {
-        if (!_queue.Reader.TryRead(out item))
-            return false;
-        Interlocked.Add(ref _bytes, -SizeOf(item));
-        return !_tooSlow; // earlier items may have been dropped
+        bool hasItem = _queue.Reader.TryRead(out item);
+        _sendingBytes = SizeOf(item);
+        Interlocked.Add(ref _bytes, -_sendingBytes);
+        return hasItem && !_tooSlow; // earlier items may have been dropped
     }
 
     public void Dispose()
@@ -130,5 +134,5 @@ public sealed class CacheWatcher : IDisposable
         }
     }
 
-    private static long SizeOf(WatchItem item) => item.Change?.Size ?? item.Object?.Size ?? 0;
+    internal static long SizeOf(WatchItem item) => item.Change?.Size ?? item.Object?.Footprint ?? 0;
 }

@@ -26,7 +26,7 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
     public long Revision => Object.ResourceVersion;
 
     /// <summary>The size of the larger of the two states.</summary>
-    public int Size => Math.Max(Object.Size, Previous?.Size ?? 0);
+    public long Size => Math.Max(Object.Footprint, Previous?.Footprint ?? 0);
 
     /// <summary>
     /// The deletion event for watchers whose selector the object no longer matches: the previous state at the revision of this event.

@@ -51,6 +51,9 @@ public sealed class StoredObject : ITypedObject
     /// <summary>The length of <see cref="Json"/>, or of the stored value if the JSON is deferred.</summary>
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
+    /// <summary>An estimate of the object's memory. A parsed label takes about 100 bytes, however short it is.</summary>
+    internal long Footprint => Size + (100L * Labels.Count);
+
     /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 

@@ -30,7 +30,7 @@ public sealed partial class StaleCacheTests
         var request = new ApiRequest(http, default, Requests.Context(new InMemoryObjects(), "", "configmaps", "watch"), []);
         WeakReference first = Replace(revision: 100);
 
-        Task watching = new WatchVerb(_storage.Caches, TimeProvider.System, new ServerLifetime())
+        Task watching = new WatchVerb(_storage.Caches, TimeProvider.System, new ServerLifetime(), new(TimeProvider.System))
             .HandleAsync(request, new ListQuery { Watch = true, ResourceVersion = "0", FieldSelector = "metadata.name=cached" });
         await sent.Reader.ReadAsync();
         for (int revision = 101; revision < 112; revision++) // more than the cache remembers

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Meta;
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>GET of a collection.</summary>
-public sealed class ListVerb(CacheSet caches, Compactor compactor)
+public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders readers)
 {
     private const string ContinueExpired =
         "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue "
@@ -18,6 +18,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor)
         ListPage page = await PageAsync(request, query);
         if (request.Projection is { } projection)
             page = page with { Items = [.. page.Items.Select(projection.Of)] };
+        using IDisposable? tracked = readers.Track(request, () => page.Items.Sum(o => o.Footprint));
         await ListResponse.WriteAsync(request, format, page);
     }
 

@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 /// GET with <c>watch=true</c>: a stream of events, in JSON one per line, until the client disconnects, the timeout expires or the
 /// server stops.
 /// </summary>
-public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime)
+public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime, SlowReaders readers)
 {
     private const int MinTimeoutSeconds = 1800;
 
@@ -44,6 +44,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
                 await caches.BackfillAsync(cache, since.Value, stop.Token);
             using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
+            using IDisposable? tracked = readers.Track(request, () => watcher.HeldBytes);
             await PumpAsync(watcher, output, query, cache, stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -71,14 +72,13 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         CancellationToken stop)
     {
         KindCache cache = caches.For(request.Resource);
-        CacheWatcher watcher = Start(cache, filter, query, query.Revision, out IEnumerable<WatchItem> first, out long listed);
+        CacheWatcher watcher = Start(cache, filter, query, query.Revision, out IReadOnlyList<WatchItem> first, out long listed);
         try
         {
+            long bytes = first.Sum(CacheWatcher.SizeOf);
+            using IDisposable? tracked = readers.Track(request, () => bytes + watcher.HeldBytes);
             if (request.Resource.StoredAs?.Converter is not null)
-            {
-                first = [.. first];
                 await request.Resource.ToServedAsync([.. first.Select(i => i.Object).OfType<StoredObject>()], stop); // in one call
-            }
             foreach (WatchItem item in first)
                 await output.WriteAsync(item);
             if (query is { SendInitialEvents: true, AllowWatchBookmarks: true })
@@ -95,22 +95,18 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 
     /// <summary>Starts a watch and returns its first events: the changes since the given revision, or all current objects.</summary>
     /// <param name="listed">The revision of the current objects; 0 if they are not sent.</param>
-    private static CacheWatcher Start(KindCache cache, ObjectFilter filter, ListQuery query, long? since, out IEnumerable<WatchItem> first,
-        out long listed)
+    private static CacheWatcher Start(KindCache cache, ObjectFilter filter, ListQuery query, long? since,
+        out IReadOnlyList<WatchItem> first, out long listed)
     {
         bool listFirst = query.SendInitialEvents ?? (since is null or 0);
         first = [];
         listed = 0;
         if (!listFirst && since is > 0)
-        {
-            CacheWatcher resumed = cache.Watch(since.Value, filter, query.AllowWatchBookmarks, out IReadOnlyList<WatchItem> missed);
-            first = missed;
-            return resumed;
-        }
+            return cache.Watch(since.Value, filter, query.AllowWatchBookmarks, out first);
         CacheWatcher watcher = cache.WatchFromNow(filter, query.AllowWatchBookmarks, out ObjectSnapshot snapshot);
         if (!listFirst)
             return watcher;
-        first = filter.Select(snapshot.For(filter)).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion));
+        first = [.. filter.Select(snapshot.For(filter)).Select(o => new WatchItem(WatchItemType.Added, o, o.ResourceVersion))];
         listed = snapshot.Revision;
         return watcher;
     }
