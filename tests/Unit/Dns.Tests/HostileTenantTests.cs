@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Addons.Dns.Records;
 using MiniKube.Addons.Dns.Serving;
 using MiniKube.Addons.Dns.Wire;
@@ -48,6 +49,23 @@ public sealed class HostileTenantTests
 
         static EndpointPort Kept(int number) =>
             ClusterWatcher.Kept(new EndpointSlice { Metadata = new(), Ports = [new() { Name = new('p', 63), Port = number }] }).Ports![0];
+    }
+
+    [Fact]
+    public void Unready_endpoints_are_not_cached()
+    {
+        Endpoint[] endpoints =
+            [new() { Addresses = ["10.0.0.1"], Conditions = new() { Ready = false } }, new() { Addresses = ["10.0.0.2"] }];
+        var kept = ClusterWatcher.Kept(new EndpointSlice { Metadata = new(), Endpoints = endpoints });
+        Assert.Equal(["10.0.0.2"], Assert.Single(kept.Endpoints!).Addresses);
+    }
+
+    [Fact]
+    public void The_records_of_one_Service_use_at_most_an_eighth_of_the_memory()
+    {
+        var watcher = new ClusterWatcher("cluster.local", 8 * 2500, NullLogger.Instance);
+        var slices = "cab".Select(name => new EndpointSlice { Metadata = new() { Name = $"{name}" } });
+        Assert.Equal(["a", "b"], watcher.LimitSlices("n/s", [.. slices]).Select(s => s.Name));
     }
 
     [Fact]

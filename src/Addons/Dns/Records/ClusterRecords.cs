@@ -19,7 +19,7 @@ public sealed record ClusterRecords(string Domain)
     /// <summary>Aliases that lead to other aliases are followed up to here.</summary>
     private const int MaxAliases = 8;
 
-    /// <summary>The bytes of an A record in a response.</summary>
+    /// <summary>The size of an A record in a response, in bytes.</summary>
     private const int SmallestRecord = 16;
 
     private ImmutableDictionary<string, ServiceRecords> Services { get; init; } =
@@ -66,18 +66,18 @@ public sealed record ClusterRecords(string Domain)
     }
 
     /// <summary>Null if the name is not part of the cluster.</summary>
-    /// <param name="limit">The largest response, in bytes. Records are only collected until it is certain that they do not fit.</param>
+    /// <param name="limit">The maximum response size in bytes. No more records are collected once it is exceeded.</param>
     public Answer? Find(string name, RecordType type, int limit = ushort.MaxValue)
     {
-        var most = (limit / SmallestRecord) + 1;
+        var maxRecords = (limit / SmallestRecord) + 1;
         if (Pointers.TryGetValue(name, out var pointers))
-            return AnswerOf(type is RecordType.PTR or RecordType.ANY ? pointers : [], type, most);
+            return AnswerOf(type is RecordType.PTR or RecordType.ANY ? pointers : [], type, maxRecords);
         if (!IsInDomain(name)) return null;
-        return RecordsOf(name, most) switch
+        return RecordsOf(name, maxRecords) switch
         {
             null => Nothing(ResponseCode.NXDomain),
-            [{ Type: RecordType.CNAME } alias] when type != RecordType.CNAME => Follow(alias, type, most),
-            var records => AnswerOf(records, type, most),
+            [{ Type: RecordType.CNAME } alias] when type != RecordType.CNAME => Follow(alias, type, maxRecords),
+            var records => AnswerOf(records, type, maxRecords),
         };
     }
 
@@ -86,13 +86,13 @@ public sealed record ClusterRecords(string Domain)
 
     private Answer Nothing(ResponseCode code) => new(code, []) { Authority = DnsRecord.Authority(Domain, Serial, Ttl) };
 
-    private Answer AnswerOf(IReadOnlyList<DnsRecord> records, RecordType type, int most)
+    private Answer AnswerOf(IReadOnlyList<DnsRecord> records, RecordType type, int maxRecords)
     {
-        IReadOnlyList<DnsRecord> found = [.. records.Where(r => r.Type == type || type == RecordType.ANY).Take(most)];
+        IReadOnlyList<DnsRecord> found = [.. records.Where(r => r.Type == type || type == RecordType.ANY).Take(maxRecords)];
         if (found.Count == 0) return Nothing(ResponseCode.NoError);
-        var targets = type == RecordType.SRV && found.Count < most ? found.Select(TargetOf).OfType<string>().Distinct() : [];
+        var targets = type == RecordType.SRV && found.Count < maxRecords ? found.Select(TargetOf).OfType<string>().Distinct() : [];
         var addresses = targets.SelectMany(t => RecordsOf(t) ?? []).Where(r => r.Type is RecordType.A or RecordType.AAAA);
-        return new Answer(ResponseCode.NoError, found) { Additional = [.. addresses.Take(most)] };
+        return new Answer(ResponseCode.NoError, found) { Additional = [.. addresses.Take(maxRecords)] };
     }
 
     private static string? TargetOf(DnsRecord service)
@@ -102,7 +102,7 @@ public sealed record ClusterRecords(string Domain)
         return WireName.TryRead(service.Data, ref offset, out var name) ? name : null;
     }
 
-    private Answer Follow(DnsRecord alias, RecordType type, int most)
+    private Answer Follow(DnsRecord alias, RecordType type, int maxRecords)
     {
         List<DnsRecord> chain = [alias];
         while (true)
@@ -110,16 +110,16 @@ public sealed record ClusterRecords(string Domain)
             var offset = 0;
             WireName.TryRead(chain[^1].Data, ref offset, out var target);
             if (!IsInDomain(target!)) return new Answer(ResponseCode.NoError, chain) { ExternalTarget = target };
-            var records = RecordsOf(target!, most) ?? [];
+            var records = RecordsOf(target!, maxRecords) ?? [];
             if (records is not [{ Type: RecordType.CNAME }])
-                return new Answer(ResponseCode.NoError, [.. chain, .. records.Where(r => r.Type == type).Take(most)]);
+                return new Answer(ResponseCode.NoError, [.. chain, .. records.Where(r => r.Type == type).Take(maxRecords)]);
             if (chain.Count == MaxAliases) return new Answer(ResponseCode.ServFail, []);
             chain.Add(records[0]);
         }
     }
 
     /// <summary>Empty if there are only names below this one, and null if it does not exist.</summary>
-    private IReadOnlyList<DnsRecord>? RecordsOf(string name, int most = int.MaxValue)
+    private IReadOnlyList<DnsRecord>? RecordsOf(string name, int maxRecords = int.MaxValue)
     {
         if (name.Length == Domain.Length)
             return [DnsRecord.Authority(Domain, Serial, Ttl), DnsRecord.NameServer(Domain, $"ns.dns.{Domain}")];
@@ -132,7 +132,7 @@ public sealed record ClusterRecords(string Domain)
             ["ns", "dns"] => NameServers(name),
             [var address, _, "pod"] => PodRecord(name, address),
             [var ns, "svc"] => Namespaces.ContainsKey(ns) ? [] : null,
-            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, most),
+            [.., var service, var ns, "svc"] => Services.GetValueOrDefault($"{service}.{ns}")?.Find(name, maxRecords),
             _ => null,
         };
     }

@@ -21,12 +21,14 @@ public sealed class ClusterWatcher
     private readonly BoundedCache<Service> _services;
     private readonly BoundedCache<EndpointSlice> _slices;
     private readonly ILogger _log;
+    private readonly long _maxServiceBytes;
+    private readonly HashSet<string> _truncated = [];
     private ClusterRecords _records;
 
-    /// <param name="memory">The limit of the heap, in bytes. About a third remains for queries and for the changes in progress.</param>
+    /// <param name="memory">The heap limit in bytes. About a third is reserved for queries and for updates in progress.</param>
     public ClusterWatcher(string domain, long memory, ILogger log)
     {
-        (_records, _log) = (new ClusterRecords(domain), log);
+        (_records, _log, _maxServiceBytes) = (new ClusterRecords(domain), log, memory / 8);
         _services = new(memory / 4, SizeOf, (old, now) => Changed(old?.Key, now?.Key), log);
         _slices = new(memory * 2 / 5, SizeOf, (old, now) => Changed(ServiceOf(old), ServiceOf(now)), log);
         _slices.Objects.AddIndex(ByService, s => ServiceOf(s) is { } service ? [service] : []);
@@ -44,7 +46,7 @@ public sealed class ClusterWatcher
         .AddTask("first records", SyncAsync)
         .RunAsync(cancellationToken);
 
-    /// <summary>Creates the first records when both lists are complete, instead of once for each slice.</summary>
+    /// <summary>Builds the initial records once both lists are complete, to avoid rebuilding them for every slice.</summary>
     private async Task SyncAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(_services.Synced, _slices.Synced).WaitAsync(cancellationToken);
@@ -55,7 +57,7 @@ public sealed class ClusterWatcher
         }
     }
 
-    /// <summary>Estimates the bytes of an object and its records. Names count several times, because records repeat them.</summary>
+    /// <summary>Estimates the size of an object and its records. Names count several times, because records repeat them.</summary>
     private static long SizeOf(Service service) => 1800 + (10 * service.Key.Length) + (3 * (service.Spec?.ExternalName?.Length ?? 0))
         + (service.Spec?.Ports ?? []).Sum(p => 200L + (2 * (p.Name?.Length ?? 0)));
 
@@ -86,11 +88,11 @@ public sealed class ClusterWatcher
         Metadata = slice.Identity with { Labels = slice.Labels.Where(l => l.Key == WellKnownLabels.ServiceName).ToDictionary() },
         AddressType = slice.AddressType,
         Ports = slice.Ports?.Select(Kept).Order(ServiceRecords.PortOrder).ToArray(),
-        Endpoints = slice.Endpoints?
-            .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname, Conditions = e.Conditions }).ToList(),
+        Endpoints = slice.Endpoints?.Where(e => e.Conditions?.Ready != false)
+            .Select(e => new Endpoint { Addresses = e.Addresses, Hostname = e.Hostname }).ToList(),
     };
 
-    /// <summary>A Service can have a slice for each pod, and each slice repeats its ports.</summary>
+    /// <summary>Ports are shared, because a Service can have one slice per pod, each with the same ports.</summary>
     private static EndpointPort Kept(EndpointPort port) => SharedValues.Of(
         new EndpointPort { Name = SharedValues.Of(port.Name), Protocol = SharedValues.Of(port.Protocol), Port = port.Port });
 
@@ -107,13 +109,24 @@ public sealed class ClusterWatcher
         }
     }
 
+    /// <summary>The old and new records of a Service are both in memory during an update, so a single Service has a lower limit.</summary>
+    internal List<EndpointSlice> LimitSlices(string key, List<EndpointSlice> slices)
+    {
+        long size = 0;
+        var used = slices.OrderBy(s => s.Name, StringComparer.Ordinal).TakeWhile(s => (size += SizeOf(s)) <= _maxServiceBytes).ToList();
+        if (used.Count == slices.Count) _truncated.Remove(key);
+        else if (_truncated.Add(key)) _log.TooManyEndpoints(key);
+        return used;
+    }
+
     private void Update(string key)
     {
         try
         {
             var service = _services.Objects.Get(key);
             var name = string.Join('.', key.Split('/').Reverse());
-            var records = service is null ? null : ServiceRecords.Of(service, _slices.Objects.ByIndex(ByService, key), _records.Domain);
+            var slices = LimitSlices(key, [.. _slices.Objects.ByIndex(ByService, key)]);
+            var records = service is null ? null : ServiceRecords.Of(service, slices, _records.Domain);
             if (service is not null || _records.Has(name)) Volatile.Write(ref _records, _records.With(name, records));
         }
         catch (Exception e)

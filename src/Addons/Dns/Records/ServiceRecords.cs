@@ -44,8 +44,9 @@ public sealed class ServiceRecords
     }
 
     /// <summary>The records of a name; empty if there are only names below it, and null if it does not exist.</summary>
-    /// <param name="most">No more SRV records than this are created.</param>
-    public IReadOnlyList<DnsRecord>? Find(string name, int most = int.MaxValue) => _names.GetValueOrDefault(name) ?? FindPort(name, most);
+    /// <param name="maxRecords">The maximum number of SRV records to create.</param>
+    public IReadOnlyList<DnsRecord>? Find(string name, int maxRecords = int.MaxValue) =>
+        _names.GetValueOrDefault(name) ?? FindPort(name, maxRecords);
 
     /// <summary>An address is not a name, so it cannot be the target of an alias. Neither can a name that does not fit into a message, which
     /// the API server accepts.</summary>
@@ -101,25 +102,25 @@ public sealed class ServiceRecords
         $"{(endpoint.Hostname is { Length: > 0 } name ? name : address.Replace('.', '-').Replace(':', '-'))}.{_name}";
 
     /// <summary>The records of <c>_port._protocol.service</c>. The name <c>_protocol.service</c> exists too, without records.</summary>
-    private List<DnsRecord>? FindPort(string name, int most)
+    private List<DnsRecord>? FindPort(string name, int maxRecords)
     {
         if (!name.EndsWith($".{_name}", StringComparison.Ordinal)) return null;
         var labels = name[..^(_name.Length + 1)].Split('.');
         if (labels.Length > 2 || !labels.All(l => l.StartsWith('_'))) return null;
-        // "!" sorts after the ports without a name, and before all others.
+        // "!" sorts after unnamed ports and before all named ones.
         var wanted = new EndpointPort { Protocol = labels[^1][1..], Name = labels.Length == 1 ? "!" : labels[0][1..] };
         var ports =
             from known in _ports
-            let port = FirstFrom(known.Ports, wanted)
+            let port = FirstAtOrAfter(known.Ports, wanted)
             where !string.IsNullOrEmpty(port?.Name) && CompareProtocols(port, wanted) == 0
             select (port.Name, Number: port.Port ?? 0, known.Hosts);
         if (labels.Length == 1) return ports.Any() ? [] : null;
         var targets = ports.Where(p => p.Name == wanted.Name).SelectMany(p => p.Hosts.Select(host => (p.Number, Host: host)));
-        List<DnsRecord> records = [.. targets.Distinct().Take(most).Select(t => DnsRecord.Service(name, t.Number, _weight, t.Host))];
+        List<DnsRecord> records = [.. targets.Distinct().Take(maxRecords).Select(t => DnsRecord.Service(name, t.Number, _weight, t.Host))];
         return records.Count > 0 ? records : null;
     }
 
-    private static EndpointPort? FirstFrom(EndpointPort[] sorted, EndpointPort wanted)
+    private static EndpointPort? FirstAtOrAfter(EndpointPort[] sorted, EndpointPort wanted)
     {
         var index = Array.BinarySearch(sorted, wanted, PortOrder);
         return sorted.ElementAtOrDefault(index < 0 ? ~index : index);

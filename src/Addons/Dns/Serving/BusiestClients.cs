@@ -4,14 +4,14 @@ using System.Runtime.InteropServices;
 
 namespace MiniKube.Addons.Dns.Serving;
 
-/// <summary>Decides which queries are dropped when the receive buffer of a socket is more than half full: those of the clients that take
-/// more than their share of the server's time. Otherwise the kernel would soon drop those of all clients alike. Not thread-safe.</summary>
+/// <summary>When a socket's receive buffer is more than half full, drops queries from clients that use more than their share of the
+/// server's time. Otherwise the kernel would soon drop queries from all clients. Not thread-safe.</summary>
 public sealed class BusiestClients(Socket socket, TimeProvider time)
 {
-    /// <summary>A client with so few queries a second is always served, even if the process paused during one of them.</summary>
+    /// <summary>Clients up to this rate per second are always served, even if a process pause made a query look expensive.</summary>
     private const int FewQueries = 50;
 
-    /// <summary>Half of each second is divided among the clients, but among at least this many.</summary>
+    /// <summary>Half of each second is split into one share per client. This is the minimum number of shares.</summary>
     private const int FewestShares = 25;
 
     /// <summary>SOL_SOCKET and SO_MEMINFO of Linux.</summary>
@@ -21,7 +21,7 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
     private Dictionary<IPAddress, (int Queries, TimeSpan Time)> _before = [];
     private long _since = time.GetTimestamp();
 
-    /// <summary>To be called after every query, also a dropped one.</summary>
+    /// <summary>Call this after every query, including dropped ones.</summary>
     public void Charge(IPAddress client, TimeSpan spent)
     {
         if (time.GetElapsedTime(_since) >= TimeSpan.FromSeconds(1)) (_before, _now, _since) = (_now, [], time.GetTimestamp());

@@ -12,7 +12,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
 {
     private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent / 2);
 
-    /// <summary>Two dozen clients can use up the other slots. Of these, each gets at most four, so they last for 250 clients.</summary>
+    /// <summary>Two dozen clients can exhaust the regular slots. The reserve allows up to four each and serves 250 clients.</summary>
     private readonly FairShares<IPAddress> _reserve = new(Forwarder.MaxConcurrent / 2, divisor: 128);
     private int _rotation;
 

@@ -22,10 +22,10 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     private readonly TcpListener _listener = new(address);
     private readonly ConnectionShares _connections = new(MaxConnections);
 
-    /// <summary>One for each client, found by a hash of its address.</summary>
+    /// <summary>One lock per client, indexed by a hash of the client's address.</summary>
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
 
-    /// <returns>The address with the real port.</returns>
+    /// <returns>The bound address, including the assigned port.</returns>
     /// <exception cref="SocketException">The port is taken.</exception>
     public IPEndPoint Bind()
     {
@@ -34,7 +34,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
         return (IPEndPoint)_listener.LocalEndpoint;
     }
 
-    /// <summary>Runs until cancelled. When all connections are taken, the client that has the most loses one.</summary>
+    /// <summary>Runs until cancelled. At the connection limit, the client with the most connections loses one.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync(cancellationToken), cancellationToken);
@@ -57,7 +57,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
         {
-            // The client has gone, was replaced, or has nothing more to ask.
+            // The client disconnected, was evicted, or was idle for too long.
         }
         catch (Exception e)
         {
@@ -85,14 +85,14 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
         return true;
     }
 
-    /// <summary>A client has only one query in the queue of the thread pool, however many connections it has.</summary>
+    /// <summary>Queues at most one query per client on the thread pool, regardless of its number of connections.</summary>
     private async Task<byte[]?> AnswerInTurnAsync(byte[] packet, IPAddress client, CancellationToken cancellationToken)
     {
         var turn = _turns[(uint)HashCode.Combine(client) % _turns.Length];
         await turn.WaitAsync(cancellationToken);
-        // A client that sends queries without a pause would keep the thread, and with it the loop that accepts the others.
+        // Yield, so that a client that sends queries continuously cannot block the accept loop.
         await Task.Yield();
-        // Not cancelled with the connection: a forwarded query goes on, and must count against its client until it ends.
+        // Not cancelled with the connection: a forwarded query keeps running and must count against its client until it ends.
         var answer = handler.AnswerAsync(packet, client, isUdp: false, CancellationToken.None);
         turn.Release();
         return await answer;
@@ -109,7 +109,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
             }
             catch (ObjectDisposedException)
             {
-                // The connection has ended already.
+                // The connection is already closed.
             }
         }
     }

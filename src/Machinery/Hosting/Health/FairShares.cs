@@ -2,7 +2,7 @@ namespace MiniKube.Machinery.Hosting.Health;
 
 /// <summary>Divides a limited number of slots, such as sockets, among holders that do not trust each other. Each may hold a quarter of what
 /// is free, which is a fifth of all if it is alone. So a few holders together cannot take everything. Thread-safe.</summary>
-/// <param name="divisor">A larger one gives each holder less than a quarter, so that it takes more of them to use all slots.</param>
+/// <param name="divisor">Each holder is limited to the number of free slots divided by this value.</param>
 public sealed class FairShares<THolder>(int most, int divisor = 4) where THolder : notnull
 {
     private readonly Lock _gate = new();
