@@ -47,7 +47,7 @@ public sealed class RequestCosts(CacheSet caches)
     {
         long values = Math.Max(ObjectWeight.ValuesIn(body), body.CountAny(LineEnds));
         if (values > 0 && resource.IsCustom)
-            values = (values + resource.Schema.DefaultValues) * resource.Schema.DefaultGrowth;
+            values = (values * resource.Schema.DefaultGrowth) + resource.Schema.DefaultValues;
         return ObjectWeight.SizeOf(body.Length, values);
     }
 

@@ -1,8 +1,8 @@
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>The JSON and fields of an object, made by its first reader. The store, event windows and watch queues limit only the stored
-/// size, so objects that defaults have made much larger share <see cref="MaxGrownBytes"/>. The oldest are released, and made again when
-/// they are read. Failures are not kept.</summary>
+/// <summary>The JSON and fields of an object, built on first read. The store, event windows and watch queues only limit the stored size,
+/// so objects that defaults have made much larger share a budget of <see cref="MaxGrownBytes"/>. The oldest are released and rebuilt on
+/// their next read. Failures are not cached.</summary>
 internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] Fields)> read)
 {
     internal const int MaxGrownBytes = 64 << 20;
@@ -14,10 +14,19 @@ internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] 
     private Func<(byte[] Json, string[] Fields)>? _read = read;
     private volatile Content? _kept;
     private volatile WeakReference<Content>? _grown;
+    private volatile string[]? _fields;
     private Task? _loading;
     private int _length;
 
-    public sealed record Content(byte[] Json, string[] Fields);
+    public sealed record Content(byte[] Json, string[] Fields)
+    {
+        public int FieldBytes => Fields.Sum(value => sizeof(char) * value.Length);
+
+        public int Bytes => Json.Length + FieldBytes;
+    }
+
+    /// <summary>Small fields stay in memory after the JSON is released, so that field selectors do not rebuild the object.</summary>
+    public string[] Fields => _fields ?? Value.Fields;
 
     public Content Value => Available ?? Read();
 
@@ -26,7 +35,7 @@ internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] 
 
     private Content? Available => _kept ?? (_grown is { } grown && grown.TryGetTarget(out Content? content) ? content : null);
 
-    /// <summary>The first caller makes <see cref="Value"/> on its own thread. The others wait for it without blocking theirs.</summary>
+    /// <summary>The first caller builds <see cref="Value"/> on its own thread. Other callers wait asynchronously.</summary>
     public Task LoadAsync()
     {
         if (Available is not null)
@@ -55,7 +64,9 @@ internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] 
             var (json, fields) = _read!();
             var content = new Content(json, fields);
             _length = json.Length;
-            if (StoredObject.HasGrownMuch(storedBytes, json.Length))
+            if (!StoredObject.HasGrownMuch(storedBytes, content.FieldBytes))
+                _fields = fields;
+            if (_fields is null || StoredObject.HasGrownMuch(storedBytes, json.Length))
                 _grown = KeepWithinBudget(content);
             else
                 (_kept, _read) = (content, null); // releases the stored value
@@ -68,9 +79,9 @@ internal sealed class DeferredJson(int storedBytes, Func<(byte[] Json, string[] 
         lock (RecentlyGrown)
         {
             RecentlyGrown.Enqueue(content);
-            _grownBytes += content.Json.Length;
+            _grownBytes += content.Bytes;
             while (_grownBytes > MaxGrownBytes)
-                _grownBytes -= RecentlyGrown.Dequeue().Json.Length;
+                _grownBytes -= RecentlyGrown.Dequeue().Bytes;
         }
         return new(content);
     }

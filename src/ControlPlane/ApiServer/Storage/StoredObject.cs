@@ -44,7 +44,7 @@ public sealed class StoredObject : ITypedObject
     public required IReadOnlyDictionary<string, string> Labels { get; init; }
 
     /// <summary>Values of the kind's selectable fields, in the order of their names. Objects can share the array.</summary>
-    public required string[] Fields { get => field ?? _deferred!.Value.Fields; init; }
+    public required string[] Fields { get => field ?? _deferred!.Fields; init; }
 
     public required byte[] Json { get => field ?? _deferred!.Value.Json; init; }
 
@@ -57,7 +57,7 @@ public sealed class StoredObject : ITypedObject
     /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
 
-    /// <summary>The length of <see cref="Json"/>. Deferred JSON that has been released is not made again for it.</summary>
+    /// <summary>The length of <see cref="Json"/>. Does not rebuild deferred JSON that has been released.</summary>
     internal int JsonLength => _deferred?.Length ?? Json.Length;
 
     internal bool IsDeferred => _deferred is not null;
@@ -91,7 +91,7 @@ public sealed class StoredObject : ITypedObject
     /// <summary>Frees the typed record of an object that has been replaced or deleted, and is kept only for watches.</summary>
     internal void MarkOutdated() => _typed = null;
 
-    /// <summary>Makes deferred JSON available, so that concurrent readers of <see cref="Json"/> do not block a thread each.</summary>
+    /// <summary>Loads deferred JSON, so that concurrent readers of <see cref="Json"/> do not each block a thread.</summary>
     internal Task LoadAsync() => _deferred?.LoadAsync() ?? Task.CompletedTask;
 
     /// <summary>Whether defaults or a conversion have added more than the limits for the stored size allow for.</summary>

@@ -47,15 +47,27 @@ public static class VersionConversion
             : await ConvertOnceAsync(resource, converter, obj, cancellationToken);
     }
 
+    /// <exception cref="StatusException">413: the converted objects exceed <see cref="ConvertedList.MaxGrownBytes"/>.</exception>
     public static async ValueTask<IReadOnlyList<StoredObject>> ToServedAsync(this ResourceDescriptor resource,
+        IReadOnlyList<StoredObject> objects, CancellationToken cancellationToken)
+    {
+        IReadOnlyList<StoredObject> served = await resource.ToServedPrefixAsync(objects, cancellationToken);
+        return served.Count == objects.Count
+            ? served
+            : throw ApiErrors.RequestEntityTooLarge($"the selected {resource.QualifiedResource} are too large after conversion");
+    }
+
+    /// <summary>Converts objects in order until <see cref="ConvertedList.MaxGrownBytes"/> is reached, but always at least one.</summary>
+    public static async ValueTask<IReadOnlyList<StoredObject>> ToServedPrefixAsync(this ResourceDescriptor resource,
         IReadOnlyList<StoredObject> objects, CancellationToken cancellationToken)
     {
         if (resource.StoredAs?.Converter is not { } converter)
             return objects;
-        StoredObject[] served = [.. objects];
+        var served = new ConvertedList([.. objects]);
         var batch = new List<int>();
         long size = 0;
-        for (int i = 0; i < served.Length; i++)
+        int i = 0;
+        for (; i < served.Count && !served.IsFull; i++)
         {
             if (IsServed(resource, served[i]) || await TakeConvertedAsync(served, i))
                 continue;
@@ -64,9 +76,9 @@ public static class VersionConversion
             size = (batch.Count == 0 ? 0 : size) + served[i].Json.Length;
             batch.Add(i);
         }
-        if (batch.Count > 0)
+        if (batch.Count > 0 && (!served.IsFull || batch[0] == 0))
             await ConvertBatchAsync(resource, converter, served, batch, cancellationToken);
-        return served;
+        return served.Take(batch.Count > 0 ? batch[0] : i);
     }
 
     /// <summary>An object as the store has it, in the version of its resource.</summary>
@@ -151,7 +163,7 @@ public static class VersionConversion
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;
 
     /// <summary>Replaces one of the objects if its conversion is remembered.</summary>
-    private static async ValueTask<bool> TakeConvertedAsync(StoredObject[] objects, int i)
+    private static async ValueTask<bool> TakeConvertedAsync(ConvertedList objects, int i)
     {
         if (Converted.TryGetValue(objects[i], out Task<StoredObject>? known) && known.IsCompletedSuccessfully)
             objects[i] = await known;
@@ -164,8 +176,8 @@ public static class VersionConversion
 
     /// <summary>Parsed objects take fifty times their size. So the readers of a namespace convert one batch at a time, and those that
     /// have waited use what the others have converted.</summary>
-    /// <param name="batch">Which of the objects to replace. It is empty afterwards.</param>
-    private static async Task ConvertBatchAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject[] objects,
+    /// <param name="batch">Which of the objects to replace. Afterwards it contains those that did not fit.</param>
+    private static async Task ConvertBatchAsync(ResourceDescriptor resource, IVersionConverter converter, ConvertedList objects,
         List<int> batch, CancellationToken cancellationToken)
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
@@ -174,13 +186,15 @@ public static class VersionConversion
             ? SmallTurns.GetOrAdd(resource, static _ => new KeyedLocks(SmallAtOnce))
             : Turns.GetOrAdd(resource, static _ => new KeyedLocks());
         using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
-        for (int at = batch.Count - 1; at >= 0; at--)
-            if (await TakeConvertedAsync(objects, batch[at]))
-                batch.RemoveAt(at);
+        foreach (int i in batch.ToArray())
+            if (!objects.IsFull && await TakeConvertedAsync(objects, i))
+                batch.Remove(i);
         IReadOnlyList<JsonObject> converted =
             await converter.ConvertAsync([.. batch.Select(i => objects[i].Parse())], resource.GroupVersion, cancellationToken);
-        foreach (var (i, document) in batch.Zip(converted))
+        int done = 0;
+        foreach (var (i, document) in batch.Zip(converted).TakeWhile(_ => done == 0 || !objects.IsFull))
         {
+            done++;
             StoredObject stored = objects[i];
             objects[i] = Served(resource, stored, document);
             if (MayKeep(stored, objects[i]))
@@ -188,7 +202,7 @@ public static class VersionConversion
             else
                 Grown.AddOrUpdate(stored, new(objects[i]));
         }
-        batch.Clear();
+        batch.RemoveRange(0, done);
     }
 
     /// <exception cref="StatusException">504: the conversions of other requests take too long.</exception>
@@ -217,7 +231,7 @@ public static class VersionConversion
     {
         Task<StoredObject> conversion = Converted.GetValue(obj, async source =>
         {
-            StoredObject[] one = [source];
+            var one = new ConvertedList([source]);
             await ConvertBatchAsync(resource, converter, one, [0], CancellationToken.None);
             return one[0];
         });

@@ -71,7 +71,7 @@ public sealed class WebhookClient
     /// user who causes many such responses could then have a refusal ignored.</summary>
     public ValueTask<T> ParseAsync<T>(byte[] response, Func<T> parse, string ns = "") => ParseAsync(ObjectWeight.Of(response), parse, ns);
 
-    /// <param name="weight">The <see cref="ObjectWeight"/> of the result, which is also large if it has many small values.</param>
+    /// <param name="weight">The <see cref="ObjectWeight"/> of the result, based on its size and its number of values.</param>
     internal async ValueTask<T> ParseAsync<T>(long weight, Func<T> parse, string ns)
     {
         if (weight <= ObjectWeight.Of(LongWork.LargeTextBytes, values: 0))

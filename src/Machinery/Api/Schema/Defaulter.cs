@@ -7,10 +7,12 @@ namespace MiniKube.Machinery.Api.Schema;
 public sealed class Defaulter
 {
     private readonly SchemaBudget _budget;
+    private readonly bool _isTrial;
     private long _bytes = ApiLimits.ObjectBytes;
     private bool _filled;
 
-    private Defaulter(SchemaBudget budget) => _budget = budget;
+    private Defaulter(SchemaBudget? budget) =>
+        (_budget, _isTrial) = (budget ?? new SchemaBudget(SchemaBudget.MostSteps + ApiLimits.ObjectBytes), budget is not null);
 
     /// <summary>A small object with many empty parts can have huge defaults. They end when the object is larger than any may be, so a new
     /// one is refused; one that was stored under another schema stays readable.</summary>
@@ -20,7 +22,7 @@ public sealed class Defaulter
     public static bool Apply(JsonNode? document, SchemaNode schema, SchemaBudget? budget = null)
     {
         if (!schema.HasDefaults) return false;
-        var run = new Defaulter(budget ?? new SchemaBudget(SchemaBudget.MostSteps + ApiLimits.ObjectBytes));
+        var run = new Defaulter(budget);
         run.Fill(document, schema);
         return run._filled;
     }
@@ -35,9 +37,17 @@ public sealed class Defaulter
         return schema.DefaultedFields.Select(field => GrowthOf(field.Node, isRepeated)).Append(own).Max();
     }
 
-    /// <summary>The number of values in the defaults that are not below a list or map. The schema must be structural.</summary>
-    internal static long UnrepeatedValuesOf(SchemaNode schema) => schema.DefaultedFields.Sum(
-        field => (field.Default is null ? 0 : JsonExtent.Of(field.Default).Values) + UnrepeatedValuesOf(field.Node));
+    /// <summary>The number of values added by defaults outside lists and maps. The schema must be structural.</summary>
+    internal static long UnrepeatedValuesOf(SchemaNode schema) => schema.DefaultedFields.Sum(field => UnrepeatedValuesOf(field.Node)
+        + (field.Default is { } value ? JsonExtent.Of(value).Values + ItemDefaultsIn(value, field.Node) : 0));
+
+    /// <summary>A default can contain lists or maps whose items receive defaults of their own.</summary>
+    private static long ItemDefaultsIn(JsonNode? value, SchemaNode schema) => value switch
+    {
+        not null when schema.Element is not null => (JsonExtent.Of(value).Values - 1) * GrowthOf(schema),
+        JsonObject obj => schema.DefaultedFields.Sum(field => ItemDefaultsIn(obj[field.Name], field.Node)),
+        _ => 0,
+    };
 
     private static long ValuesOf(JsonNode? value, SchemaNode schema) =>
         value is null ? 0 : JsonExtent.Of(value).Values + schema.DefaultedFields.Sum(field => ValuesOf(field.Default, field.Node));
@@ -80,11 +90,12 @@ public sealed class Defaulter
         return added;
     }
 
-    /// <returns>Null if the budget is exceeded. A default that makes the object too large is copied, so that it is refused.</returns>
+    /// <returns>Null if the budget is exceeded. Without a caller's budget, a default that makes the object too large is still
+    /// copied, so that the size check rejects the object.</returns>
     private JsonNode? Copy(JsonNode value, long bytes)
     {
         _bytes -= bytes;
-        if (!_budget.Spend(bytes) && _bytes >= 0) return null;
+        if (!_budget.Spend(bytes) && (_isTrial || _bytes >= 0)) return null;
         _filled = true;
         return value.DeepClone();
     }

@@ -124,7 +124,7 @@ public sealed class SchemaNode
     /// <summary>An estimate of the largest factor by which the defaults of a structural schema multiply the values of an object.</summary>
     public long DefaultGrowth => field > 0 ? field : field = 1 + Defaulter.GrowthOf(this);
 
-    /// <summary>The number of values that the defaults of a structural schema can add to an object once, however small it is.</summary>
+    /// <summary>The number of values that the defaults of a structural schema can add to an object regardless of its size.</summary>
     public long DefaultValues => _defaultValues >= 0 ? _defaultValues : _defaultValues = Defaulter.UnrepeatedValuesOf(this);
 
     /// <summary>Object, map or list: it has something below it.</summary>
@@ -146,7 +146,7 @@ public sealed class SchemaNode
         return copy;
     }
 
-    /// <summary>What is below a type, shared by all places that use it. Only one thread resolves the fields and the element,
+    /// <summary>The children of a type, shared by all its uses. Only one thread resolves the fields and the element,
     /// because that parses their defaults, which can be large.</summary>
     private sealed class Content(Func<IReadOnlyList<SchemaField>>? fields, Func<SchemaNode>? element)
     {

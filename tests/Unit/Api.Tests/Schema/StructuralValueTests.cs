@@ -98,6 +98,18 @@ public sealed class StructuralValueTests
     }
 
     [Fact]
+    public void An_oversized_default_is_not_copied_in_a_trial_run()
+    {
+        var schema = Kind($"{{'default':'{new string('x', 8 << 20)}'}}");
+        Assert.False(Defaulter.Apply(new JsonObject(), schema, new SchemaBudget(10)));
+        Assert.True(Defaulter.Apply(new JsonObject(), schema));
+    }
+
+    [Fact]
+    public void The_items_of_a_default_list_count_with_their_own_defaults() => Assert.Equal(
+        7, Kind("{'type':'array','default':[{},{},{}],'items':{'type':'object','properties':{'a':{'default':1}}}}").DefaultValues);
+
+    [Fact]
     public void Concurrent_readers_resolve_a_schema_once()
     {
         using var resolvers = new CountdownEvent(2);

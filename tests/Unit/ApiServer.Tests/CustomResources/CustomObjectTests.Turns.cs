@@ -30,6 +30,16 @@ public sealed partial class CustomObjectTests
     }
 
     [Fact]
+    public void One_time_defaults_are_not_multiplied_by_the_defaults_of_an_unrelated_list()
+    {
+        var c = Context(Describe($$"""
+            {"spec":{"type":"array","default":[{{string.Join(',', new int[300])}}]},
+             "list":{"type":"array","items":{"type":"array","default":[{{string.Join(',', new int[18])}}]} } }
+            """));
+        Assert.Equal(1, new RequestCosts(null!).SeatsOf(new DefaultHttpContext().Request, c, [.. "{}"u8]));
+    }
+
+    [Fact]
     public async Task A_short_response_with_many_values_is_parsed_outside_the_thread_pool()
     {
         var client = FakeWebhook.Clients(_objects).For(new WebhookClientConfig { Url = "https://example.com" });

@@ -229,6 +229,27 @@ public sealed class WebhookConversionTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_list_ends_when_defaults_have_used_up_its_memory()
+    {
+        var resource = _v2 with { StoredAs = _v2.StoredAs! with { FromStored = AddDefault } };
+        StoredObject[] stored = [.. Enumerable.Range(0, 40).Select(i => Stored($"a{i}", "example.com/v1", "\"hostPort\":\"x:1\""))];
+        var first = await resource.ToServedPrefixAsync(stored, default);
+        Assert.Equal(stored[..32].Select(o => (o.Name, "x")), first.Select(o => (o.Name, o.Fields[0])));
+        Assert.Equal(413, (await Assert.ThrowsAsync<StatusException>(() => resource.ToServedAsync(stored, default).AsTask())).Code);
+
+        var page = new ListPage(first, 7, "next", null);
+        page.CheckComplete(new() { Limit = 500 });
+        Assert.Equal(413, Assert.Throws<StatusException>(() => page.CheckComplete(new())).Code);
+        Assert.Equal(410, Assert.Throws<StatusException>(() => page.CheckComplete(new() { ResourceVersion = "0" })).Code);
+
+        static JsonObject AddDefault(JsonObject obj)
+        {
+            obj["mode"] = new string('x', 1 << 20);
+            return obj;
+        }
+    }
+
+    [Fact]
     public async Task Objects_that_grow_twentyfold_can_be_listed()
     {
         AddOnConversion(1, 800_000);

@@ -36,6 +36,20 @@ public sealed class DeferredJsonTests
         Assert.Single(json.Value.Json);
     }
 
+    [Theory]
+    [InlineData(DeferredJson.MaxGrownBytes + 1, 10, 1)]
+    [InlineData(20_000, DeferredJson.MaxGrownBytes / 2, 2)]
+    public void Large_fields_count_toward_the_budget_and_small_ones_are_kept(int bytes, int length, int expectedReads)
+    {
+        int reads = 0;
+        var obj = new StoredObject("x", false, 1, new Dictionary<string, string>(), 100,
+            () => (new byte[bytes], [new string((char)++reads, length)]));
+        Length(obj);
+        GC.Collect();
+
+        Assert.Equal((length, expectedReads), (obj.Fields[0].Length, reads));
+    }
+
     [Fact]
     public void An_object_can_be_read_after_its_first_reader_ran_out_of_memory()
     {

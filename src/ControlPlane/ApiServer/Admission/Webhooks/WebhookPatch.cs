@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -13,9 +14,9 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Webhooks;
 /// <summary>Applies the patch of a webhook.</summary>
 internal static class WebhookPatch
 {
-    /// <summary>How large the patch can make the object. Escaped letters can hide the operation <c>copy</c>.</summary>
+    /// <summary>The maximum weight of the patched object. A <c>copy</c> operation can grow it to any size.</summary>
     public static long MaxWeight(ApiObject? obj, ReadOnlySpan<byte> patch) =>
-        patch.IndexOf("\"copy\""u8) >= 0 || patch.IndexOf(@"\u006"u8) >= 0 || patch.IndexOf(@"\u007"u8) >= 0
+        MayCopy(patch)
             ? ObjectWeight.Of(ApiLimits.ObjectBytes, values: 0)
             : ObjectWeight.Of((obj?.Json.Length ?? 0) + patch.Length, ObjectWeight.ValuesIn(obj?.Json) + ObjectWeight.ValuesIn(patch));
 
@@ -34,6 +35,25 @@ internal static class WebhookPatch
         if (!ReferenceEquals(call.Request, a))
             patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);
         return ObjectChange.Set(a, patched, schema);
+    }
+
+    private static bool MayCopy(ReadOnlySpan<byte> patch)
+    {
+        var reader = new Utf8JsonReader(patch, ApiJson.Reading);
+        try
+        {
+            while (!patch.IsEmpty && reader.Read())
+            {
+                if (reader is { CurrentDepth: 2, TokenType: JsonTokenType.PropertyName } && reader.ValueTextEquals("op"u8)
+                    && reader.Read() && reader.ValueTextEquals("copy"u8))
+                    return true;
+            }
+            return false;
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            return true; // assume the worst; applying the patch reports the error
+        }
     }
 
     private static ApiObject Apply(byte[] patch, ApiObject obj, SchemaNode schema) =>

@@ -16,19 +16,22 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
     {
         ResponseFormat format = request.Format(forms: true);
         ListPage page = await PageAsync(request, query);
+        page.CheckComplete(query);
         if (request.Projection is { } projection)
             page = page with { Items = [.. page.Items.Select(projection.Of)] };
         using IDisposable? tracked = readers.Track(request, () => page.Items.Sum(o => o.Footprint));
         await ListResponse.WriteAsync(request, format, page);
     }
 
-    /// <summary>The requested objects, at one revision.</summary>
+    /// <summary>The requested objects, at one revision. The page can end early; see <see cref="ListPage.CheckComplete"/>.</summary>
     public async ValueTask<ListPage> PageAsync(ApiRequest request, ListQuery query)
     {
         Selection.Check(query);
         ObjectFilter filter = Selection.Filter(request, query);
         ListPage page = await FindAsync(request, query, filter);
-        IReadOnlyList<StoredObject> served = await request.Resource.ToServedAsync(page.Items, request.Aborted);
+        IReadOnlyList<StoredObject> served = await request.Resource.ToServedPrefixAsync(page.Items, request.Aborted);
+        if (served.Count < page.Items.Count)
+            page = page with { Continue = new ContinueToken(page.Revision, filter.After(served[^1])).Encode(), Remaining = null };
         return page with { Items = filter.NeedsConversion ? [.. served.Where(filter.MatchesConverted)] : served };
     }
 
@@ -89,6 +92,16 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
 /// <summary>A page of objects at one revision, and the token for the next page.</summary>
 public sealed record ListPage(IReadOnlyList<StoredObject> Items, long Revision, string? Continue, long? Remaining)
 {
+    /// <summary>Fails if conversion ended the page early, but the client did not ask for pages.</summary>
+    /// <exception cref="StatusException">410 if the query has a resourceVersion, so that informers retry with pages; otherwise 413.
+    /// </exception>
+    public void CheckComplete(ListQuery query)
+    {
+        const string Message = "the list is too large after conversion; use the limit parameter to request it in pages";
+        if (Continue is not null && query.Limit <= 0)
+            throw query.Revision is null ? ApiErrors.RequestEntityTooLarge(Message) : ApiErrors.Expired(Message);
+    }
+
     /// <param name="from">The position after the previous page; null for the beginning.</param>
     /// <param name="limit">0 for none.</param>
     /// <param name="unread">How many matching objects follow after <paramref name="all"/>.</param>

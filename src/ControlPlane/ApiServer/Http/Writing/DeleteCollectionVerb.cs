@@ -22,6 +22,7 @@ public sealed class DeleteCollectionVerb(ListVerb list, ObjectRegistry registry,
         await Parallel.ForEachAsync(page.Items, parallel, (obj, stop) => DeleteAsync(request, obj, options, failures, stop));
         if (failures.TryPeek(out StatusException? first))
             throw first;
+        page.CheckComplete(query); // after deleting, so that each retry makes progress
         await ListResponse.WriteAsync(request, format, page);
     }
 
