@@ -63,6 +63,16 @@ public sealed class PodPacketTests : IAsyncLifetime
         Assert.Equal(passed, await SendAsync(net, fragment, priority: -401));
     }
 
+    [Theory]
+    [InlineData(ProtocolType.Udp, 0)]
+    [InlineData(ProtocolType.IcmpV6, 1)]
+    public async Task A_link_local_sender_is_only_accepted_for_neighbor_discovery(ProtocolType protocol, int passed)
+    {
+        const byte solicitation = 135;
+
+        Assert.Equal(passed, await SendAsync(V6, Packet("fe80::7", V6 + "9", (byte)protocol, [solicitation, .. new byte[23]]), -201));
+    }
+
     [Fact]
     public async Task The_rules_can_be_listed_and_their_loss_is_noticed()
     {

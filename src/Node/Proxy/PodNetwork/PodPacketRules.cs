@@ -20,6 +20,10 @@ public static class PodPacketRules
         AddFragmentRules(table);
         AddErrorRules(table);
         AddThrottling(table);
+        // A pod can make up any number of link-local addresses, and so avoid all limits that count by sender.
+        table.AddHook("link-local", "type filter hook prerouting priority -460",
+            "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert, mld-listener-report, mld2-listener-report } accept",
+            $"{FromPod} ip6 saddr {{ fe80::/10, :: }} drop");
         return table;
     }
 
