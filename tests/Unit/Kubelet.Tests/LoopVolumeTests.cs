@@ -57,6 +57,18 @@ public sealed class LoopVolumeTests : IDisposable
         Assert.Equal("damaged", await File.ReadAllTextAsync(Image));
     }
 
+    [Fact]
+    public async Task A_namespace_that_keeps_a_deleted_volume_open_gets_no_other()
+    {
+        await using var held = File.Create(Path.Combine(await SetUpAsync("a"), "held"));
+        await Kubelet.TearDownAsync("a", default);
+        foreach (var image in Directory.GetFiles(Path.GetDirectoryName(Image)!)) File.Delete(image);
+
+        var error = await Assert.ThrowsAsync<VolumeException>(() => SetUpAsync("b"));
+
+        Assert.Contains("a deleted volume of this namespace is still in use", error.Message, StringComparison.Ordinal);
+    }
+
     private async Task<string> SetUpAsync(string uid)
     {
         var pod = Pod().With(s => s with { Volumes = [Volume.Volume] });

@@ -16,10 +16,13 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
 
     /// <summary>The image gets its name only after it is formatted, so data is never formatted. The lock waits for a script that a killed
     /// kubelet has left running. mount(8) reuses the image's loop device if there is one, and the kernel frees it with the last mount.
-    /// A node in a container has to create the device files.</summary>
+    /// A node in a container has to create the device files.
+    /// <para>A pod can keep a deleted volume open, and no quota counts its space. So the image is mounted through a link that is named
+    /// after the namespace and the node's folder for volumes. The namespace gets no further mounts there until
+    /// the space is free.</para></summary>
     private const string Mount = """
         set -e
-        cd "$1"; size=$2 target=$3
+        cd "$1"; size=$2 target=$3 link=used-by-$4-$(dirname "$1" | md5sum | cut -c 1-8).img
         exec 9<.; flock 9
         if [ ! -e disk.img ]; then
           rm -f disk.new; truncate -s "$size" disk.new; chmod 600 disk.new
@@ -27,10 +30,14 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
           mv disk.new disk.img; sync .
         fi
         if [ "$(stat -c %d "$target")" = "$(stat -c %d "$target/..")" ]; then # not mounted
+          if grep -qsF "/$link (deleted)" /sys/block/loop*/loop/backing_file; then
+            echo "a deleted volume of this namespace is still in use" >&2; exit 1
+          fi
+          [ -e "$link" ] || ln disk.img "$link"
           [ -e /dev/loop-control ] || mknod -m 600 /dev/loop-control c 10 237 || true
           free=$(losetup --find); free=${free%% *}
           [ -e "$free" ] || mknod -m 600 "$free" b 7 "${free#/dev/loop}"
-          mount -t ext4 -o loop,nodev,nosuid disk.img "$target"
+          mount -t ext4 -o loop,nodev,nosuid "$link" "$target"
         fi
         umask 0; mkdir -p "$target/data"
         """;
@@ -46,7 +53,10 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
         var size = Math.Max(MinimumBytes, Amount.Units(spec.Capacity, "storage") ?? 0).ToString(CultureInfo.InvariantCulture);
         KubeletPaths.MakePrivate(Path.GetDirectoryName(target)!);
         Directory.CreateDirectory(target);
-        var start = new ProcessStartInfo("sh", ["-c", Mount, "mount", spec.Local!.Path, size, target]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo("sh", ["-c", Mount, "mount", spec.Local!.Path, size, target, context.Pod.Namespace])
+        {
+            RedirectStandardError = true,
+        };
         try
         {
             // Not cancelled, or the script could mount the volume after it has been unstaged.
