@@ -37,10 +37,10 @@ public sealed class PluginRegistrations(
         watcher.Deleted += (_, _) => wake.Writer.TryWrite(true);
         watcher.Renamed += (_, _) => wake.Writer.TryWrite(true);
         watcher.Error += (_, _) => wake.Writer.TryWrite(true);
-        watcher.EnableRaisingEvents = true;
         for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
         {
-            var settled = await LookAsync(cancellationToken);
+            var isWatching = TryStart(watcher);
+            var settled = await LookAsync(cancellationToken) && isWatching;
             if (settled) retry = FirstRetry;
             await Task.Delay(BetweenLooks, time, cancellationToken);
             using var pause = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -48,6 +48,20 @@ public sealed class PluginRegistrations(
             Task woken = wake.Reader.ReadAsync(pause.Token).AsTask();
             await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
+
+    /// <summary>Pods that run as root can use up the machine's inotify instances. The folder is then polled.</summary>
+    private static bool TryStart(FileSystemWatcher watcher)
+    {
+        try
+        {
+            watcher.EnableRaisingEvents = true;
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
         }
     }
 
