@@ -26,6 +26,23 @@ public sealed class UsageTests
     public void A_name_that_no_container_can_have_is_skipped() => Assert.Equal(63, Assert.Single(
         Sample(0, (new string('p', 253), new string('c', 63), 1), ("web", new string('c', 2000), 1)).Containers).Key.Container.Length);
 
+    [Fact]
+    public void A_node_cannot_report_other_pods_or_too_many_containers()
+    {
+        var sample = Sample(0, [("other", "c", 1), .. Enumerable.Range(0, 300).Select(i => ("web", $"c{i}", 1.0))]);
+        Assert.Equal(250, sample.LimitedTo(new HashSet<(string, string)> { ("default", "web") }).Containers.Count);
+    }
+
+    [Fact]
+    public void Requests_share_the_metrics_of_a_scrape()
+    {
+        using var store = new UsageStore(TimeProvider.System);
+        store.Add("n1", Sample(0, ("web", "app", 1)));
+        store.Add("n1", Sample(10, ("web", "app", 2)));
+        Assert.Same(Assert.Single(store.Pods(null)), Assert.Single(store.Pods("default")));
+        Assert.Empty(store.Pods("other"));
+    }
+
     [Theory]
     [InlineData("")]
     [InlineData("node_cpu_usage_seconds_total 1\n")]

@@ -54,10 +54,7 @@ internal sealed class KubeletReader(KubeClient server, string tokenFile, string 
 
         var sample = MetricsText.Parse(Encoding.UTF8.GetString(text.GetBuffer(), 0, (int)text.Length), time.GetUtcNow())
             ?? throw new InvalidDataException("the response has no metrics of the node");
-        return sample with
-        {
-            Containers = sample.Containers.Where(c => pods.Contains((c.Key.Namespace, c.Key.Pod))).ToDictionary(),
-        };
+        return sample.LimitedTo(pods);
     }
 
     public ValueTask DisposeAsync() => _kubelet.DisposeAsync();

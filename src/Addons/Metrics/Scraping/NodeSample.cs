@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Api;
+
 namespace MiniKube.Addons.Metrics.Scraping;
 
 /// <summary>What a node or container has used: CPU since its start, memory now.</summary>
@@ -6,4 +8,17 @@ internal readonly record struct UsagePoint(double CpuSeconds, long MemoryBytes, 
 internal readonly record struct ContainerKey(string Namespace, string Pod, string Container);
 
 /// <summary>What a kubelet reports at one moment.</summary>
-internal sealed record NodeSample(UsagePoint Node, IReadOnlyDictionary<ContainerKey, UsagePoint> Containers);
+internal sealed record NodeSample(UsagePoint Node, IReadOnlyDictionary<ContainerKey, UsagePoint> Containers)
+{
+    private const int MaxContainerName = 63;
+
+    /// <summary>Drops the containers of other pods, and those that a valid pod cannot have.</summary>
+    public NodeSample LimitedTo(IReadOnlySet<(string Namespace, string Name)> pods) => this with
+    {
+        Containers = Containers.Where(c => c.Key.Container.Length <= MaxContainerName)
+            .GroupBy(c => (c.Key.Namespace, c.Key.Pod))
+            .Where(pod => pods.Contains(pod.Key))
+            .SelectMany(pod => pod.Take(ApiLimits.PodContainers))
+            .ToDictionary(),
+    };
+}

@@ -1,0 +1,57 @@
+using System.Buffers;
+using System.Text;
+using Microsoft.AspNetCore.Http;
+using MiniKube.Addons.Metrics.Scraping;
+using MiniKube.Machinery.Api.Types.Metrics;
+
+namespace MiniKube.Addons.Metrics.Serving;
+
+/// <summary>A JSON response made of shared parts, which are copied only as fast as the client reads them.</summary>
+internal sealed class ResponseBody(IEnumerable<ReadOnlyMemory<byte>> parts)
+{
+    private const int FlushBytes = 16 * 1024;
+
+    /// <summary>A slow client keeps the metrics of an old scrape in memory.</summary>
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly byte[] Comma = [.. ","u8];
+
+    public static ResponseBody One(string kind, EncodedMetrics metrics) => new([Start(kind), metrics.Json.AsMemory(1)]);
+
+    public static ResponseBody List(string kind, IEnumerable<EncodedMetrics> items) =>
+        new(ListParts(kind, [.. items.OrderBy(m => m.Namespace, StringComparer.Ordinal).ThenBy(m => m.Name, StringComparer.Ordinal)]));
+
+    public async Task WriteAsync(HttpContext http, int code)
+    {
+        http.Response.StatusCode = code;
+        http.Response.ContentType = "application/json";
+        http.Response.ContentLength = parts.Sum(p => (long)p.Length);
+        using var timeout = new CancellationTokenSource(WriteTimeout);
+        await using var abort = timeout.Token.Register(http.Abort);
+        await http.Response.StartAsync(http.RequestAborted);
+        var writer = http.Response.BodyWriter;
+        foreach (var part in parts)
+        {
+            writer.Write(part.Span);
+            if (writer.UnflushedBytes >= FlushBytes) await writer.FlushAsync(http.RequestAborted);
+        }
+
+        await writer.FlushAsync(http.RequestAborted);
+    }
+
+    private static byte[] Start(string kind) =>
+        Encoding.UTF8.GetBytes($$"""{"kind":"{{kind}}","apiVersion":"{{NodeMetrics.ApiVersion}}",""");
+
+    private static IEnumerable<ReadOnlyMemory<byte>> ListParts(string kind, EncodedMetrics[] items)
+    {
+        yield return Start(kind);
+        yield return "\"metadata\":{},\"items\":["u8.ToArray();
+        foreach (var (index, item) in items.Index())
+        {
+            if (index > 0) yield return Comma;
+            yield return item.Json;
+        }
+
+        yield return "]}"u8.ToArray();
+    }
+}
