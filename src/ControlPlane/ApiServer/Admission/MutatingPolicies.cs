@@ -33,8 +33,7 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
         string? refusal = null;
         foreach (var policy in policies)
         {
-            var errors = policy.Error is { } error ? new List<string> { error } : [];
-            var mutation = new PolicyMutation(a, policy, decisions, errors);
+            var mutation = new PolicyMutation(a, policy, decisions);
             foreach (var parameters in policy.Parameters)
             {
                 cancellationToken.ThrowIfCancellationRequested();
@@ -44,8 +43,7 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
                 reinvocation.OnCalled(step, ((MutatingAdmissionPolicySpec)policy.Spec).ReinvocationPolicy == "IfNeeded", hasChanged);
             }
 
-            if (errors.Count == 0 || (policy.IgnoresErrors && !mutation.MustRefuse)) continue;
-            var reason = policy.IgnoresErrors ? errors[^1] : errors[0];
+            if (mutation.Refusal is not { } reason) continue;
             refusal ??= $"policy '{policy.Name}' with binding '{policy.BindingName}' denied request: {reason}";
         }
 

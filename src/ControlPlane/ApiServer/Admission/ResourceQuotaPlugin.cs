@@ -1,4 +1,3 @@
-using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
@@ -105,8 +104,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
     /// <summary>The kubelet, proxy and add-ons of any node can create Events in any namespace, so they are refused once half of a
     /// quota is used, no matter by whom.</summary>
     private static bool IsEventFromNode(AdmissionAttributes a) => QuotaUsage.IsEvent(a.Resource.Type.GroupResource)
-        && (NodeIdentity.IsNode(a.User) || a.User.Name == "system:kube-proxy"
-            || (a.User.Extra.ContainsKey(UserInfo.NodeOfToken) && !a.User.InGroup($"system:serviceaccounts:{a.Namespace}")));
+        && NodeIdentity.ActsForNode(a.User, a.Namespace);
 
     private static bool HasDeadline(ApiObject? pod) => pod?.As<Pod>().Spec?.ActiveDeadlineSeconds is not null;
 

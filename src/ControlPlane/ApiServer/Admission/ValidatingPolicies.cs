@@ -26,40 +26,37 @@ public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer author
         var policies = await _policies.FindAsync(a, cancellationToken);
         if (policies.Count == 0) return;
         var decisions = new PolicyAuthorizer(authorizer, a.User, cancellationToken);
-        var refusals = new List<PolicyViolation>();
+        PolicyViolation? refusal = null;
         var audit = a.Context.Audit is { } audited ? new PolicyAudit(audited) : null;
         foreach (var policy in policies)
         {
-            var binding = (ValidatingAdmissionPolicyBindingSpec)policy.Binding;
+            var actions = ((ValidatingAdmissionPolicyBindingSpec)policy.Binding).ValidationActions;
             if (await policy.ConvertAsync(a, cancellationToken) is not { } seen) continue;
             var (request, budget) = (AdmissionRequest.Of(a, policy.Resource), new PolicyBudget());
             foreach (var parameters in policy.Parameters)
             {
                 cancellationToken.ThrowIfCancellationRequested();
+                if (refusal is not null && audit is null && !actions.Contains("Warn")) break;
                 var scope = new PolicyScope(policy.Compiled, seen, decisions, request, policy.Namespace, parameters, budget);
-                var annotate = audit?.AnnotationsOf(policy.Name);
-                foreach (var violation in await PolicyEvaluation.EvaluateAsync(policy.Compiled, scope, policy.IgnoresErrors, annotate))
-                {
-                    Act(a, policy.Name, policy.BindingName, binding.ValidationActions, violation, refusals);
-                    audit?.Add(policy.Name, policy.BindingName, binding.ValidationActions, violation);
-                }
+                await PolicyEvaluation.EvaluateAsync(policy.Compiled, scope, policy.IgnoresErrors, Act, audit?.AnnotationsOf(policy.Name));
             }
 
-            if (policy.Error is { } error && !policy.IgnoresErrors) refusals.Add(Refusal(policy.Name, policy.BindingName, error, "Invalid"));
+            if (policy.Error is { } error && !policy.IgnoresErrors) refusal ??= Refusal(policy, new PolicyViolation(error));
+
+            void Act(PolicyViolation violation)
+            {
+                if (actions.Contains("Deny")) refusal ??= Refusal(policy, violation);
+                if (actions.Contains("Warn")) a.Context.AddWarning($"Validation failed for {Describe(policy)}: {violation.Message}");
+                audit?.Add(policy.Name, policy.BindingName, actions, violation);
+            }
         }
 
         audit?.Publish();
-        if (refusals.Count > 0) throw new StatusException(refusals[0].ResponseTo(a));
+        if (refusal is not null) throw new StatusException(refusal.ResponseTo(a));
     }
 
-    private static void Act(AdmissionAttributes a, string policy, string binding, IReadOnlyList<string> actions, PolicyViolation violation,
-        List<PolicyViolation> refusals)
-    {
-        if (actions.Contains("Deny")) refusals.Add(Refusal(policy, binding, violation.Message, violation.Reason));
-        if (actions.Contains("Warn"))
-            a.Context.AddWarning($"Validation failed for ValidatingAdmissionPolicy '{policy}' with binding '{binding}': {violation.Message}");
-    }
+    private static PolicyViolation Refusal(BoundPolicy policy, PolicyViolation violation) =>
+        violation with { Message = $"{Describe(policy)} denied request: {violation.Message}" };
 
-    private static PolicyViolation Refusal(string policy, string binding, string message, string reason) =>
-        new($"ValidatingAdmissionPolicy '{policy}' with binding '{binding}' denied request: {message}", reason);
+    private static string Describe(BoundPolicy policy) => $"ValidatingAdmissionPolicy '{policy.Name}' with binding '{policy.BindingName}'";
 }

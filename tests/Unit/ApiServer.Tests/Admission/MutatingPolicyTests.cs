@@ -117,7 +117,7 @@ public sealed class MutatingPolicyTests
         var spec = new MutatingAdmissionPolicySpec();
         var policy = new BoundPolicy(
             "p", spec, new CompiledPolicy(spec, isStored: true), "b", new MutatingAdmissionPolicyBindingSpec(), other, null, [], null);
-        var mutation = new PolicyMutation(write, policy, new PolicyAuthorizer(new Nobody(), write.User, default), []);
+        var mutation = new PolicyMutation(write, policy, new PolicyAuthorizer(new Nobody(), write.User, default));
 
         for (var i = 0; i < 3; i++) await mutation.ApplyAsync([], default);
 
@@ -128,6 +128,19 @@ public sealed class MutatingPolicyTests
             conversions++;
             return served;
         }
+    }
+
+    [Fact]
+    public async Task Parameters_after_a_refusal_are_not_evaluated()
+    {
+        for (var i = 0; i < 20; i++) _objects.With("", "configmaps", $$"""{"metadata":{"name":"p{{i}}","namespace":"default"} }""");
+        Policy(Apply("Object{spec: Object.spec{replicas: object.missing}}"), """ "paramKind":{"apiVersion":"v1","kind":"ConfigMap"}, """);
+        _objects.With(Group, "mutatingadmissionpolicybindings",
+            """{"metadata":{"name":"b"},"spec":{"policyName":"p","paramRef":{"selector":{}}}}""");
+        var write = Requests.Write(_objects, "deployments", $$"""{"metadata":{"name":"{{new string('a', 10_000)}}"} }""", "apps");
+        var plugin = new MutatingPolicies(_objects, new Nobody(), () => Served);
+        await Assert.ThrowsAsync<StatusException>(() => plugin.AdmitAsync(write, default).AsTask());
+        Assert.InRange(write.Context.PolicyCost, 10_000, 20_000);
     }
 
     private static string Apply(string expression) =>

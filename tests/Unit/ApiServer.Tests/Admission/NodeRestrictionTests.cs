@@ -167,6 +167,18 @@ public sealed class NodeRestrictionTests
             refusal);
     }
 
+    [Theory]
+    [InlineData("system:node:n1", "", null, "cannot add finalizers")]
+    [InlineData("system:kube-proxy", "events.k8s.io", "[]", "cannot add finalizers")]
+    [InlineData("system:node:n1", "", """["a/b"]""", null)]
+    [InlineData("alice", "", null, null)]
+    public Task It_cannot_add_finalizers_to_events(string user, string group, string? before, string? refusal)
+    {
+        static string With(string finalizers) => $$$"""{"metadata":{"name":"e","finalizers":{{{finalizers}}}}}""";
+        return CheckAsync(Write(_objects, "events", With("""["a/b"]"""), group, old: before is null ? null : With(before),
+            operation: before is null ? AdmissionOperation.Create : AdmissionOperation.Update, user: User(user, "system:nodes")), refusal);
+    }
+
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)
     {
         var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));

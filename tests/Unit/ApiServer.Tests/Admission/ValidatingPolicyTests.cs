@@ -9,7 +9,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
 namespace MiniKube.ApiServer.Tests.Admission;
 
-public sealed class ValidatingPolicyTests
+public sealed partial class ValidatingPolicyTests
 {
     private const string Group = "admissionregistration.k8s.io";
 

@@ -24,6 +24,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
 
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
+        if (QuotaUsage.IsEvent(a.Resource.Type.GroupResource) && NodeIdentity.ActsForNode(a.User, a.Namespace)) CheckEvent(a);
         if (NodeIdentity.NameOf(a.User) is not { } node) return;
         if (node.Length == 0) throw a.Forbidden($"could not determine node from user \"{a.User.Name}\"");
         switch ((a.Resource.Group, a.Resource.Resource, a.Subresource))
@@ -44,6 +45,13 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             case ("storage.k8s.io", "csinodes", _): DemandOwnName(a, node, "CSINode"); break;
             case ("certificates.k8s.io", "certificatesigningrequests", ""): CheckSigningRequest(a, node); break;
         }
+    }
+
+    // Nodes can write Events in every namespace, and a finalizer would block the deletion of the namespace.
+    private static void CheckEvent(AdmissionAttributes a)
+    {
+        if (a.Object?.Metadata.Finalizers?.Except(a.OldObject?.Metadata.Finalizers ?? [], StringComparer.Ordinal).Any() == true)
+            throw a.Forbidden("nodes and pods of other namespaces cannot add finalizers to events");
     }
 
     private static async ValueTask PodAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)

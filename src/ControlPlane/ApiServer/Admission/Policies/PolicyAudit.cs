@@ -11,19 +11,23 @@ internal sealed class PolicyAudit(AuditedRequest request)
     /// <summary>Of the failures, and of the values of each annotation.</summary>
     private const int MaxItems = 50;
 
+    /// <summary>The characters of all failures and values together.</summary>
+    private const int MaxText = 128 * 1024;
+
     private readonly Dictionary<string, List<string>> _annotations = new(StringComparer.Ordinal);
     private readonly List<JsonObject> _failures = [];
+    private int _text;
 
     /// <summary>A policy is applied once for each binding and parameter, so an annotation can have several values.</summary>
     public Action<string, string> AnnotationsOf(string policy) => (key, value) =>
     {
         if (!_annotations.TryGetValue($"{policy}/{key}", out var values)) _annotations[$"{policy}/{key}"] = values = [];
-        if (values.Count < MaxItems && !values.Contains(value)) values.Add(value);
+        if (!values.Contains(value) && TryReserve(values.Count, value)) values.Add(value);
     };
 
     public void Add(string policy, string binding, IReadOnlyList<string> actions, PolicyViolation violation)
     {
-        if (!actions.Contains("Audit") || _failures.Count == MaxItems) return;
+        if (!actions.Contains("Audit") || !TryReserve(_failures.Count, violation.Message)) return;
         _failures.Add(new JsonObject
         {
             ["message"] = violation.Message,
@@ -40,5 +44,14 @@ internal sealed class PolicyAudit(AuditedRequest request)
             request.Annotate("validation.policy.admission.k8s.io/validation_failure",
                 $"[{string.Join(',', _failures.Select(f => Encoding.UTF8.GetString(ObjectCodec.ToBytes(f))))}]");
         foreach (var (key, values) in _annotations) request.Annotate(key, string.Join(", ", values));
+    }
+
+    /// <summary>The first item of each list is always kept, so that long values cannot hide other annotations.</summary>
+    private bool TryReserve(int count, string text)
+    {
+        var fits = count == 0 || (count < MaxItems && _text + text.Length <= MaxText);
+        if (fits) _text += text.Length;
+        else request.Annotate(AuditedRequest.Truncated, "true");
+        return fits;
     }
 }

@@ -28,35 +28,30 @@ internal static class PolicyEvaluation
 {
     private const int MaxAnnotationLength = 10 * 1024;
 
-    private static readonly PolicyViolation[] None = [];
-
     /// <param name="ignoresErrors">An expression that fails refuses nothing.</param>
+    /// <param name="report">Gets each violation. They are not collected, because their messages can be long.</param>
     /// <param name="annotate">Gets the keys and values of audit annotations.</param>
-    public static async ValueTask<IReadOnlyList<PolicyViolation>> EvaluateAsync(
-        CompiledPolicy policy, PolicyScope scope, bool ignoresErrors, Action<string, string>? annotate)
+    public static async ValueTask EvaluateAsync(
+        CompiledPolicy policy, PolicyScope scope, bool ignoresErrors, Action<PolicyViolation> report, Action<string, string>? annotate)
     {
         var (matches, error) = await MatchAsync(policy, scope);
-        if (error is not null && ErrorsCount()) return [new PolicyViolation(error)];
-        if (!matches) return None;
-        var violations = new List<PolicyViolation>();
+        if (error is not null && ErrorsCount()) report(new PolicyViolation(error));
+        if (!matches) return;
         foreach (var (index, validation) in policy.Validations.Index())
         {
             var value = await scope.EvaluateAsync(validation.Expression);
-            if (value.IsError && ErrorsCount()) violations.Add(new PolicyViolation(value.Error!) { Index = index });
+            if (value.IsError && ErrorsCount()) report(new PolicyViolation(value.Error!) { Index = index });
             if (value.IsError || value.IsTrue) continue;
-            violations.Add(
-                new PolicyViolation(await MessageAsync(validation, scope), validation.Rule.Reason ?? "Invalid") { Index = index });
+            report(new PolicyViolation(await MessageAsync(validation, scope), validation.Rule.Reason ?? "Invalid") { Index = index });
         }
 
         foreach (var (key, expression) in policy.AuditAnnotations)
         {
             var value = await scope.EvaluateAsync(expression);
-            if (value.IsError && !ignoresErrors) violations.Add(new PolicyViolation(value.Error!));
+            if (value.IsError && !ignoresErrors) report(new PolicyViolation(value.Error!));
             if (value.Kind == CelKind.String && value.AsString.Trim() is { Length: > 0 } text)
                 annotate?.Invoke(key, text[..Math.Min(text.Length, MaxAnnotationLength)]);
         }
-
-        return violations;
 
         bool ErrorsCount() => !ignoresErrors || scope.ExceededOwnLimit;
     }

@@ -13,30 +13,33 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
 /// <summary>Changes the object of a request as a mutating policy says. The policy sees it in the version that its rules name.</summary>
-/// <param name="errors">Gets the mutations that failed. They change nothing.</param>
-internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, PolicyAuthorizer authorizer, List<string> errors)
+internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, PolicyAuthorizer authorizer)
 {
     private readonly SchemaNode _schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? policy.Resource.Schema;
     private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
     private readonly PolicyBudget _budget = new();
     private bool _mustRefuse;
+    private string? _error = policy.Error;
 
     /// <summary>The request in the policy's version, until the object changes. Users may be able to create any number of parameters.
     /// </summary>
     private Task<AdmissionAttributes?>? _seen;
 
+    /// <summary>Why the request must be refused, or null. A mutation that fails changes nothing.</summary>
+    public string? Refusal => !policy.IgnoresErrors || MustRefuse ? _error : null;
+
     /// <summary>A mutation has exceeded a limit, or its result is not an object of the kind. A user can cause both, so the failure policy
     /// must not ignore them.</summary>
-    public bool MustRefuse => _mustRefuse || _budget.ExceededOwnLimit;
+    private bool MustRefuse => _mustRefuse || _budget.ExceededOwnLimit;
 
     /// <summary>Applies all mutations of the policy, one after the other. Each sees what the one before has changed.</summary>
     /// <returns>Whether the object has changed; null if the policy is not for it.</returns>
     public async ValueTask<bool?> ApplyAsync(JsonObject? parameters, CancellationToken cancellationToken)
     {
-        if (_budget.Left <= 0 && errors.Count > 0) return null;
+        if (Refusal is not null) return null;
         if (await (_seen ??= policy.ConvertAsync(a, cancellationToken).AsTask()) is not { } seen) return null;
         var (matches, error) = await PolicyEvaluation.MatchAsync(policy.Compiled, Scope());
-        if (error is not null) errors.Add(error);
+        if (error is not null) Fail(error);
         if (!matches) return null;
         var hasChanged = false;
         foreach (var mutation in policy.Compiled.Mutations)
@@ -48,7 +51,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
             }
             catch (Exception e) when (e is FormatException or PatchException or StatusException { Code: < 500 and not 429 })
             {
-                errors.Add(e.Message);
+                Fail(e.Message);
                 _mustRefuse |= e is PatchException { IsTooLarge: true } or StatusException { Code: 413 };
             }
         }
@@ -60,6 +63,9 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
 
         PolicyScope Scope() => new(policy.Compiled, seen, authorizer, _request, policy.Namespace, parameters, _budget);
     }
+
+    /// <summary>Keeps the first error, or the last one if the policy ignores ordinary errors.</summary>
+    private void Fail(string error) => _error = policy.IgnoresErrors ? error : _error ?? error;
 
     private bool Apply(AdmissionAttributes seen, in CelValue value)
     {

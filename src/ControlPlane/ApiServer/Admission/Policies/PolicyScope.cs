@@ -34,11 +34,16 @@ internal sealed class PolicyScope
 {
     private const string OutOfBudget = "validation failed due to running out of cost budget, no further validation rules will be run";
 
+    private const int MaxErrorLength = 2048;
+
     /// <summary>How many variables may be under evaluation at once. One that uses itself would never end.</summary>
     private const int VariableDepth = 50;
 
     /// <summary>The cost of an authorization check that the request has not made before.</summary>
     private const int DecisionCost = 25_000;
+
+    /// <summary>The overhead of a scope and of an evaluation. It counts toward taking turns, but not toward the budget.</summary>
+    private const int ScopeCost = 1000, EvaluationCost = 200;
 
     private readonly CompiledPolicy _policy;
     private readonly PolicyAuthorizer _authorizer;
@@ -52,6 +57,7 @@ internal sealed class PolicyScope
         JsonObject? parameters, PolicyBudget budget)
     {
         (_policy, _authorizer, _budget, _context) = (policy, authorizer, budget, a.Context);
+        _context.PolicyCost += ScopeCost;
         _values = new(StringComparer.Ordinal)
         {
             [PolicyEnvironment.Object] = CelDocument.Of(a.Object?.Document),
@@ -93,18 +99,23 @@ internal sealed class PolicyScope
 
     private CelValue Evaluate(PolicyExpression expression)
     {
+        _context.PolicyCost += EvaluationCost;
         if (expression.Program is null) return CelValue.Fail($"compilation error: {expression.Error}");
         if (_budget.Left <= 0) return CelValue.Fail(OutOfBudget);
         if (!_inputs.TryGetValue(expression.Environment, out var inputs))
             _inputs[expression.Environment] = inputs = [.. expression.Environment.Variables.Select(v => _values[v.Name])];
         var outcome =
             ExpensiveExpressions.Evaluate(_context.Namespace, expression.Program, inputs, CelLimits.CostOfCall, _context.PolicyCost);
-        _context.PolicyCost += outcome.Spent;
+        _context.PolicyCost += outcome.Spent + (outcome.Value.IsError ? outcome.Value.Error!.Length : 0);
         _budget.Charge(outcome);
         return outcome.Value.IsError
-            ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {outcome.Value.Error}")
+            ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {Shorten(outcome.Value.Error!)}")
             : outcome.Value;
     }
+
+    /// <summary>An error can quote a value of any size. The end is kept, because it has the cause of a nested error.</summary>
+    private static string Shorten(string error) =>
+        error.Length <= MaxErrorLength ? error : $"{error[..(MaxErrorLength / 2)]}...{error[^(MaxErrorLength / 2)..]}";
 
     /// <summary>The policy's own variables, each of which is evaluated when it is first used.</summary>
     private sealed class LazyVariables(PolicyScope scope) : CelMap

@@ -10,6 +10,10 @@ internal static class NodeIdentity
 
     public static bool IsNode(UserInfo user) => user.InGroup(Group) && user.Name.StartsWith(Prefix, StringComparison.Ordinal);
 
+    /// <summary>Whether a node holds these credentials: those of a kubelet, a proxy, or a pod outside the given namespace.</summary>
+    public static bool ActsForNode(UserInfo user, string ns) => IsNode(user) || user.Name == "system:kube-proxy"
+        || (user.Extra.ContainsKey(UserInfo.NodeOfToken) && !user.InGroup($"system:serviceaccounts:{ns}"));
+
     /// <summary>The name of the node; null for other users, empty for a node without a name.</summary>
     public static string? NameOf(UserInfo user) => IsNode(user) ? user.Name[Prefix.Length..] : null;
 }
