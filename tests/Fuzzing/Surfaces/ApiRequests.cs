@@ -97,7 +97,8 @@ internal sealed class ApiRequests(ApiPipeline pipeline) : ISurface
         while (storage.Caches.All.Any(c => !c.IsLoaded)) await Task.Delay(10);
         var surface =
             new ApiRequests(
-                RequestParts.Pipeline(options, storage, services, new HealthChecks(), new MetricRegistry(), NullLoggerFactory.Instance));
+                RequestParts.Pipeline(options, storage, services, new HealthChecks(), new MetricRegistry(), new(TimeProvider.System),
+                    NullLoggerFactory.Instance));
         await surface.PrepareAsync();
         File.Delete(users);
         File.Delete(key);
