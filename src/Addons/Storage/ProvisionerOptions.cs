@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Addons.Storage;
@@ -15,7 +16,7 @@ public sealed record ProvisionerOptions
     public string VolumesDir { get; init; } = "";
 
     [Flag("provisioner", "The provisioner that StorageClasses name.")]
-    public string Provisioner { get; init; } = "mk.dev/local";
+    public string Provisioner { get; init; } = VolumeAnnotations.LocalProvisioner;
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();

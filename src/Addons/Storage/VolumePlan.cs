@@ -25,8 +25,9 @@ internal static class VolumePlan
         if (storageClass.Parameters?.Keys.Order(StringComparer.Ordinal).FirstOrDefault(k => k != FsType) is { } parameter)
             return $"parameter \"{parameter}\" of the class is not supported";
         if (storageClass.Parameters?.GetValueOrDefault(FsType) is { } type
-            && (type != "ext4" || storageClass.AllowVolumeExpansion == true))
-            return "fsType is only supported with the value ext4, and without allowVolumeExpansion";
+            && (type != "ext4" || storageClass.AllowVolumeExpansion == true
+                || storageClass.Provisioner != VolumeAnnotations.LocalProvisioner))
+            return "fsType is only supported with the value ext4, the provisioner's default name, and without allowVolumeExpansion";
         if (spec.AccessModes?.FirstOrDefault(m => !Modes.Contains(m)) is { } mode)
             return $"access mode {mode} is not supported: only {string.Join(" and ", Modes)} are";
         if (spec.VolumeMode == "Block") return "volumeMode Block is not supported";

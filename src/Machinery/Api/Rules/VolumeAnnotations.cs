@@ -3,6 +3,9 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <summary>Annotations with which the volume binder, the scheduler and provisioners tell each other about claims and volumes.</summary>
 public static class VolumeAnnotations
 {
+    /// <summary>The value of <see cref="ProvisionedBy"/> for the volumes of our own provisioner.</summary>
+    public const string LocalProvisioner = "mk.dev/local";
+
     /// <summary>On a claim: it is bound, and the binder only watches that it stays so.</summary>
     public const string BindCompleted = "pv.kubernetes.io/bind-completed";
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes.Claims;
@@ -21,7 +22,7 @@ public sealed record ResolvedVolume(Volume Volume, PersistentVolume? Persistent 
     /// <summary>Whether the volume's folder holds an image of a file system. For folders that are not from our provisioner, <c>fsType</c>
     /// has no effect, as in Kubernetes.</summary>
     public bool IsDiskImage => !IsBlock && Persistent is { Spec.Local.FsType: "ext4" } persistent
-        && persistent.Annotations.GetValueOrDefault(VolumeAnnotations.ProvisionedBy) == "mk.dev/local";
+        && persistent.Annotations.GetValueOrDefault(VolumeAnnotations.ProvisionedBy) == VolumeAnnotations.LocalProvisioner;
 
     /// <summary>How many bytes may be in the volume, if it is a folder that a provisioner has created for the claim. Null for any other,
     /// such as a disk of the node, which has a size of its own.</summary>

@@ -14,8 +14,8 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
 {
     private const long MinimumBytes = 1 << 20;
 
-    /// <summary>The image gets its name only after it is formatted, so data is never formatted. The lock waits for a script that a killed
-    /// kubelet has left running. mount(8) reuses the image's loop device if there is one, and the kernel frees it with the last mount.
+    /// <summary>The image is renamed only after formatting, so an existing one is never reformatted. The lock guards against a script left
+    /// running by a killed kubelet. mount(8) reuses the image's loop device, and the kernel frees it with the last mount.
     /// A node in a container has to create the device files.
     /// <para>A pod can keep a deleted volume open, and no quota counts its space. So the image is mounted through a link that is named
     /// after the namespace and the node's folder for volumes. The namespace gets no further mounts there until
