@@ -240,7 +240,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
         var page = new ListPage(first, 7, "next", null);
         page.CheckComplete(new() { Limit = 500 });
         Assert.Equal(413, Assert.Throws<StatusException>(() => page.CheckComplete(new())).Code);
-        Assert.Equal(410, Assert.Throws<StatusException>(() => page.CheckComplete(new() { ResourceVersion = "0" })).Code);
+        Assert.Equal(410, Assert.Throws<StatusException>(() => page.CheckComplete(new() { ResourceVersion = "0", Limit = 500 })).Code);
 
         static JsonObject AddDefault(JsonObject obj)
         {

@@ -51,7 +51,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
     private static void CheckEvent(AdmissionAttributes a)
     {
         if (a.Object?.Metadata.Finalizers?.Except(a.OldObject?.Metadata.Finalizers ?? [], StringComparer.Ordinal).Any() == true)
-            throw a.Forbidden("nodes and pods of other namespaces cannot add finalizers to events");
+            throw a.Forbidden("a node, or a pod in another namespace, cannot add finalizers to an event");
     }
 
     private static async ValueTask PodAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)

@@ -19,6 +19,11 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
         page.CheckComplete(query);
         if (request.Projection is { } projection)
             page = page with { Items = [.. page.Items.Select(projection.Of)] };
+        await SendAsync(request, format, page);
+    }
+
+    public async Task SendAsync(ApiRequest request, ResponseFormat format, ListPage page)
+    {
         using IDisposable? tracked = readers.Track(request, () => page.Items.Sum(o => o.Footprint));
         await ListResponse.WriteAsync(request, format, page);
     }
@@ -98,7 +103,7 @@ public sealed record ListPage(IReadOnlyList<StoredObject> Items, long Revision, 
     public void CheckComplete(ListQuery query)
     {
         const string Message = "the list is too large after conversion; use the limit parameter to request it in pages";
-        if (Continue is not null && query.Limit <= 0)
+        if (Continue is not null && query.PageSize <= 0)
             throw query.Revision is null ? ApiErrors.RequestEntityTooLarge(Message) : ApiErrors.Expired(Message);
     }
 

@@ -33,7 +33,7 @@ public sealed class SlowReaders(TimeProvider time)
             Check();
     }
 
-    /// <summary>Aborts a slow response if the older ones of its user have reached the limit. So one list can have any size.</summary>
+    /// <summary>Aborts a slow response if its user's older slow responses already reach the limit. The oldest is never aborted.</summary>
     internal void Check()
     {
         var bytesOfUsers = new Dictionary<string, long>(StringComparer.Ordinal);

@@ -16,14 +16,25 @@ public sealed class DeleteCollectionVerb(ListVerb list, ObjectRegistry registry,
     public async Task HandleAsync(ApiRequest request, ListQuery query, DeleteOptions options)
     {
         ResponseFormat format = request.Format(forms: true);
+        ListPage page = await DeletePageAsync(request, query, options);
+        // Conversion can end a page early. The response then lists only the last page.
+        while (query.PageSize <= 0 && page.Continue is { } next)
+        {
+            ListQuery rest = query with { Continue = next, ResourceVersion = "", ResourceVersionMatch = "", Limit = 0 };
+            page = await DeletePageAsync(request, rest, options);
+        }
+        await list.SendAsync(request, format, page);
+    }
+
+    private async Task<ListPage> DeletePageAsync(ApiRequest request, ListQuery query, DeleteOptions options)
+    {
         ListPage page = await list.PageAsync(request, query with { Watch = false });
         var failures = new ConcurrentQueue<StatusException>();
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = Workers, CancellationToken = request.Aborted };
         await Parallel.ForEachAsync(page.Items, parallel, (obj, stop) => DeleteAsync(request, obj, options, failures, stop));
         if (failures.TryPeek(out StatusException? first))
             throw first;
-        page.CheckComplete(query); // after deleting, so that each retry makes progress
-        await ListResponse.WriteAsync(request, format, page);
+        return page;
     }
 
     private async ValueTask DeleteAsync(ApiRequest request, StoredObject obj, DeleteOptions options,

@@ -14,6 +14,9 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
 {
     private const int MostFinalizers = 100;
     private const int LongestFinalizer = 317;
+
+    /// <summary>Without a limit, the server refuses a list that conversion makes too large.</summary>
+    private const int PageSize = 100_000;
     private readonly ApiDiscovery _discovery = new(client);
 
     public async Task<NamespaceContent> DeleteAsync(string ns, CancellationToken cancellationToken)
@@ -78,7 +81,11 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
         });
         try
         {
-            return (await measured.ListAsync(ns, null, cancellationToken)).Items;
+            var page = await measured.ListAsync(ns, new ListOptions { Limit = PageSize }, cancellationToken);
+            // An aggregated server may return an empty page even though it has objects.
+            return page is { Items.Count: 0, Continue: not null }
+                ? (await measured.ListAsync(ns, null, cancellationToken)).Items
+                : page.Items;
         }
         catch (TooMuchMetadataException) when (beginning.Count > 0)
         {
