@@ -78,11 +78,11 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         lock (_gate) return _containers.Count(c => c.Status.Metadata.Name == name);
     }
 
-    /// <summary>Completes when there is no container of the name any more.</summary>
-    public async Task GoneAsync(string name)
+    /// <summary>Completes when the containers of the name have been removed, except for the given number.</summary>
+    public async Task GoneAsync(string name, int kept = 0)
     {
-        for (var wait = 0; wait < 30_000 && Created(name) > 0; wait++) await Task.Delay(10);
-        Assert.Equal(0, Created(name));
+        for (var wait = 0; wait < 30_000 && Created(name) > kept; wait++) await Task.Delay(10);
+        Assert.Equal(kept, Created(name));
     }
 
     public bool IsEmpty

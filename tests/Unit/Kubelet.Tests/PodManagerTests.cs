@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Api;
 using MiniKube.Node.Kubelet.Eviction;
 using static MiniKube.Kubelet.Tests.Samples;
 
@@ -106,6 +107,57 @@ public sealed class PodManagerTests : IAsyncDisposable
         Assert.Single(_world.Events, killing);
     }
 
+    [Theory]
+    [InlineData("Never", 0)]
+    [InlineData("Always", 1)]
+    public async Task A_full_disk_removes_dead_containers_before_images_and_keeps_the_status(string policy, int restarts)
+    {
+        _pods.Apply(Pod().With(s => s with { RestartPolicy = policy }));
+        await _world.SeeLaterAsync((s, _) => s.Phase == "Running");
+        _world.Runtime.Exit("main", 7);
+        _pods.WakeAll();
+        var before = await _world.SeeLaterAsync((s, _) => s.Phase == "Failed" || s.ContainerStatuses![0].RestartCount == 1);
+
+        await OnFullDisk(_ => throw new InvalidOperationException("too early for images")).RunOnceAsync(CancellationToken.None);
+        await _world.Runtime.GoneAsync("main", restarts);
+        await _stop.CancelAsync();
+        await _pods.DrainAsync();
+
+        var after = Assert.IsType<PodStatus>(_world.Latest(Pod().Uid));
+        var main = Assert.Single(after.ContainerStatuses!);
+        Assert.Equal((before.Phase, before.Reason, restarts), (after.Phase, after.Reason, main.RestartCount));
+        Assert.Equal(7, (main.State?.Terminated ?? main.LastState?.Terminated)?.ExitCode);
+    }
+
+    [Fact]
+    public async Task A_node_whose_pods_use_little_waits_for_other_nodes_to_free_the_disk()
+    {
+        _pods.Apply(Pod());
+        await _world.SeeLaterAsync((s, _) => s.Phase == "Running");
+        var eviction = OnFullDisk(_ => Task.FromResult(false));
+        for (var round = 1; round <= 5; round++)
+        {
+            await eviction.RunOnceAsync(CancellationToken.None);
+            Assert.Equal(round == 5, _world.HasEvent("Warning Evicted: The node was low on resource: ephemeral-storage. "));
+        }
+    }
+
+    [Fact]
+    public async Task A_restarted_kubelet_does_not_run_a_finished_pod_whose_containers_are_gone()
+    {
+        var finished = Pod() with { Status = new PodStatus { Phase = "Succeeded" } };
+        await File.WriteAllBytesAsync(Path.Combine(_services.Paths.Checkpoints, "u-1.json"), ApiJson.Serialize(finished));
+        _pods.Start(_stop.Token);
+        _pods.Apply(Pod());
+        Assert.Equal("Succeeded", (await _world.SeeAsync(s => s.HostIP is not null)).Phase);
+        await _stop.CancelAsync();
+        await _pods.DrainAsync();
+        Assert.True(_world.Runtime.IsEmpty);
+    }
+
+    private EvictionLoop OnFullDisk(Func<CancellationToken, Task<bool>> freeDisk) =>
+        new(_pods, Usages(layer: null), () => new(Memory: false, Disk: true, Pids: false), freeDisk, _world.Time, NullLogger.Instance);
+
     private PodUsageReader Usages(string? layer) =>
         new(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance, (_, _) => Task.FromResult(layer));
 
@@ -131,13 +183,11 @@ public sealed class PodManagerTests : IAsyncDisposable
         var hasImages = true;
         Task<bool> FreeDisk(CancellationToken _) =>
             listFails && !hasImages ? throw new RuntimeException("ResourceExhausted", "too large") : Task.FromResult(hasImages);
-        var eviction = new EvictionLoop(_pods, Usages(layer: null),
-            () => new NodePressures(Memory: false, Disk: true, Pids: false), FreeDisk, _world.Time,
-            NullLogger.Instance);
+        var eviction = OnFullDisk(FreeDisk);
         _pods.Apply(Pod());
         await _world.SeeLaterAsync((s, _) => s.Phase == "Running");
         const string evicted = "Warning Evicted: The node was low on resource: ephemeral-storage. ";
-        await eviction.RunOnceAsync(CancellationToken.None);
+        for (var round = 0; round < 6; round++) await eviction.RunOnceAsync(CancellationToken.None);
         Assert.False(_world.HasEvent(evicted));
         hasImages = false;
         await eviction.RunOnceAsync(CancellationToken.None);

@@ -10,6 +10,9 @@ public static class EvictionPlan
 
     private const int CriticalPriority = 2_000_000_000;
 
+    // Fixed amounts, not the size of the shortage: a pod that hides files can make the shortage as small as it likes.
+    private const long ManyBytes = 1L << 30, ManyFiles = 100_000;
+
     /// <summary>Whether the pod keeps the cluster running. It is never evicted.</summary>
     public static bool IsCritical(Pod pod) =>
         (pod.Spec?.Priority ?? 0) >= CriticalPriority || StaticPods.StaticManifest.IsStatic(pod);
@@ -42,8 +45,13 @@ public static class EvictionPlan
             : null;
     }
 
+    /// <summary>Whether the pod's measured usage is large enough to explain a full disk.</summary>
+    public static bool FillsDisk(PodUsage usage, NodePressures pressures) =>
+        pressures.Disk ? usage.Disk - Requested(usage, Disk) >= ManyBytes : usage.Files >= ManyFiles;
+
     /// <summary>The pod to end first when the node runs out of memory, disk space, files or process ids: one that uses more than it has
-    /// requested, then the one with the lowest priority, then the one that exceeds its request most.</summary>
+    /// requested, then the one with the lowest priority, then the one that exceeds its request most. If no pod's usage explains a full
+    /// disk, pods that may hide files come before all others.</summary>
     /// <returns>Null if the node has enough of everything.</returns>
     public static (Pod Pod, PodFailure Failure)? First(IReadOnlyCollection<PodUsage> pods, NodePressures pressures)
     {
@@ -56,11 +64,14 @@ public static class EvictionPlan
             _ => null,
         };
         if (lacking is not var (resource, used)) return null;
-        long Excess(PodUsage usage) => used(usage) - (Amount.Units(PodResources.Requests(usage.Pod), resource) ?? 0);
-        var first = pods.OrderByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0).ThenByDescending(Excess)
-            .FirstOrDefault();
+        long Excess(PodUsage usage) => used(usage) - Requested(usage, resource);
+        var isUnexplained = pressures is { HasFullDisk: true, Memory: false } && !pods.Any(u => FillsDisk(u, pressures));
+        var first = pods.OrderByDescending(u => isUnexplained && u.MayHideFiles)
+            .ThenByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0).ThenByDescending(Excess).FirstOrDefault();
         return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. "));
     }
+
+    private static long Requested(PodUsage usage, string resource) => Amount.Units(PodResources.Requests(usage.Pod), resource) ?? 0;
 
     private static PodFailure Evicted(string message) => new(PodFailure.Evicted, message);
 }

@@ -35,6 +35,8 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
 
     public bool IsAny => Memory || HasFullDisk || Pids;
 
+    public NodePressures WithoutDisk() => this with { Disk = false, Files = false };
+
     /// <summary>Pure: the verdict on what was measured.</summary>
     public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds) => new(
         thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),

@@ -15,6 +15,9 @@ public sealed record PodUsage(
     /// <summary>The files in /etc that the node provides, and files that were deleted but are still open.</summary>
     public long OtherFiles { get; init; }
 
+    /// <summary>Whether the pod keeps files open whose size the kernel does not show.</summary>
+    public bool MayHideFiles { get; init; }
+
     /// <summary>The number of files on the disk.</summary>
     public long Files { get; init; }
 
@@ -109,6 +112,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             Containers = Bytes(containers),
             EmptyDirs = Bytes(volumes),
             OtherFiles = others.Bytes,
+            MayHideFiles = OpenFiles.HasHidden(processes),
             Files = containers.Values.Concat(volumes.Values).Select(u => u.Files).Aggregate(others.Files, DiskUsage.Add),
         };
     }

@@ -5,7 +5,6 @@ public readonly record struct DiskUsage(long Bytes, long Files)
 {
     /// <summary>The maximum depth of folders that are measured. Each level keeps a file descriptor open.</summary>
     private const int MaxDepth = 200;
-    private const int MaxOpenFiles = 1_000_000;
     private const long Most = 1L << 50;
 
     /// <summary>More than any disk has. It stands for what cannot be measured, so that containers cannot hide what they use.</summary>
@@ -31,8 +30,8 @@ public readonly record struct DiskUsage(long Bytes, long Files)
     {
         using var top = Find(folder);
         var disk = top?.Identity.Device;
-        var (sum, left, known) = (default(DiskUsage), MaxOpenFiles, new HashSet<(uint, ulong, ulong)>());
-        foreach (var file in processes.SelectMany(p => Entries($"/proc/{p}/fd").Concat(Entries($"/proc/{p}/map_files"))))
+        var (sum, left, known) = (default(DiskUsage), OpenFiles.MaxCount, new HashSet<(uint, ulong, ulong)>());
+        foreach (var file in OpenFiles.Of(processes))
         {
             if (left-- == 0) return Immeasurable;
             try
@@ -80,18 +79,6 @@ public readonly record struct DiskUsage(long Bytes, long Files)
         catch (IOException)
         {
             return null; // it has just been removed
-        }
-    }
-
-    private static string[] Entries(string folder)
-    {
-        try
-        {
-            return Directory.GetFileSystemEntries(folder);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return [];
         }
     }
 }

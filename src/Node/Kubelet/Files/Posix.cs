@@ -57,6 +57,13 @@ internal static partial class Posix
     /// <summary>Sends SIGKILL. A process that has ended is not an error.</summary>
     public static void Kill(int pid) => _ = KillCall(pid, 9);
 
+    /// <summary>Whether two threads have different descriptor tables. False if the kernel cannot compare them.</summary>
+    public static bool HaveSeparateFiles(int thread, int other)
+    {
+        const int kcmpX64 = 312, kcmpArm64 = 272, files = 2;
+        return CompareTasks(RuntimeInformation.ProcessArchitecture == Architecture.X64 ? kcmpX64 : kcmpArm64, thread, other, files) > 0;
+    }
+
     public static bool IsMountPoint(string path) => MountTable.Read().Any(m => m.Point == path);
 
     /// <summary>Every mount at or below the folder, deepest first.</summary>
@@ -76,6 +83,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "mkfifo", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int MkFifo(string path, UnixFileMode mode);
+
+    [LibraryImport("libc", EntryPoint = "syscall")]
+    private static partial nint CompareTasks(nint call, nint thread, nint other, nint kind);
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int KillCall(int pid, int signal);
