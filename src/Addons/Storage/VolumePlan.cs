@@ -27,7 +27,7 @@ internal static class VolumePlan
         if (storageClass.Parameters?.GetValueOrDefault(FsType) is { } type
             && (type != "ext4" || storageClass.AllowVolumeExpansion == true
                 || storageClass.Provisioner != VolumeAnnotations.LocalProvisioner))
-            return "fsType is only supported with the value ext4, the provisioner's default name, and without allowVolumeExpansion";
+            return "fsType must be ext4, requires the provisioner's default name, and cannot be combined with allowVolumeExpansion";
         if (spec.AccessModes?.FirstOrDefault(m => !Modes.Contains(m)) is { } mode)
             return $"access mode {mode} is not supported: only {string.Join(" and ", Modes)} are";
         if (spec.VolumeMode == "Block") return "volumeMode Block is not supported";

@@ -111,4 +111,7 @@ internal static partial class KubeletLog
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "what pods use could not be measured: {Problem}")]
     public static partial void EvictionFailed(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The disk is nearly full; removing dead containers and their logs")]
+    public static partial void DiskFull(this ILogger log);
 }

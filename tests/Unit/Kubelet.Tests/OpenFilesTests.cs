@@ -4,9 +4,9 @@ namespace MiniKube.Kubelet.Tests;
 
 public sealed class OpenFilesTests
 {
-    private const string Python = "/usr/bin/python3";
+    private const string Python = "python3";
 
-    [PythonTheory]
+    [Theory]
     [InlineData("pass", false, 0)]
     [InlineData("socket.send_fds(a, [b'x'], [file.fileno()])", true, 0)]
     [InlineData("assert ctypes.CDLL(None).unshare(CLONE_FILES) == 0", false, 1)]
@@ -28,10 +28,5 @@ public sealed class OpenFilesTests
         Assert.Equal("ready", await pod.StandardOutput.ReadLineAsync());
         Assert.Equal(isHidden, OpenFiles.HasHidden([$"{pod.Id}"]));
         Assert.Equal(measured, DiskUsage.OfDeletedFiles([$"{pod.Id}"], Path.GetTempPath()).Files);
-    }
-
-    private sealed class PythonTheoryAttribute : TheoryAttribute
-    {
-        public PythonTheoryAttribute() => Skip = File.Exists(Python) ? null : $"needs {Python}";
     }
 }

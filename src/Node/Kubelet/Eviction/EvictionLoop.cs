@@ -50,6 +50,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     {
         var pressure = pressures();
         _fullDiskRounds = pressure.HasFullDisk ? _fullDiskRounds + 1 : 0;
+        if (_fullDiskRounds == 1) log.DiskFull();
         pods.SetDiskFull(pressure.HasFullDisk);
         // What is in a volume remains when its pods have been ended, so this comes before the node lacks disk space.
         if (pressure.IsDiskScarce && volumes is not null) await volumes.EvictAsync(cancellationToken);

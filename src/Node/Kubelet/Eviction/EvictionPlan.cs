@@ -10,7 +10,7 @@ public static class EvictionPlan
 
     private const int CriticalPriority = 2_000_000_000;
 
-    // Fixed amounts, not the size of the shortage: a pod that hides files can make the shortage as small as it likes.
+    // Fixed thresholds: a pod that hides files controls the size of the shortage, and could make another pod appear responsible.
     private const long ManyBytes = 1L << 30, ManyFiles = 100_000;
 
     /// <summary>Whether the pod keeps the cluster running. It is never evicted.</summary>
@@ -47,7 +47,7 @@ public static class EvictionPlan
 
     /// <summary>Whether the pod's measured usage is large enough to explain a full disk.</summary>
     public static bool FillsDisk(PodUsage usage, NodePressures pressures) =>
-        pressures.Disk ? usage.Disk - Requested(usage, Disk) >= ManyBytes : usage.Files >= ManyFiles;
+        (pressures.Disk && usage.Disk - Requested(usage, Disk) >= ManyBytes) || (pressures.Files && usage.Files >= ManyFiles);
 
     /// <summary>The pod to end first when the node runs out of memory, disk space, files or process ids: one that uses more than it has
     /// requested, then the one with the lowest priority, then the one that exceeds its request most. If no pod's usage explains a full
