@@ -122,6 +122,12 @@ public sealed class StatefulSetController : KeyedController
         {
             // It belonged to an earlier pod with the same ordinal.
         }
+        catch (StatusException e) when (!e.IsNamespaceTerminating)
+        {
+            Events.Event(set, "Warning", "FailedCreate",
+                $"create Claim {claim.Name} for Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
+            throw;
+        }
     }
 
     private async Task DeleteAsync(StatefulSet set, Pod pod, CancellationToken cancellationToken)
