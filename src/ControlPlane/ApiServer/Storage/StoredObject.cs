@@ -52,7 +52,7 @@ public sealed class StoredObject : ITypedObject
     public int Size { get => IsDeferred ? field : Json.Length; private init; }
 
     /// <summary>An estimate of the object's memory. A parsed label takes about 100 bytes, however short it is.</summary>
-    internal long Footprint => Size + (100L * Labels.Count);
+    internal long Footprint => field > 0 ? field : field = Size + (100L * Labels.Count);
 
     /// <summary>The size used for flow control. Exceeds <see cref="Size"/> if the object contains many small values.</summary>
     internal int WeightedSize { get => IsDeferred || field > 0 ? field : field = ObjectWeight.SizeOf(Json); init; }
