@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Health;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Addons.Dns.Serving;
 
@@ -22,8 +23,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     private readonly TcpListener _listener = new(address);
     private readonly ConnectionShares _connections = new(MaxConnections);
 
-    /// <summary>One lock per client, indexed by a hash of the client's address.</summary>
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 1024).Select(_ => new SemaphoreSlim(1))];
+    private readonly KeyedLocks _turns = new();
 
     /// <returns>The bound address, including the assigned port.</returns>
     /// <exception cref="SocketException">The port is taken.</exception>
@@ -88,13 +88,15 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     /// <summary>Queues at most one query per client on the thread pool, regardless of its number of connections.</summary>
     private async Task<byte[]?> AnswerInTurnAsync(byte[] packet, IPAddress client, CancellationToken cancellationToken)
     {
-        var turn = _turns[(uint)HashCode.Combine(client) % _turns.Length];
-        await turn.WaitAsync(cancellationToken);
-        // Yield, so that a client that sends queries continuously cannot block the accept loop.
-        await Task.Yield();
-        // Not cancelled with the connection: a forwarded query keeps running and must count against its client until it ends.
-        var answer = handler.AnswerAsync(packet, client, isUdp: false, CancellationToken.None);
-        turn.Release();
+        ValueTask<byte[]?> answer;
+        using (await _turns.EnterAsync(client.ToString(), cancellationToken))
+        {
+            // Yield, so that a client that sends queries continuously cannot block the accept loop.
+            await Task.Yield();
+            // Not cancelled with the connection: a forwarded query keeps running and must count against its client until it ends.
+            answer = handler.AnswerAsync(packet, client, isUdp: false, CancellationToken.None);
+        }
+
         return await answer;
     }
 

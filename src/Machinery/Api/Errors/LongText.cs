@@ -6,10 +6,10 @@ public static class LongText
     internal const int Longest = 4096;
 
     /// <summary>A message that quotes a long text, without its middle: the reason can be at either end.</summary>
-    public static string Shorten(string message) => message.Length <= 2 * Longest
+    public static string Shorten(string message, int length = Longest) => message.Length <= 2 * length
         ? message
-        : Cut(message) + message[^(char.IsLowSurrogate(message[^Longest]) ? Longest - 1 : Longest)..];
+        : Cut(message, length) + message[^(char.IsLowSurrogate(message[^length]) ? length - 1 : length)..];
 
-    internal static string Cut(string text) =>
-        text.Length > Longest ? text[..(char.IsHighSurrogate(text[Longest - 1]) ? Longest - 1 : Longest)] + "..." : text;
+    internal static string Cut(string text, int length = Longest) =>
+        text.Length > length ? text[..(char.IsHighSurrogate(text[length - 1]) ? length - 1 : length)] + "..." : text;
 }

@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
 using MiniKube.Machinery.Api.Cel.Libraries;
 using MiniKube.Machinery.Api.Cel.Values;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
@@ -34,7 +35,8 @@ internal sealed class PolicyScope
 {
     private const string OutOfBudget = "validation failed due to running out of cost budget, no further validation rules will be run";
 
-    private const int MaxErrorLength = 2048;
+    /// <summary>An error can quote a value of any size. This many characters are kept at each end.</summary>
+    private const int ErrorEndLength = 1024;
 
     /// <summary>How many variables may be under evaluation at once. One that uses itself would never end.</summary>
     private const int VariableDepth = 50;
@@ -42,7 +44,7 @@ internal sealed class PolicyScope
     /// <summary>The cost of an authorization check that the request has not made before.</summary>
     private const int DecisionCost = 25_000;
 
-    /// <summary>The overhead of a scope and of an evaluation. It counts toward taking turns, but not toward the budget.</summary>
+    /// <summary>Fixed costs that are used to throttle expensive requests. They do not count toward the CEL budget.</summary>
     private const int ScopeCost = 1000, EvaluationCost = 200;
 
     private readonly CompiledPolicy _policy;
@@ -109,13 +111,9 @@ internal sealed class PolicyScope
         _context.PolicyCost += outcome.Spent + (outcome.Value.IsError ? outcome.Value.Error!.Length : 0);
         _budget.Charge(outcome);
         return outcome.Value.IsError
-            ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {Shorten(outcome.Value.Error!)}")
+            ? CelValue.Fail($"expression '{expression.Text}' resulted in error: {LongText.Shorten(outcome.Value.Error!, ErrorEndLength)}")
             : outcome.Value;
     }
-
-    /// <summary>An error can quote a value of any size. The end is kept, because it has the cause of a nested error.</summary>
-    private static string Shorten(string error) =>
-        error.Length <= MaxErrorLength ? error : $"{error[..(MaxErrorLength / 2)]}...{error[^(MaxErrorLength / 2)..]}";
 
     /// <summary>The policy's own variables, each of which is evaluated when it is first used.</summary>
     private sealed class LazyVariables(PolicyScope scope) : CelMap
