@@ -13,7 +13,7 @@ internal static class VolumePlan
     /// <summary>Keeps a volume that is deleted until its folder is deleted. Provisioners share this name.</summary>
     public const string Finalizer = "external-provisioner.volume.kubernetes.io/finalizer";
 
-    /// <summary>The parameter of a class that gives each volume its own file system, which the kubelet creates in the folder.</summary>
+    /// <summary>The StorageClass parameter that gives each volume its own file system, which the kubelet creates in the folder.</summary>
     private const string FsType = "fsType";
 
     private static readonly string[] Modes = ["ReadWriteOnce", "ReadWriteOncePod"];

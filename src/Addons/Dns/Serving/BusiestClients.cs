@@ -11,7 +11,7 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
     /// <summary>Clients up to this rate per second are always served, even if a process pause made a query look expensive.</summary>
     private const int FewQueries = 50;
 
-    /// <summary>Half of each second is split into one share per client. This is the minimum number of shares.</summary>
+    /// <summary>A client's share of each second is 500 ms divided by the number of clients, or by this value if it is larger.</summary>
     private const int FewestShares = 25;
 
     /// <summary>SOL_SOCKET and SO_MEMINFO of Linux.</summary>

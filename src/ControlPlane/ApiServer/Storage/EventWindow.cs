@@ -7,7 +7,7 @@ internal sealed class EventWindow
     private const int MaxEvents = 4096;
     private const long MaxBytes = 8 << 20;
 
-    /// <summary>The limit for changes of the last seconds. Otherwise a few large objects of one tenant would push out the changes of
+    /// <summary>The size limit for recent changes. Otherwise a few large objects of one tenant would push out the changes of
     /// all others, and informers that list again would never find their revision in the window.</summary>
     private const long MaxRecentBytes = 128 << 20;
 

@@ -8,7 +8,7 @@ public static class OpenFiles
     /// <summary>The maximum number of open files that are examined for one pod.</summary>
     public const int MaxCount = 1_000_000;
 
-    /// <summary>Links to all open and mapped files.</summary>
+    /// <summary>Returns the /proc links of all files that the processes have open or mapped.</summary>
     public static IEnumerable<string> Of(IEnumerable<string> processes) =>
         processes.SelectMany(Tables).SelectMany(t => Entries($"/proc/{t}/fd").Concat(Entries($"/proc/{t}/map_files")));
 

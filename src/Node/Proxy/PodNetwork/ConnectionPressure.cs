@@ -74,7 +74,7 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
             ? new Owner(client, podNetworks.Any(n => n.Contains(client)) ? null : server)
             : null;
 
-    /// <summary>conntrack prints each entry that it removes, which can be 50 MB. It also fails if there are none.</summary>
+    /// <summary>Discards the output, which can reach 50 MB. conntrack also exits with an error if no entries match.</summary>
     private async Task RemoveAsync(string filter, CancellationToken cancellationToken)
     {
         var result = await commands.RunAsync("sh", ["-c", $"exec conntrack -D {filter} >/dev/null"], null, cancellationToken);

@@ -6,7 +6,7 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 public static class KernelSettings
 {
     private const string FragmentSeconds = "1", FragmentBytes = "268435456";
-    private const string FragmentsWhy = "one pod cannot fill the memory for reassembly";
+    private const string FragmentsWhy = "prevents a pod from exhausting fragment reassembly memory";
 
     /// <summary>The address families that the kernel has, whether the cluster uses them or not.</summary>
     public static IReadOnlyList<IpFamily> Families => File.Exists("/proc/net/if_inet6") ? IpFamily.All : [IpFamily.V4];

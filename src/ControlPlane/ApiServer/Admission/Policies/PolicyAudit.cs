@@ -11,7 +11,7 @@ internal sealed class PolicyAudit(AuditedRequest request)
     /// <summary>Of the failures, and of the values of each annotation.</summary>
     private const int MaxItems = 50;
 
-    /// <summary>The characters of all failures and values together.</summary>
+    /// <summary>The maximum total length of all failures and annotation values.</summary>
     private const int MaxText = 128 * 1024;
 
     private readonly Dictionary<string, List<string>> _annotations = new(StringComparer.Ordinal);

@@ -9,7 +9,7 @@ public sealed class SlowReaders(TimeProvider time)
 {
     internal const long BytesPerUser = 128 << 20;
 
-    /// <summary>A response is slow if it has had unsent objects at this many checks in a row.</summary>
+    /// <summary>A response is considered slow if it has unsent objects for this many consecutive checks.</summary>
     internal const int ChecksUntilSlow = 3;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);

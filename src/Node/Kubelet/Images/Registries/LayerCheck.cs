@@ -40,7 +40,7 @@ public sealed class LayerCheck
     /// <summary>How much of the archive its decompressor may keep in memory.</summary>
     public int Window { get; set; }
 
-    /// <summary>An estimate for the memory that is needed to download and unpack the layer.</summary>
+    /// <summary>The estimated memory needed to download and unpack the layer.</summary>
     public long Memory => _cost + Math.Min(Size, Window);
 
     /// <param name="chunk">The next bytes of the archive. All chunks but the last must have a multiple of 512 bytes.</param>

@@ -8,7 +8,7 @@ public sealed class PullMemory(long limit = 1L << 30)
 {
     private readonly ConcurrentDictionary<LayerCheck, string> _layers = new();
 
-    /// <summary>Counts a layer until the work on it has ended.</summary>
+    /// <summary>Charges a layer's memory to its owner while the operation runs.</summary>
     public async Task CountAsync(string owner, Func<LayerCheck, Task> work)
     {
         var layer = new LayerCheck();
