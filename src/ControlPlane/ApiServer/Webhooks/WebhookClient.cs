@@ -27,6 +27,8 @@ public sealed class WebhookClients(IObjectReader objects, TimeProvider time, Fun
 /// credentials are sent.</summary>
 public sealed class WebhookClient
 {
+    private const int WaitPerPause = 3;
+
     private readonly WebhookAddress _address;
     private readonly TimeProvider _time;
     private readonly Lazy<HttpMessageInvoker> _invoker;
@@ -76,8 +78,28 @@ public sealed class WebhookClient
     {
         if (weight <= ObjectWeight.Of(LongWork.LargeTextBytes, values: 0))
             return parse();
-        using IDisposable turn = await _parsing.EnterAsync(ns, CancellationToken.None);
-        return LongWork.Parse(ns.Length > 0 ? ns : _address.Url.ToString(), parse);
+        IDisposable turn = await _parsing.EnterAsync(ns, CancellationToken.None);
+        TimeSpan before = GC.GetTotalPauseDuration();
+        try
+        {
+            return LongWork.Parse(ns.Length > 0 ? ns : _address.Url.ToString(), () =>
+            {
+                before = GC.GetTotalPauseDuration(); // pauses during the wait were caused by others
+                return parse();
+            });
+        }
+        finally
+        {
+            _ = EndTurnAsync(turn, GC.GetTotalPauseDuration() - before);
+        }
+    }
+
+    /// <summary>Garbage collection pauses all requests, and parsing one large response after another would pause them most of the time.
+    /// So the next response of the namespace waits in proportion to the pauses. The current request does not wait.</summary>
+    private async Task EndTurnAsync(IDisposable turn, TimeSpan paused)
+    {
+        using (turn)
+            await Task.Delay(paused * WaitPerPause, _time);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)

@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
@@ -37,6 +38,28 @@ public sealed partial class CustomObjectTests
              "list":{"type":"array","items":{"type":"array","default":[{{string.Join(',', new int[18])}}]} } }
             """));
         Assert.Equal(1, new RequestCosts(null!).SeatsOf(new DefaultHttpContext().Request, c, [.. "{}"u8]));
+    }
+
+    [Fact]
+    public async Task A_response_that_pauses_the_server_delays_only_the_next_one_of_its_namespace()
+    {
+        var time = new FakeTimeProvider();
+        var client = FakeWebhook.Clients(_objects, time).For(new WebhookClientConfig { Url = "https://example.com" });
+        var response = new byte[200_000];
+        await Assert.ThrowsAsync<FormatException>(() => client.ParseAsync(response, CollectAndFail, "a").AsTask());
+
+        var next = client.ParseAsync(response, () => true, "a").AsTask();
+        Assert.True(await client.ParseAsync(response, () => true, "b"));
+        Assert.False(next.IsCompleted);
+        time.Advance(TimeSpan.FromHours(1));
+        Assert.True(await next);
+
+        static bool CollectAndFail()
+        {
+            var until = GC.GetTotalPauseDuration() + TimeSpan.FromMilliseconds(1);
+            while (GC.GetTotalPauseDuration() < until) GC.Collect();
+            throw new FormatException();
+        }
     }
 
     [Fact]
