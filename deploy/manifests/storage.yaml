@@ -41,7 +41,7 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: "system:
 subjects: [{kind: ServiceAccount, name: mk-local-provisioner, namespace: kube-system}]
 ---
 # Each node can get a token of this account. With it, a stolen node can only change its own volumes: a volume of another path or node
-# would give access to the other nodes.
+# would give access to the other nodes. NodeRestriction knows the account by name, and checks the claim of each new volume.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: mk-local-provisioner}

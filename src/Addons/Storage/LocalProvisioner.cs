@@ -114,6 +114,7 @@ internal sealed class LocalProvisioner
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StatusException)
         {
             Refuse(e.Message);
+            if (e is StatusException { Code: 403 }) await YieldAsync(name, node, cancellationToken); // The claim may be gone.
             if (e is StatusException || !claim.Annotations.ContainsKey(VolumeAnnotations.SelectedNode)) throw;
             await RejectNodeAsync(claim, cancellationToken);
         }
@@ -158,11 +159,11 @@ internal sealed class LocalProvisioner
             .PatchAsync(claim.Namespace, claim.Name, PatchKind.Merge, patch, subresource, cancellationToken);
     }
 
-    /// <summary>Deletes the new folder if the volume is on another node.</summary>
+    /// <summary>Deletes the new folder if the volume does not exist or is on another node.</summary>
     private async Task YieldAsync(string name, Node node, CancellationToken cancellationToken)
     {
-        var existing = await _client.Resource<PersistentVolume>().GetAsync(null, name, cancellationToken);
-        if (!IsOurs(existing, node)) _folders.Delete(name);
+        var existing = await _client.Resource<PersistentVolume>().FindAsync(null, name, cancellationToken);
+        if (existing is null || !IsOurs(existing, node)) _folders.Delete(name);
     }
 
     /// <summary>Grows a volume to what its claim requests. Nothing happens to the folder: the kubelet looks at its size.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Addons.Storage;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -48,6 +49,25 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
 
         Assert.InRange(Machinery.Api.ApiJson.Serialize(kept).Length, 1, 1000);
         Assert.Equal("claim.Spec.Selector is not supported", VolumePlan.WhyImpossible(kept, new StorageClass()));
+    }
+
+    [Fact]
+    public async Task A_forbidden_volume_leaves_no_folder()
+    {
+        string? marker = null;
+        var isKept = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _api.OnWrite = (type, volume) =>
+        {
+            if (type.Kind != "PersistentVolume") return;
+
+            // The first attempt marks the folder, and the second one looks for the mark.
+            if (marker is null) File.WriteAllText(marker = $"{volume["spec"]!["local"]!["path"]}/marker", "");
+            else isKept.TrySetResult(File.Exists(marker));
+            throw ApiErrors.Forbidden(type.GroupResource, "", "refused");
+        };
+        await StartAsync("n1");
+        await ClaimAsync("data", "standard", "n1");
+        Assert.False(await isKept.Task.WaitAsync(TimeSpan.FromMinutes(5)));
     }
 
     [Fact]

@@ -179,6 +179,38 @@ public sealed class NodeRestrictionTests
             operation: before is null ? AdmissionOperation.Create : AdmissionOperation.Update, user: User(user, "system:nodes")), refusal);
     }
 
+    [Theory]
+    [InlineData("n1", "n1", true)]
+    [InlineData("n1", "n1", true, "pvc-uid-1-n1")]
+    [InlineData("n1", "n2", false)]
+    [InlineData("claim-1", "claim-2", false)]
+    [InlineData("default", "other", false)]
+    [InlineData("uid-1", "uid-2", false)]
+    [InlineData("standard", "foreign", false)]
+    [InlineData("\"\"", "\"other\"", false)]
+    [InlineData("\"\"", "\"pvc-uid-1\"", true)]
+    [InlineData("selected-node", "other", false)]
+    [InlineData("selected-node", "other", true, "pvc-uid-1", "Immediate")]
+    [InlineData("selected-node", "other", false, "pvc-uid-1-n1", "Immediate")]
+    public Task Its_provisioner_creates_volumes_only_for_claims_that_wait_for_it(string partOfClaim, string replacement, bool isAllowed,
+        string name = "pvc-uid-1", string mode = "WaitForFirstConsumer")
+    {
+        _objects.With("storage.k8s.io", "storageclasses", """{"metadata":{"name":"foreign"},"provisioner":"example.com/disk"}""")
+            .With("storage.k8s.io", "storageclasses",
+                $$"""{"metadata":{"name":"standard"},"provisioner":"mk.dev/local","volumeBindingMode":"{{mode}}"}""")
+            .With("", "persistentvolumeclaims", """
+                {"metadata":{"namespace":"default","name":"claim-1","uid":"uid-1",
+                  "annotations":{"volume.kubernetes.io/selected-node":"n1"}},"spec":{"storageClassName":"standard","volumeName":""}}
+                """.Replace(partOfClaim, replacement, StringComparison.Ordinal));
+        var provisioner = new UserInfo
+        {
+            Name = "system:serviceaccount:kube-system:mk-local-provisioner",
+            Extra = new Dictionary<string, IReadOnlyList<string>> { [UserInfo.NodeOfToken] = ["n1"] },
+        };
+        var volume = $$"""{"metadata":{"name":"{{name}}"},"spec":{"claimRef":{"namespace":"default","name":"claim-1","uid":"uid-1"} } }""";
+        return CheckAsync(Write(_objects, "persistentvolumes", volume, ns: "", user: provisioner), isAllowed ? null : "is waiting for one");
+    }
+
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)
     {
         var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));

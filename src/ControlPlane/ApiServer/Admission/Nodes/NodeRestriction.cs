@@ -25,6 +25,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (QuotaUsage.IsEvent(a.Resource.Type.GroupResource) && NodeIdentity.ActsForNode(a.User, a.Namespace)) CheckEvent(a);
+        if (a.User.Name == LocalVolumes.Provisioner) await LocalVolumes.CheckAsync(a, cancellationToken);
         if (NodeIdentity.NameOf(a.User) is not { } node) return;
         if (node.Length == 0) throw a.Forbidden($"could not determine node from user \"{a.User.Name}\"");
         switch ((a.Resource.Group, a.Resource.Resource, a.Subresource))
