@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
@@ -124,6 +125,30 @@ public sealed class StorageFlowTests
         await world.Api.UntilAsync(() => Owner(world, "user-cache") == "user", "the claim of the pod");
         await DeleteAsync<Pod>(world, "default", "user");
         await world.Api.UntilAsync(() => world.Api.All("persistentvolumeclaims").Count == 0, "the deletion of the claim with its pod");
+    }
+
+    [Fact]
+    public async Task A_StatefulSet_reports_a_refused_claim_and_creates_no_pod()
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite += (type, _) => { if (type.Kind == "PersistentVolumeClaim") throw ApiErrors.BadRequest("refused"); };
+        await world.CreateAsync(new StatefulSet
+        {
+            Metadata = new ObjectMeta { Namespace = "default", Name = "db" },
+            Spec = new StatefulSetSpec
+            {
+                Replicas = 1,
+                Selector = new LabelSelector { MatchLabels = App },
+                Template = Template("v1"),
+                VolumeClaimTemplates = [Claim("data")],
+            },
+        });
+        await world.Api.UntilAsync(() => Failure() is not null, "the event");
+        Assert.Equal(("Warning", "db"), ((string?)Failure()!["type"], (string?)Failure()!["involvedObject"]!["name"]));
+        Assert.Equal("create Claim data-db-0 for Pod db-0 in StatefulSet db failed error: refused", (string?)Failure()!["message"]);
+        Assert.Empty(world.Pods);
+
+        JsonObject? Failure() => world.Api.All("events").FirstOrDefault(e => (string?)e["reason"] == "FailedCreate");
     }
 
     [Theory]

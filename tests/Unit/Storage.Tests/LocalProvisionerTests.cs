@@ -204,6 +204,15 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
         Assert.Equal(type, VolumePlan.Create("pv", claim, limited, new Node(), "/pv").Spec!.Local!.FsType);
     }
 
+    [Fact]
+    public void A_provisioner_with_another_name_refuses_fsType()
+    {
+        var plain = Class("other", "Delete") with { Provisioner = "example.com/local", AllowVolumeExpansion = false };
+        var limited = plain with { Parameters = new Dictionary<string, string> { ["fsType"] = "ext4" } };
+        Assert.Null(VolumePlan.WhyImpossible(new PersistentVolumeClaim(), plain));
+        Assert.Contains("default name", VolumePlan.WhyImpossible(new PersistentVolumeClaim(), limited), StringComparison.Ordinal);
+    }
+
     private static VolumeResourceRequirements Request(string size) =>
         new() { Requests = new Dictionary<string, Quantity> { ["storage"] = new Quantity(size) } };
 
