@@ -5,7 +5,7 @@ using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy;
 
-/// <summary>Applies a <see cref="ConntrackPlan"/> in the background. Deleting the conntrack entries of 1,000 node ports takes many seconds,
+/// <summary>Runs <c>conntrack -D</c> in the background. Deleting the conntrack entries of 1,000 node ports takes many seconds,
 /// and must not delay rule updates or the deletion of entries for removed endpoints.</summary>
 public sealed class FlowRemoval(ICommandRunner commands, TimeProvider time, ILogger log)
 {
@@ -24,12 +24,13 @@ public sealed class FlowRemoval(ICommandRunner commands, TimeProvider time, ILog
         ReconcileLoop.RunAsync(_addresses, 1, RemoveAsync, log, cancellationToken),
         ReconcileLoop.RunAsync(_nodePorts, 1, RemoveAsync, log, cancellationToken));
 
-    /// <summary>Exit code 1 of conntrack means that there was nothing to forget.</summary>
+    /// <summary>Discards the output, which can reach 50 MB. conntrack also exits with an error if no entries match.</summary>
     private async Task RemoveAsync(string arguments, CancellationToken cancellationToken)
     {
         try
         {
-            var result = await commands.RunAsync("conntrack", arguments.Split(' '), null, cancellationToken);
+            string[] command = ["-c", "exec conntrack \"$@\" >/dev/null", "sh", .. arguments.Split(' ')];
+            var result = await commands.RunAsync("sh", command, null, cancellationToken);
             if (result.ExitCode != 0 && !result.Error.Contains("0 flow entries", StringComparison.Ordinal))
                 log.ConntrackFailed(result.Error.Trim());
         }

@@ -40,7 +40,7 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Kernel setting refused: {Problem}")]
     public static partial void SettingRefused(this ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not forget UDP flows: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Could not delete connection tracking entries: {Problem}")]
     public static partial void ConntrackFailed(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not read the counters of the rules: {Problem}")]
@@ -50,8 +50,11 @@ internal static partial class ProxyLog
     public static partial void CleanedUp(this ILogger log);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "The connection tracking table is nearly full; removing the entries of its largest clients: {Clients}")]
-    public static partial void ConnectionTableNearlyFull(this ILogger log, string clients);
+        Message = "The node is running out of {Resource}; removing the connections of the largest clients: {Clients}")]
+    public static partial void RemovingConnections(this ILogger log, string resource, string clients);
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Namespace {Name} exceeded its rate limit for {Kind}: {Packets} packets dropped")]
+    public static partial void NamespaceLimitExceeded(this ILogger log, string name, string kind, string packets);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Could not make room in the connection tracking table: {Reason}")]
     public static partial void ConnectionTableNotRelieved(this ILogger log, string reason);

@@ -39,7 +39,8 @@ internal static class ProxyProcess
         var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),
             events, TimeProvider.System, log);
         using var policies = new PolicyLoop(options, informers, commands, TimeProvider.System, log);
-        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], commands, TimeProvider.System, log);
+        var pressure = new ConnectionPressure([.. IpFamily.ParseNetworks(options.ClusterCidr)], () => policies.LocalPods, commands,
+            TimeProvider.System, log);
         var checks = new HealthChecks();
         checks.Add("rules", HealthEndpoints.Readyz | HealthEndpoints.Healthz, () => loop.Problem);
         checks.Add("policies", HealthEndpoints.Readyz | HealthEndpoints.Healthz,

@@ -56,7 +56,7 @@ public sealed class LargeServiceTests
             CancellationToken cancellationToken)
         {
             if (arguments.Contains(ConntrackPlan.NodePort)) await Task.Delay(Timeout.Infinite, cancellationToken);
-            Completed.SetResult(arguments);
+            Completed.SetResult([.. arguments.SkipWhile(a => a != "-D")]);
             return new CommandResult(0, "", "");
         }
     }

@@ -17,19 +17,8 @@ public sealed class PodPacketTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         await Task.WhenAll(_node.CreateAsync(), _pod.CreateAsync());
-        await _node.RequireAsync("ip", ["-batch", "-"], $"""
-            link add veth1 address 02:00:00:00:00:01 up type veth peer name eth0 netns {_pod.Name}
-            route add {V4}2 dev veth1
-            route add {V6}2 dev veth1
-            """, default);
-        await _pod.RequireAsync("ip", ["-batch", "-"], $"""
-            link set eth0 up
-            address add {V4}2/24 dev eth0
-            address add {V6}2/64 dev eth0 nodad
-            neighbor add {V4}9 lladdr 02:00:00:00:00:01 dev eth0
-            neighbor add {V6}9 lladdr 02:00:00:00:00:01 dev eth0
-            """, default);
-        await new NftablesSync(_node, PodPacketRules.Table).ApplyAsync(PodPacketRules.Build(), default);
+        await _node.ConnectPodAsync(_pod, 2, V4, V6);
+        await new NftablesSync(_node, PodPacketRules.Table).ApplyAsync(PodPacketRules.Build([], []), default);
     }
 
     public Task DisposeAsync() => Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync());
@@ -74,10 +63,23 @@ public sealed class PodPacketTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_error_cannot_hide_behind_an_authentication_header()
+    {
+        const byte authentication = 51, icmp = 58;
+        await _node.RequireAsync("sh", ["-ec", $"""
+            echo 0 > /proc/sys/net/netfilter/nf_conntrack_checksum
+            conntrack -I -p udp -t 600 -s {V6}9 -d {V6}3 --sport 1 --dport 2
+            """], null, default);
+        byte[] error = [1, .. new byte[7], .. Packet(V6 + "9", V6 + "3", Udp, [0, 1, 0, 2, 0, 8, 0, 0])];
+
+        Assert.Equal(0, await SendAsync(V6, Packet(V6 + "2", V6 + "9", authentication, [icmp, 2, .. new byte[14], .. error]), -180));
+    }
+
+    [Fact]
     public async Task The_rules_can_be_listed_and_their_loss_is_noticed()
     {
         var sync = new NftablesSync(_node, PodPacketRules.Table);
-        await sync.ApplyAsync(PodPacketRules.Build(), default);
+        await sync.ApplyAsync(PodPacketRules.Build([], []), default);
         Assert.Contains("@equal-bytes", await _node.RequireAsync("nft", ["list ruleset"], null, default), StringComparison.Ordinal);
         Assert.False(await sync.LostRulesAsync(default));
 
@@ -102,7 +104,7 @@ public sealed class PodPacketTests : IAsyncLifetime
     }
 
     /// <summary>The kernel fills in the length and the checksum of IPv4.</summary>
-    private static byte[] Packet(string from, string to, byte protocol, byte[] payload, byte flags = 0)
+    internal static byte[] Packet(string from, string to, byte protocol, byte[] payload, byte flags = 0)
     {
         byte[] header = from.Contains('.')
             ? [0x45, 0, 0, 0, 0, 1, flags, 0, Marker, protocol, 0, 0]

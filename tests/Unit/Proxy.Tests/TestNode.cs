@@ -18,6 +18,23 @@ internal sealed partial class TestNode : ICommandRunner
         await this.RequireAsync("ip", ["link", "set", "lo", "up"], null, CancellationToken.None);
     }
 
+    /// <summary>Links a pod to this node. Its addresses are the prefixes followed by its number, and it can send to number 9.</summary>
+    public async Task ConnectPodAsync(TestNode pod, int number, string v4, string v6)
+    {
+        await this.RequireAsync("ip", ["-batch", "-"], $"""
+            link add veth{number} address 02:00:00:00:00:01 up type veth peer name eth0 netns {pod.Name}
+            route add {v4}{number} dev veth{number}
+            route add {v6}{number} dev veth{number}
+            """, default);
+        await pod.RequireAsync("ip", ["-batch", "-"], $"""
+            link set eth0 up
+            address add {v4}{number}/24 dev eth0
+            address add {v6}{number}/64 dev eth0 nodad
+            neighbor add {v4}9 lladdr 02:00:00:00:00:01 dev eth0
+            neighbor add {v6}9 lladdr 02:00:00:00:00:01 dev eth0
+            """, default);
+    }
+
     public Task RemoveAsync() => _machine.RunAsync("ip", ["netns", "del", Name], null, CancellationToken.None);
 
     public Process Start(params string[] command) => Process.Start("nsenter", [$"--net=/run/netns/{Name}", .. command]);

@@ -1,32 +1,35 @@
 using System.Globalization;
 using System.Net;
 using Microsoft.Extensions.Logging;
-using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.Policies;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
 
-/// <summary>Keeps pods from filling the node's connection tracking table, which would block all new connections for days. When it is
-/// nearly full, the clients with the most entries lose them, and pods are also throttled. A fixed limit per pod would be simpler, but
-/// the kernel enforces it with a list that each new connection has to search.</summary>
-public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICommandRunner commands, TimeProvider time, ILogger log)
+/// <summary>Keeps pods from using up the node's connection tracking table, or its source ports for one server. Either would block new
+/// connections for days. When one is nearly used up, the namespaces with the most entries lose some and are throttled. A fixed limit would
+/// be simpler, but the kernel enforces it with a list that each new connection has to search.</summary>
+public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Func<IReadOnlyList<LocalPod>> pods, ICommandRunner commands,
+    TimeProvider time, ILogger log)
 {
-    /// <summary>Fractions of the table: when entries are removed, how many are left, and how many any client may have.</summary>
+    /// <summary>Fractions of the capacity: when entries are removed, how many are left, and how many any tenant may have.</summary>
     private const double Threshold = 0.8, Target = 0.5, SmallShare = 0.002;
+
+    private const int SourcePorts = 65_536 - 1024;
 
     /// <summary>The kernel lists entries in the order of their hashes, so the first ones are a random sample.</summary>
     private const string Sample = "conntrack -L | head -n 4000";
 
-    private readonly WorkQueue<string> _removals = new(time);
+    private readonly FlowRemoval _removals = new(commands, time, log);
 
-    /// <summary>Returns the fraction of the table that is in use.</summary>
-    public Func<double> Usage { get; init; } = () => Setting("max") is > 0 and var max ? Setting("count") / max : 0;
+    /// <summary>Returns the number of entries in the table, and its capacity.</summary>
+    public Func<(double Count, double Max)> Usage { get; init; } = () => (Setting("count"), Setting("max"));
 
     /// <summary>Runs until cancelled. Removals take seconds, so throttling does not wait for them.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => new LoopGroup(time)
         .Add("checks", CheckAsync)
-        .Add("removals", stop => ReconcileLoop.RunAsync(_removals, 1, RemoveAsync, log, stop))
+        .Add("removals", _removals.RunAsync)
         .RunAsync(cancellationToken);
 
     private async Task CheckAsync(CancellationToken cancellationToken)
@@ -36,7 +39,8 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
         {
             try
             {
-                if (Usage() is >= Threshold and var usage) await RelieveAsync(usage, cancellationToken);
+                var (count, max) = Usage();
+                if (max > 0 && count >= Threshold * Math.Min(max, SourcePorts)) await RelieveAsync(count, max, cancellationToken);
             }
             catch (CommandException e)
             {
@@ -45,41 +49,54 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
         }
     }
 
-    private async Task RelieveAsync(double usage, CancellationToken cancellationToken)
+    private async Task RelieveAsync(double count, double max, CancellationToken cancellationToken)
     {
         var sample = await commands.RunAsync("sh", ["-c", Sample], null, cancellationToken);
-        var entries = sample.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries);
-        if (entries.Length == 0) throw new CommandException(sample.Error.Trim());
-        var owners = Largest(entries, excess: entries.Length * (1 - (Target / usage))).ToList();
-        log.ConnectionTableNearlyFull(string.Join(", ", owners.Select(o => $"{o.Client}").Distinct().DefaultIfEmpty("none")));
-        foreach (var (client, server) in owners) _removals.Add($"--orig-src {client}" + (server is null ? "" : $" --reply-src {server}"));
-        var throttles = string.Concat(owners.Where(o => o.Server is null).Select(o => PodPacketRules.Throttle(o.Client)));
+        var entries = sample.Output.Split('\n').Select(TrackedConnection.Parse).OfType<TrackedConnection>().ToList();
+        if (entries.Count == 0) throw new CommandException(sample.Error.Trim());
+        var sampled = entries.Count / count;
+
+        // A client that is not a pod may be a node that forwards for many, so it has a separate count for each server.
+        var removed = RemoveLargest("connection tracking entries", max * sampled,
+            [.. entries.Select(e => new Owner(e.Client, IsPod(e.Client) ? null : $"--reply-src {e.Server}"))]);
+        var masqueraded = entries.Where(e => e.PortPool is not null && IsPod(e.Client)).Select(e => new Owner(e.Client, e.PortPool));
+        foreach (var pool in masqueraded.GroupBy(o => o.Filter))
+            removed.AddRange(RemoveLargest($"source ports ({pool.Key})", SourcePorts * sampled, [.. pool]));
+
+        var tenants = removed.Select(TenantOf).ToHashSet(StringComparer.Ordinal);
+        var throttles = string.Concat(removed.Where(o => o.Filter is null).Select(o => PodPacketRules.Throttle(o.Client))
+            .Concat(pods().Where(p => tenants.Contains(p.Namespace!)).Select(PodPacketRules.ThrottleWithNamespace)));
         if (throttles.Length > 0) await commands.RequireAsync("nft", ["-f", "-"], throttles, cancellationToken);
     }
 
-    /// <summary>The largest owners that together have the excess. Small ones, such as the clients of a busy server, are spared.</summary>
-    private IEnumerable<Owner> Largest(string[] entries, double excess)
+    /// <summary>Starts with the largest pod of the largest namespace. Small tenants, such as a busy server's clients, are spared.</summary>
+    /// <param name="capacity">Scaled to the size of the sample.</param>
+    /// <returns>The owners that lose their entries; none below the threshold.</returns>
+    private List<Owner> RemoveLargest(string resource, double capacity, List<Owner> entries)
     {
-        foreach (var (owner, count) in entries.Select(OwnerOf).OfType<Owner>().CountBy(o => o).OrderByDescending(c => c.Value))
+        if (entries.Count < Threshold * capacity) return [];
+        var largestFirst = entries.CountBy(o => o).OrderByDescending(o => o.Value).GroupBy(o => TenantOf(o.Key))
+            .Select(owners => (Owners: owners, Count: owners.Sum(o => o.Value)))
+            .Where(t => t.Count >= SmallShare * capacity).OrderByDescending(t => t.Count).SelectMany(t => t.Owners);
+        var (removed, left) = (new List<Owner>(), entries.Count);
+        foreach (var (owner, count) in largestFirst)
         {
-            if (excess <= 0 || count < entries.Length * SmallShare) yield break;
-            excess -= count;
-            yield return owner;
+            if (left <= Target * capacity) break;
+            left -= count;
+            removed.Add(owner);
         }
+        log.RemovingConnections(resource, string.Join(", ", removed.Select(TenantOf).Distinct().DefaultIfEmpty("none")));
+        _removals.Add(removed.Select(owner => $"-D --orig-src {owner}".Split(' ')));
+        return removed;
     }
 
-    /// <summary>A client that is not a pod may be a node that forwards for many, so it has a separate count for each server.</summary>
-    private Owner? OwnerOf(string entry) =>
-        entry.Split(" src=").Skip(1).Select(rest => IPAddress.Parse(rest.Split(' ')[0])).ToList() is [var client, var server]
-            ? new Owner(client, podNetworks.Any(n => n.Contains(client)) ? null : server)
-            : null;
+    private bool IsPod(IPAddress client) => podNetworks.Any(n => n.Contains(client));
 
-    /// <summary>Discards the output, which can reach 50 MB. conntrack also exits with an error if no entries match.</summary>
-    private async Task RemoveAsync(string filter, CancellationToken cancellationToken)
+    /// <summary>The namespace of a pod of this node. Any other client is a tenant of its own.</summary>
+    private string TenantOf(Owner owner)
     {
-        var result = await commands.RunAsync("sh", ["-c", $"exec conntrack -D {filter} >/dev/null"], null, cancellationToken);
-        if (result.ExitCode != 0 && !result.Error.Contains("flow entries", StringComparison.Ordinal))
-            log.ConnectionTableNotRelieved(result.Error.Trim());
+        var address = owner.Client.ToString();
+        return pods().LastOrDefault(p => p.Addresses.Contains(address))?.Namespace ?? owner.ToString();
     }
 
     /// <summary>The settings exist only once the kernel has loaded connection tracking.</summary>
@@ -89,6 +106,9 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, ICo
         return File.Exists(file) ? double.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture) : 0;
     }
 
-    /// <param name="Server">Null if the client is a pod.</param>
-    private sealed record Owner(IPAddress Client, IPAddress? Server);
+    /// <param name="Filter">The <c>conntrack</c> options that select some of the client's entries, or null for all of them.</param>
+    private sealed record Owner(IPAddress Client, string? Filter)
+    {
+        public override string ToString() => $"{Client} {Filter}".TrimEnd();
+    }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Nftables;
+using MiniKube.Node.Proxy.Policies;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
 
@@ -14,9 +15,10 @@ public static class PodPacketRules
     private const string FromPod = "iifname \"veth*\"";
     private const int FragmentsPerSecond = 10_000;
 
-    public static NftTable Build()
+    public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods)
     {
         var table = new NftTable(Table);
+        NamespaceLimits.AddTo(table, podNetworks, pods);
         AddFragmentRules(table);
         AddErrorRules(table);
         AddThrottling(table);
@@ -28,8 +30,12 @@ public static class PodPacketRules
     }
 
     /// <summary>The input of <c>nft</c> that limits the new connections of a pod for a minute.</summary>
-    public static string Throttle(IPAddress pod) =>
-        $"add element {Table} throttled-{(pod.AddressFamily == AddressFamily.InterNetwork ? "ip" : "ip6")} {{ {IpFamily.Text(pod)} }}\n";
+    public static string Throttle(IPAddress pod) => $"add element {Table} throttled-{HeaderOf(pod)} {{ {IpFamily.Text(pod)} }}\n";
+
+    /// <summary>The input of <c>nft</c> that counts the new connections of a pod against its namespace's limit for a minute.</summary>
+    public static string ThrottleWithNamespace(LocalPod pod) => $"add element {Table} throttled-links {{ \"{pod.Link}\" }}\n";
+
+    internal static string HeaderOf(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork ? "ip" : "ip6";
 
     private static void AddThrottling(NftTable table)
     {
@@ -41,6 +47,8 @@ public static class PodPacketRules
             table.Declare("set", $"connection-rates-{ip}", $"type {type}; flags dynamic,timeout; timeout 1m");
             rules.Add($"{ip} saddr @throttled-{ip} update @connection-rates-{ip} {{ {ip} saddr {TooFast} }} drop");
         }
+        table.Declare("set", "throttled-links", "type ifname; timeout 1m");
+        rules.Add($"iifname @throttled-links {NamespaceLimits.Enforce("connections")}");
         table.AddHook("new-connections", "type filter hook prerouting priority -190", rules);
     }
 
@@ -51,7 +59,8 @@ public static class PodPacketRules
         table.Declare("set", "fragment-rates", "type iface_index; flags dynamic,timeout; timeout 1m");
         var check = table.AddChain("fragments",
             "fib saddr . iif oif missing drop",
-            $"update @fragment-rates {{ iif limit rate over {FragmentsPerSecond}/second burst {FragmentsPerSecond / 10} packets }} drop");
+            $"update @fragment-rates {{ iif limit rate over {FragmentsPerSecond}/second burst {FragmentsPerSecond / 10} packets }} drop",
+            NamespaceLimits.Enforce("fragments"));
         table.AddHook("before-reassembly", "type filter hook prerouting priority -450",
             $"{FromPod} ip frag-off & 0x3fff != 0 {check}",
             $"{FromPod} exthdr frag exists {check}");
@@ -68,6 +77,8 @@ public static class PodPacketRules
         table.AddHook("after-reassembly", "type filter hook prerouting priority -350",
             $"{FromPod} icmp type {{ destination-unreachable, source-quench, redirect, time-exceeded, parameter-problem }} {v4}",
             $"{FromPod} icmpv6 type < echo-request {v6}");
+        // Connection tracking looks behind an IPv6 authentication header, but the rule above does not.
+        table.AddHook("hidden-errors", "type filter hook prerouting priority -195", $"meta l4proto ah {FromPod} ct state related drop");
     }
 
     /// <summary>nftables cannot compare two fields of a packet, so each pair of bytes is looked up in a set.</summary>

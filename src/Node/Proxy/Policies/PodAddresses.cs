@@ -28,17 +28,21 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
     }
 
     /// <returns>The addresses by the uid of the pod.</returns>
-    public IReadOnlyDictionary<string, string[]> Read()
+    /// <remarks>A pod has several results while an old sandbox of it exists. The newest counts.</remarks>
+    public IReadOnlyDictionary<string, string[]> Read() =>
+        ReadPods().GroupBy(p => p.Uid, StringComparer.Ordinal).ToDictionary(g => g.Key, g => g.Last().Addresses, StringComparer.Ordinal);
+
+    /// <returns>All results, the oldest first.</returns>
+    public IReadOnlyList<LocalPod> ReadPods()
     {
-        var addresses = new Dictionary<string, string[]>(StringComparer.Ordinal);
-        if (!Directory.Exists(folder)) return addresses;
-        // A pod has several results while an old sandbox of it exists. The newest counts.
+        List<LocalPod> pods = [];
+        if (!Directory.Exists(folder)) return pods;
         foreach (var file in new DirectoryInfo(folder).EnumerateFiles().OrderBy(f => f.LastWriteTimeUtc))
         {
             try
             {
                 using var result = JsonDocument.Parse(File.ReadAllBytes(file.FullName));
-                if (Find(result.RootElement) is var (uid, ips)) addresses[uid] = ips;
+                if (Find(result.RootElement) is { } pod) pods.Add(pod);
             }
             catch (Exception e) when (e is JsonException or IOException or InvalidOperationException or KeyNotFoundException)
             {
@@ -46,18 +50,26 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
             }
         }
 
-        return addresses;
+        return pods;
     }
 
     public void Dispose() => _watcher?.Dispose();
 
-    private static (string Uid, string[] Addresses)? Find(JsonElement result)
+    private static LocalPod? Find(JsonElement result)
     {
-        var uid = result.GetProperty("cniArgs").EnumerateArray().FirstOrDefault(a => a[0].GetString() == "K8S_POD_UID");
+        var arguments = result.GetProperty("cniArgs").EnumerateArray().ToLookup(a => a[0].GetString(), a => a[1].GetString());
         // The pod's loopback device has a result, too.
         string[] ips = [.. result.GetProperty("result").GetProperty("ips").EnumerateArray()
             .Select(ip => ip.GetProperty("address").GetString()!.Split('/')[0])
             .Where(ip => IpFamily.Of(ip) is not null && !IPAddress.IsLoopback(IPAddress.Parse(ip)))];
-        return uid.ValueKind == JsonValueKind.Array && ips.Length > 0 ? (uid[1].GetString()!, ips) : null;
+        if (ips.Length == 0 || arguments["K8S_POD_UID"].FirstOrDefault() is not { } uid) return null;
+        var link = result.GetProperty("result").TryGetProperty("interfaces", out var links)
+            ? links.EnumerateArray().Where(l => !l.TryGetProperty("sandbox", out _)).Select(l => $"{l.GetProperty("name")}")
+                .FirstOrDefault(name => name.StartsWith("veth", StringComparison.Ordinal))
+            : null;
+        return new LocalPod(uid, arguments["K8S_POD_NAMESPACE"].FirstOrDefault(), link, ips);
     }
 }
+
+/// <param name="Link">The node's end of the pod's veth pair.</param>
+public sealed record LocalPod(string Uid, string? Namespace, string? Link, string[] Addresses);

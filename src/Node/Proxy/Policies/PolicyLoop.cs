@@ -7,7 +7,6 @@ using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
-using MiniKube.Node.Proxy.Nftables;
 using MiniKube.Node.Proxy.PodNetwork;
 using KubeNode = MiniKube.Machinery.Api.Types.Core.Node;
 
@@ -26,7 +25,7 @@ public sealed class PolicyLoop : IDisposable
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
     private readonly Dictionary<IpFamily, IptablesSync> _iptables;
-    private readonly NftablesSync _podPackets;
+    private readonly PodPacketLoop _podPackets;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
     private readonly SharedInformer<NetworkPolicy> _policies;
@@ -45,7 +44,7 @@ public sealed class PolicyLoop : IDisposable
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
         _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
-        _podPackets = new NftablesSync(commands, PodPacketRules.Table);
+        _podPackets = new PodPacketLoop([.. IpFamily.ParseNetworks(options.ClusterCidr)], _addresses, commands, time, log);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();
@@ -60,40 +59,32 @@ public sealed class PolicyLoop : IDisposable
     /// <summary>When the rules last agreed with the cluster; null before the first time.</summary>
     public DateTimeOffset? LastSynced { get; private set; }
 
+    public IReadOnlyList<LocalPod> LocalPods => _podPackets.Pods;
+
     /// <summary>Runs until cancelled. The rules stay, so that policies hold while the proxy is away.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await FilterPodPacketsAsync(cancellationToken);
-        await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
         WatchAddresses();
+        await _podPackets.SyncAsync(cancellationToken);
+        await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
+        await Task.WhenAll(_flows.RunAsync(cancellationToken), _podPackets.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
             _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
     }
 
     public void Dispose() => _addresses.Dispose();
-
-    /// <summary>A node without nftables still gets its policies, and a warning at each check.</summary>
-    private async Task FilterPodPacketsAsync(CancellationToken cancellationToken)
-    {
-        try
-        {
-            if (_podPackets.HeldChains == 0 || await _podPackets.LostRulesAsync(cancellationToken))
-                await _podPackets.ApplyAsync(PodPacketRules.Build(), cancellationToken);
-        }
-        catch (CommandException e)
-        {
-            _log.PodPacketsNotFiltered(e.Message.Split('\n')[0]);
-        }
-    }
 
     /// <summary>Without it, a new pod waits until the API server knows its address.</summary>
     private void WatchAddresses()
     {
         try
         {
-            _addresses.Watch(() => _queue.Add(Rules));
+            _addresses.Watch(() =>
+            {
+                _queue.Add(Rules);
+                _podPackets.RequestSync();
+            });
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -161,7 +152,7 @@ public sealed class PolicyLoop : IDisposable
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await FilterPodPacketsAsync(cancellationToken);
+        _podPackets.RequestSync();
         if (!(await Task.WhenAll(_iptables.Values.Select(t => t.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);
