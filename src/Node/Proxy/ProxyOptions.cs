@@ -51,6 +51,11 @@ public sealed record ProxyOptions
         + "addresses, and 1 for each endpoint (4 with session affinity).")]
     public int NamespaceSizeLimit { get; init; } = Services.ServiceTable.DefaultNamespaceLimit;
 
+    [Flag("namespace-dns-rate",
+        "The DNS packets per second that the pods of one namespace can send from this node. The limits for bytes and TCP connections "
+        + "grow with it.")]
+    public int NamespaceDnsRate { get; init; } = PodNetwork.NamespaceLimits.DefaultDnsRate;
+
     [Flag("cleanup", "Remove all rules and routes of the proxy, and end.")]
     public bool Cleanup { get; init; }
 
@@ -84,6 +89,7 @@ public sealed record ProxyOptions
             if (address.Length > 0 && !IPEndPoint.TryParse(address, out _)) return $"\"{address}\" is not a valid IP:port";
         }
         if (NamespaceSizeLimit < 1) return "--namespace-size-limit must be positive";
+        if (NamespaceDnsRate is < 100 or > 1_000_000) return "--namespace-dns-rate must be between 100 and 1000000";
         if (IptablesSyncPeriod < TimeSpan.FromSeconds(1)) return "--iptables-sync-period must be at least 1s";
         return IptablesMinSyncPeriod < TimeSpan.Zero ? "--iptables-min-sync-period must not be negative" : null;
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using MiniKube.Node.Proxy;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
@@ -44,8 +45,7 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
     public async Task The_pods_of_a_namespace_share_a_limit_until_their_links_are_gone(string net, string kind)
     {
         using var addresses = new PodAddresses(_results.FullName);
-        IPNetwork[] networks = [IPNetwork.Parse(V4 + "0/24"), IPNetwork.Parse(V6 + "/64")];
-        var loop = new PodPacketLoop(networks, addresses, this, TimeProvider.System, this);
+        var loop = new PodPacketLoop(new ProxyOptions { ClusterCidr = $"{V4}0/24,{V6}/64" }, addresses, this, TimeProvider.System, this);
         await loop.SyncAsync(default);
         if (kind == "connections")
             await _node.RequireAsync("nft", ["-f", "-"], string.Concat(loop.Pods.Select(PodPacketRules.ThrottleWithNamespace)), default);
@@ -57,6 +57,17 @@ public sealed partial class NamespaceLimitsTests : IAsyncLifetime, ICommandRunne
 
         Assert.Equal($"Namespace 1-many exceeded its rate limit for {kind}: 6 packets dropped", Assert.Single(_log));
         Assert.DoesNotContain("1-many", await _node.RequireAsync("nft", ["list ruleset"], null, default), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_DNS_rate_can_be_raised()
+    {
+        using var addresses = new PodAddresses(_results.FullName);
+        var options = new ProxyOptions { NamespaceDnsRate = 1_000_000 };
+
+        await new PodPacketLoop(options, addresses, _node, TimeProvider.System, this).SyncAsync(default);
+
+        Assert.Contains("over 1000000/second", await _node.RequireAsync("nft", ["list ruleset"], null, default), StringComparison.Ordinal);
     }
 
     private async Task SendAsync(string net, int pod, string kind, int count)

@@ -8,13 +8,17 @@ namespace MiniKube.Node.Proxy.PodNetwork;
 /// chain of its namespace. Dropped packets are counted under the name <c>kind/namespace</c>. Pure.</summary>
 public static class NamespaceLimits
 {
-    public static void AddTo(NftTable table, IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods)
+    public const int DefaultDnsRate = 5000;
+
+    private const int BytesPerQuery = 200;
+
+    public static void AddTo(NftTable table, IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods, int dnsRate)
     {
         AddLimit(table, pods, "fragments", "limit rate over 30000/second burst 3000 packets");
         AddLimit(table, pods, "connections", "limit rate over 1000/second burst 1000 packets");
         // One TCP packet can hold hundreds of queries, so bytes are limited, too.
-        AddLimit(table, pods, "dns", "tcp flags syn limit rate over 500/second burst 500 packets",
-            "limit rate over 5000/second burst 1000 packets", "limit rate over 1 mbytes/second");
+        AddLimit(table, pods, "dns", $"tcp flags syn limit rate over {dnsRate / 10}/second burst 500 packets",
+            $"limit rate over {dnsRate}/second burst 1000 packets", $"limit rate over {dnsRate * BytesPerQuery} bytes/second");
         // Service addresses are already translated in this hook. Replies do not count, because a client can choose 53 as its port.
         table.AddHook("dns-queries", "type filter hook forward priority -10", podNetworks.Select(network =>
             $"th dport 53 {PodPacketRules.HeaderOf(network.BaseAddress)} daddr {network} ct direction original {Enforce("dns")}"));

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Nftables;
@@ -9,9 +10,10 @@ using MiniKube.Node.Proxy.Policies;
 namespace MiniKube.Node.Proxy.PodNetwork;
 
 /// <summary>Keeps <see cref="PodPacketRules"/> up to date with the pods of this node, and logs which namespaces exceed a limit.</summary>
-public sealed partial class PodPacketLoop(IReadOnlyList<IPNetwork> podNetworks, PodAddresses addresses, ICommandRunner commands,
-    TimeProvider time, ILogger log)
+public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses addresses, ICommandRunner commands, TimeProvider time,
+    ILogger log)
 {
+    private readonly IPNetwork[] _podNetworks = [.. IpFamily.ParseNetworks(options.ClusterCidr)];
     private readonly NftablesSync _table = new(commands, PodPacketRules.Table);
     private readonly WorkQueue<string> _queue = new(time);
 
@@ -31,7 +33,7 @@ public sealed partial class PodPacketLoop(IReadOnlyList<IPNetwork> podNetworks, 
         {
             await ReadPodsAsync(cancellationToken);
             if (_table.HeldChains > 0 && !await _table.LostRulesAsync(cancellationToken)) await LogDropsAsync(cancellationToken);
-            await _table.ApplyAsync(PodPacketRules.Build(podNetworks, Pods), cancellationToken);
+            await _table.ApplyAsync(PodPacketRules.Build(_podNetworks, Pods, options.NamespaceDnsRate), cancellationToken);
         }
         catch (CommandException e)
         {

@@ -15,10 +15,11 @@ public static class PodPacketRules
     private const string FromPod = "iifname \"veth*\"";
     private const int FragmentsPerSecond = 10_000;
 
-    public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods)
+    public static NftTable Build(IReadOnlyList<IPNetwork> podNetworks, IReadOnlyList<LocalPod> pods,
+        int dnsRate = NamespaceLimits.DefaultDnsRate)
     {
         var table = new NftTable(Table);
-        NamespaceLimits.AddTo(table, podNetworks, pods);
+        NamespaceLimits.AddTo(table, podNetworks, pods, dnsRate);
         AddFragmentRules(table);
         AddErrorRules(table);
         AddThrottling(table);

@@ -44,7 +44,7 @@ public sealed class PolicyLoop : IDisposable
     {
         (_options, _informers, _time, _log) = (options, informers, time, log);
         _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
-        _podPackets = new PodPacketLoop([.. IpFamily.ParseNetworks(options.ClusterCidr)], _addresses, commands, time, log);
+        _podPackets = new PodPacketLoop(options, _addresses, commands, time, log);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
         (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
         _policies = informers.For<NetworkPolicy>();
