@@ -19,6 +19,7 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         Assert.Equal(3, nodes.Output.Split('\n').Count(l => l.Contains(" Ready ", StringComparison.Ordinal)));
         (await compose.KubectlAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/web.yaml")).MustSucceed();
         (await compose.KubectlAsync("rollout status deployment/web --timeout=300s")).MustSucceed();
+        await ExpectPodDiskAsync();
         await AnswersAsync();
 
         await NodesAreKeptOutAsync();
@@ -86,5 +87,16 @@ public sealed class ComposeTests(ComposeFixture compose) : IClassFixture<Compose
         });
         (await compose.KubectlAsync($"rollout status deployment/{name} --timeout=300s")).MustSucceed();
         (await compose.KubectlAsync("get pods")).MustSucceed().MustSay(name);
+    }
+
+    /// <summary>The image has the programs for loop devices, and a node can create their device files.</summary>
+    private async Task ExpectPodDiskAsync()
+    {
+        const string limit = """{"spec":{"containers":[{"name":"disk","resources":{"limits":{"ephemeral-storage":"10Mi"}}}]}}""";
+        (await compose.KubectlAsync($"run disk --image busybox:1.35 --override-type strategic --overrides '{limit}' -- sleep 1000"))
+            .MustSucceed();
+        (await compose.KubectlAsync("wait --for=condition=Ready pod/disk --timeout=300s")).MustSucceed();
+        (await compose.KubectlAsync("exec disk -- busybox df /etc/hosts")).MustSucceed().MustSay("/dev/loop");
+        (await compose.KubectlAsync("delete pod disk --now")).MustSucceed();
     }
 }

@@ -16,6 +16,7 @@ using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
+using MiniKube.Node.Kubelet.Volumes.Types.Image;
 
 namespace MiniKube.Node.Kubelet;
 
@@ -64,6 +65,8 @@ public sealed class KubeletParts : IAsyncDisposable
     public Grpc.Net.Client.GrpcChannel Channel { get; }
 
     public CriRuntime Runtime { get; }
+
+    public ContainerdSnapshots Snapshots => new(Channel, Time);
 
     public NodeEnvironment Node { get; }
 

@@ -18,7 +18,6 @@ using MiniKube.Node.Kubelet.Volumes.Claims;
 using MiniKube.Node.Kubelet.Volumes.State;
 using MiniKube.Node.Kubelet.Volumes.Types;
 using MiniKube.Node.Kubelet.Volumes.Types.Csi;
-using MiniKube.Node.Kubelet.Volumes.Types.Image;
 using MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
 namespace MiniKube.Node.Kubelet;
@@ -93,6 +92,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("node lease", Lease().RunAsync)
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
+            .Add("log limits", new OverfullLogs(_pods, _parts.Paths, _parts.Time).RunAsync)
             .Add("server", Server(certificates).RunAsync).AddTask("static pods", RunStaticPodsAsync)
             .AddTask("shutdown", token => ShutDownAsync(stop, token))
             .RunAsync(stop.Token);
@@ -120,7 +120,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Storage = storage,
             Drivers = _drivers,
             Images = _images,
-            ImageContents = new ContainerdSnapshots(_parts.Channel, _parts.Time),
+            ImageContents = _parts.Snapshots,
             NodeName = _parts.Settings.NodeName,
             IsReportedInUse = volume => _agent.HasReported(volume),
             Time = _parts.Time,
@@ -135,21 +135,21 @@ public sealed class KubeletProcess : IAsyncDisposable
     private PodServices Services()
     {
         var (runtime, events, time) = (_parts.Runtime, _parts.Events, _parts.Time);
-        var probes = new ProbeResults();
+        var (probes, ids) = (new ProbeResults(), new RuntimeIdIndex());
         var starts = new StartQueue(Math.Max(2, Environment.ProcessorCount), _parts.Time);
         var commands = new ContainerdCommands(_parts.Channel, runtime, starts, _parts.Paths.PodInMemory, time);
         var probers = new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
-        var ids = new RuntimeIdIndex();
-        var starter = new ContainerStarter(
-            runtime, _images, new ImageCheck(new ContainerdSnapshots(_parts.Channel, time), _parts.Paths),
+        var disks = new PodDisks(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync);
+        var starter = new ContainerStarter(runtime, _images, new ImageCheck(_parts.Snapshots, _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,
-            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths);
+            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths, disks);
         return new PodServices
         {
             Runtime = runtime,
             State = new RuntimeStateReader(runtime),
             Volumes = _volumes,
+            Disks = disks,
             Starter = starter,
             Starts = starts,
             Configs = _configs,
@@ -226,7 +226,7 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private EvictionLoop Eviction() => new(
         _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log,
-            new ContainerdSnapshots(_parts.Channel, _parts.Time).WritableLayerAsync), Pressures,
+            _parts.Snapshots.WritableLayerAsync), Pressures,
         cancellationToken => _unusedImages.RunOnceAsync(() => Pressures().HasFullDisk, cancellationToken), _parts.Time, _parts.Log,
         new OverfullVolumes(_pods, _volumes, new StorageObjects(_parts.Client)));
 

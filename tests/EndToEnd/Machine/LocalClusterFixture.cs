@@ -112,6 +112,7 @@ public sealed class LocalClusterFixture : IAsyncLifetime
         var script = $"""
             for p in /proc/[0-9]*; do tr '\0' ' ' <$p/cmdline 2>/dev/null | grep -E '{Paths.Root}' | grep -v grep; done
             grep -E '{Paths.Root}|/run/mk/' /proc/self/mountinfo
+            grep -s '{Paths.Root}' /sys/block/loop*/loop/backing_file
             ip netns list | grep '^mk-'
             ip -o link | grep -E 'mk-host|mkv-'
             iptables-save 2>/dev/null | grep -E 'KUBE-|mk-'

@@ -38,16 +38,6 @@ public sealed class EvictionTests
         Assert.Equal(("low", "Evicted", "The node was low on resource: memory. "), (pod.Name, failure.Reason, failure.Message));
     }
 
-    [Theory]
-    [InlineData(1 << 20, false, "hiding")]
-    [InlineData(1 << 30, false, "plain")]
-    [InlineData(1 << 20, true, "plain")]
-    public void A_pod_that_may_hide_files_goes_first_if_nothing_else_explains_a_full_disk(long used, bool lacksMemory, string first)
-    {
-        PodUsage[] pods = [Named("plain", 0, 1) with { OtherFiles = used }, Named("hiding", 0, 0) with { MayHideFiles = true }];
-        Assert.Equal(first, EvictionPlan.First(pods, new NodePressures(lacksMemory, Disk: true, Pids: false))!.Value.Pod.Name);
-    }
-
     [Fact]
     public void Pods_that_have_all_process_ids_they_can_have_are_pressure()
     {

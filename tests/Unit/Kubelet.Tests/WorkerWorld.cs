@@ -223,6 +223,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         var ids = new RuntimeIdIndex();
         var plugin = new ProjectedType(paths, new ProjectedSources(this, null!), new AtomicWriter(Time));
         var starts = new StartQueue(2, Time);
+        var disks = new PodDisks(paths, this, (_, _) => Task.FromResult<string?>(null));
         return new PodServices
         {
             Runtime = Runtime,
@@ -230,7 +231,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids,
-                new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance)),
+                new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), disks),
+            Disks = disks,
             Starts = starts,
             Configs = Configs,
             Handlers = new RuntimeHandlers(new StoredObjects()),

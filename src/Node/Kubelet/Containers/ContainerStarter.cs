@@ -36,7 +36,7 @@ public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
     ConfigBudget budget, EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids,
-    SubPathMonitor subPathMonitor)
+    SubPathMonitor subPathMonitor, PodDisks disks)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
@@ -72,6 +72,8 @@ public sealed class ContainerStarter(
         {
             if (await imageCheck.ProblemAsync(context.Pod.Uid, image.Reference, cancellationToken) is { } problem)
                 throw new ContainerConfigException(problem);
+            // The previous instance may have filled the pod's disk.
+            FolderRemoval.Remove(paths.Layer(context.Pod.Uid, container.Name));
             var environment = await EnvironmentAsync(context, container, cancellationToken);
             var values = environment.ToDictionary(p => p.Key, p => p.Value, StringComparer.Ordinal);
             var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
@@ -160,12 +162,15 @@ public sealed class ContainerStarter(
     {
         try
         {
-            return await runtime.CreateContainerAsync(context.SandboxId, config, context.Sandbox, cancellationToken);
+            var id = await runtime.CreateContainerAsync(context.SandboxId, config, context.Sandbox, cancellationToken);
+            await disks.MoveLayerAsync(context.Pod, container.Name, id, cancellationToken);
+            return id;
         }
-        catch (RuntimeException e)
+        catch (Exception e) when (e is RuntimeException or IOException or VolumeException)
         {
-            events.Event(context.Pod, "Warning", "Failed", $"Error: {e.Detail}");
-            throw new StartException("CreateContainerError", e.Detail);
+            var problem = (e as RuntimeException)?.Detail ?? e.Message;
+            events.Event(context.Pod, "Warning", "Failed", $"Error: {problem}");
+            throw new StartException("CreateContainerError", problem);
         }
     }
 

@@ -70,7 +70,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
             pods.Evict(usage.Pod, failure);
             evicted = true;
         }
-        if (_fullDiskRounds <= SharedDiskRounds && !found.Any(u => u.MayHideFiles || EvictionPlan.FillsDisk(u, pressure)))
+        if (_fullDiskRounds <= SharedDiskRounds && !found.Any(u => EvictionPlan.FillsDisk(u, pressure)))
             pressure = pressure.WithoutDisk();
         if (!evicted && EvictionPlan.First(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
     }

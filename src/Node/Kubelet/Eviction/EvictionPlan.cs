@@ -50,8 +50,7 @@ public static class EvictionPlan
         (pressures.Disk && usage.Disk - Requested(usage, Disk) >= ManyBytes) || (pressures.Files && usage.Files >= ManyFiles);
 
     /// <summary>The pod to end first when the node runs out of memory, disk space, files or process ids: one that uses more than it has
-    /// requested, then the one with the lowest priority, then the one that exceeds its request most. If no pod's usage explains a full
-    /// disk, pods that may hide files come before all others.</summary>
+    /// requested, then the one with the lowest priority, then the one that exceeds its request most.</summary>
     /// <returns>Null if the node has enough of everything.</returns>
     public static (Pod Pod, PodFailure Failure)? First(IReadOnlyCollection<PodUsage> pods, NodePressures pressures)
     {
@@ -65,9 +64,8 @@ public static class EvictionPlan
         };
         if (lacking is not var (resource, used)) return null;
         long Excess(PodUsage usage) => used(usage) - Requested(usage, resource);
-        var isUnexplained = pressures is { HasFullDisk: true, Memory: false } && !pods.Any(u => FillsDisk(u, pressures));
-        var first = pods.OrderByDescending(u => isUnexplained && u.MayHideFiles)
-            .ThenByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0).ThenByDescending(Excess).FirstOrDefault();
+        var first = pods.OrderByDescending(u => Excess(u) > 0)
+            .ThenBy(u => u.Pod.Spec?.Priority ?? 0).ThenByDescending(Excess).FirstOrDefault();
         return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. "));
     }
 

@@ -15,9 +15,6 @@ public sealed record PodUsage(
     /// <summary>The files in /etc that the node provides, and files that were deleted but are still open.</summary>
     public long OtherFiles { get; init; }
 
-    /// <summary>Whether the pod keeps files open whose size the kernel does not show.</summary>
-    public bool MayHideFiles { get; init; }
-
     /// <summary>The number of files on the disk.</summary>
     public long Files { get; init; }
 
@@ -32,8 +29,6 @@ public sealed record PodUsage(
 public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log,
     Func<string, CancellationToken, Task<string?>> findLayer)
 {
-    private const string EmptyDir = "kubernetes.io/empty-dir";
-
     /// <param name="hasDisks">Whether to measure disk space, too.</param>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<IReadOnlyList<PodUsage>> ReadAsync(IReadOnlyList<Pod> pods, bool hasDisks, CancellationToken cancellationToken)
@@ -73,7 +68,16 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var layers = new List<(string Name, string Folder)>();
         foreach (var container in containers.ExceptBy(measured, c => c.Id))
         {
-            if (await findLayer(container.Id, cancellationToken) is { } folder) layers.Add((container.Metadata.Name, folder));
+            try
+            {
+                // A link leads to the pod's own disk, where the layer is measured with the container's folder.
+                if (await findLayer(container.Id, cancellationToken) is { } folder && new FileInfo(folder).LinkTarget is null)
+                    layers.Add((container.Metadata.Name, folder));
+            }
+            catch (VolumeException e)
+            {
+                log.EvictionFailed(e.Message);
+            }
         }
         return layers.ToLookup(l => l.Name, l => l.Folder, StringComparer.Ordinal);
     }
@@ -104,16 +108,18 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name))
             + unmeasured[c.Name].Aggregate(default(DiskUsage), (sum, folder) => sum + DiskUsage.Of(folder)), StringComparer.Ordinal);
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
-            .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.Volume(pod.Uid, EmptyDir, v.Name)), StringComparer.Ordinal);
-        var others = SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
-            .Aggregate(DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
+            .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.EmptyDir(pod.Uid, v.Name)), StringComparer.Ordinal);
+        var named = containers.Values.Concat(volumes.Values).Aggregate(default(DiskUsage), (sum, part) => sum + part);
+        var total = containers.Keys.Select(name => paths.Layer(pod.Uid, name)).FirstOrDefault(Directory.Exists) is { } onOwnDisk
+            ? DiskUsage.OfFileSystem(onOwnDisk) + DiskUsage.Of(logs)
+            : SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
+                .Aggregate(named + DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
         return usage with
         {
             Containers = Bytes(containers),
             EmptyDirs = Bytes(volumes),
-            OtherFiles = others.Bytes,
-            MayHideFiles = OpenFiles.HasHidden(processes),
-            Files = containers.Values.Concat(volumes.Values).Select(u => u.Files).Aggregate(others.Files, DiskUsage.Add),
+            OtherFiles = Math.Max(0, total.Bytes - named.Bytes),
+            Files = total.Files,
         };
     }
 

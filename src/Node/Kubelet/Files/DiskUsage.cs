@@ -22,6 +22,13 @@ public readonly record struct DiskUsage(long Bytes, long Files)
         return top is null ? default : Of(top, 0);
     }
 
+    /// <summary>Everything on the file system that contains the path, including deleted files.</summary>
+    public static DiskUsage OfFileSystem(string path)
+    {
+        var (drive, inodes) = (new DriveInfo(path), Posix.FileSystem(path));
+        return new DiskUsage(drive.TotalSize - drive.TotalFreeSpace, inodes.Files - inodes.FreeFiles);
+    }
+
     /// <summary>Files that have no name any more, but take space until the last process has closed them.</summary>
     /// <param name="processes">The ids of the processes that may have opened them.</param>
     /// <param name="folder">Only files on its disk count, and those of containers. Others are in memory, or in volumes with a disk of their

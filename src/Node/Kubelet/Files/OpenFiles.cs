@@ -12,25 +12,6 @@ public static class OpenFiles
     public static IEnumerable<string> Of(IEnumerable<string> processes) =>
         processes.SelectMany(Tables).SelectMany(t => Entries($"/proc/{t}/fd").Concat(Entries($"/proc/{t}/map_files")));
 
-    /// <summary>Whether descriptors are queued in a Unix socket or registered with io_uring. Such files cannot be measured.</summary>
-    public static bool HasHidden(IEnumerable<string> processes) =>
-        processes.SelectMany(Tables).SelectMany(t => Entries($"/proc/{t}/fd")).Take(MaxCount).Any(HoldsDescriptors);
-
-    private static bool HoldsDescriptors(string link)
-    {
-        const int headerLines = 32;
-        try
-        {
-            return new FileInfo(link).LinkTarget?.Split(':') is ["socket", _] or ["anon_inode", "[io_uring]"]
-                && File.ReadLines(link.Replace("/fd/", "/fdinfo/", StringComparison.Ordinal)).Take(headerLines)
-                    .Any(line => line.Split(':', StringSplitOptions.TrimEntries) is ["scm_fds" or "UserFiles", not "0"]);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return false; // it has just been closed
-        }
-    }
-
     /// <summary>A thread ID for each descriptor table of a process. Threads usually share one table, but each can have its own.</summary>
     private static List<int> Tables(string process)
     {

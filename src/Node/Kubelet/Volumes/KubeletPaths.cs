@@ -44,6 +44,11 @@ public sealed class KubeletPaths(string root, string logRoot)
 
     public string Pod(string uid) => Path.Combine(Pods, Step(uid));
 
+    /// <summary>Where the pod's own file system is mounted. The folder exists only if the pod has one.</summary>
+    public string PodDisk(string uid) => Path.Combine(Pod(uid), "disk");
+
+    public string EmptyDir(string uid, string name) => Path.Combine(Writable(uid), "volumes", "kubernetes.io~empty-dir", Step(name));
+
     public string PodInMemory(string uid) => Path.Combine(Memory, Step(uid));
 
     public string Volume(string uid, string plugin, string name) => Path.Combine(Pod(uid), "volumes", Escape(plugin), Step(name));
@@ -54,12 +59,15 @@ public sealed class KubeletPaths(string root, string logRoot)
     public string Environment(string uid, string container) => Path.Combine(PodInMemory(uid), "environment", Step(container));
 
     /// <summary>A file that the node puts into /etc of the pod's containers.</summary>
-    public string SystemFile(string uid, string name) => Path.Combine(Pod(uid), "etc-" + name);
+    public string SystemFile(string uid, string name) => Path.Combine(Writable(uid), "etc-" + name);
 
     /// <summary>The file that records the host ID of the pod's root user.</summary>
     public string UserNamespace(string uid) => Path.Combine(Pod(uid), "userns");
 
-    public string Container(string uid, string container) => Path.Combine(Pod(uid), "containers", Step(container));
+    public string Container(string uid, string container) => Path.Combine(Writable(uid), "containers", Step(container));
+
+    /// <summary>The writable layer of a container's latest instance. It exists only on a mounted <see cref="PodDisk"/>.</summary>
+    public string Layer(string uid, string container) => Path.Combine(Container(uid, container), "layer");
 
     /// <summary>Where an image of the pod is mounted while it is checked.</summary>
     public string CheckedImage(string uid) => Path.Combine(Pod(uid), "image");
@@ -74,6 +82,9 @@ public sealed class KubeletPaths(string root, string logRoot)
         Directory.CreateDirectory(folder, PrivateFolder);
         File.SetUnixFileMode(folder, PrivateFolder);
     }
+
+    /// <summary>The folder for everything that the pod's containers can write to.</summary>
+    private string Writable(string uid) => Directory.Exists(PodDisk(uid)) ? PodDisk(uid) : Pod(uid);
 
     // Names come from the API server, which has checked them: one that is a path would be its fault, and must do no harm here.
     private static string Step(string name) =>

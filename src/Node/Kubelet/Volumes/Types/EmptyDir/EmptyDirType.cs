@@ -17,7 +17,7 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
         var source = context.Source.Volume.EmptyDir!;
-        var folder = paths.Volume(context.Pod.Uid, Name, context.Source.Name);
+        var folder = paths.EmptyDir(context.Pod.Uid, context.Source.Name);
         var mode = context.FsGroup is null ? Everyone : Everyone | UnixFileMode.SetGroup;
         switch (source.Medium)
         {
@@ -40,7 +40,7 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
-        var folder = paths.Volume(record.PodUid, Name, record.Name);
+        var folder = paths.EmptyDir(record.PodUid, record.Name);
         VolumeFolders.Remove(folder);
         VolumeFolders.Remove(folder + ".new");
         return Task.CompletedTask;

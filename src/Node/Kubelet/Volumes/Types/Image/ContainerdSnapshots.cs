@@ -58,6 +58,7 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
     }
 
     /// <summary>The folder with the files that a container has written; null if the runtime does not name one.</summary>
+    /// <exception cref="VolumeException">The runtime did not answer.</exception>
     public async Task<string?> WritableLayerAsync(string containerId, CancellationToken cancellationToken)
     {
         const string prefix = "upperdir=";
@@ -67,10 +68,9 @@ public sealed class ContainerdSnapshots(GrpcChannel channel, TimeProvider time) 
             var options = response.Mounts.SelectMany(m => m.Options);
             return options.FirstOrDefault(o => o.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
         }
-        catch (RpcException)
+        catch (RpcException e)
         {
-            cancellationToken.ThrowIfCancellationRequested();
-            return null;
+            return IsUnknown(e) ? null : throw Failure(e, cancellationToken);
         }
     }
 

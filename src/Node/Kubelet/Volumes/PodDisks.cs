@@ -1,0 +1,69 @@
+using MiniKube.Machinery.Client.Events;
+using MiniKube.Node.Kubelet.Resources;
+
+namespace MiniKube.Node.Kubelet.Volumes;
+
+/// <summary>Makes the kernel enforce a pod's limit for ephemeral storage: everything that the pod can write to, except for its logs, is on
+/// a file system of its own. That is removed with the pod's folder.</summary>
+/// <param name="findLayer">Returns the upper folder of a container's overlay, given its ID; null with another snapshotter.</param>
+public sealed class PodDisks(KubeletPaths paths, IEventRecorder events, Func<string, CancellationToken, Task<string?>> findLayer)
+{
+    private const string Resource = "ephemeral-storage";
+    private const long SpareBytes = 16 << 20;
+
+    /// <summary>A file on ext4 must be smaller than 16 TiB.</summary>
+    private const long LargestLimit = 8L << 40;
+
+    /// <summary>This need not be atomic: a container that was created but not started is always replaced.</summary>
+    private const string MoveLayer = """
+        cd "$1"; mkdir -p "$2"
+        cp -a fs work "$2"; rm -r fs work; ln -s "$2/fs" "$2/work" .
+        """;
+
+    /// <summary>The pod's limit in bytes; null unless all containers have one. Ephemeral containers cannot have limits.</summary>
+    public static long? LimitOf(Pod pod) =>
+        pod.Spec is { } spec && (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
+            .All(c => c.Resources?.Limits?.ContainsKey(Resource) == true)
+            ? Amount.Units(PodResources.Limits(spec), Resource)
+            : null;
+
+    /// <summary>Mounts the pod's disk, if it gets one. Must be called before anything is written to the pod's folder. Idempotent.</summary>
+    /// <exception cref="VolumeException">It cannot be mounted now, and the pod must wait.</exception>
+    public async Task SetUpAsync(Pod pod)
+    {
+        var (folder, disk) = (paths.Pod(pod.Uid), paths.PodDisk(pod.Uid));
+        if (LimitOf(pod) is not { } limit || Posix.IsMountPoint(disk)) return;
+        var isNew = !Directory.Exists(disk);
+        // The pod has started without a disk, for example under an older kubelet.
+        if (isNew && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()) return;
+        try
+        {
+            limit = Math.Min(limit, Math.Min(LargestLimit, new DriveInfo(paths.Root).TotalSize));
+            // Inodes take a sixteenth. The rest lets the pod exceed its limit, so that it is evicted as in Kubernetes.
+            await new DiskImage(folder, limit + (limit / 8) + SpareBytes, pod.Namespace).MountEphemeralAsync(disk);
+        }
+        catch (NotSupportedException e)
+        {
+            Directory.Delete(disk);
+            Warn(pod, e.Message);
+        }
+        catch (IOException e)
+        {
+            throw new VolumeException($"cannot mount the pod's ephemeral storage: {e.Message}", e);
+        }
+    }
+
+    /// <summary>Moves the writable layer of a container that has not started yet to the pod's disk, if there is one.</summary>
+    /// <exception cref="IOException">It cannot be moved, and the container must not start.</exception>
+    /// <exception cref="VolumeException">The runtime did not answer, and the container must not start.</exception>
+    public async Task MoveLayerAsync(Pod pod, string container, string id, CancellationToken cancellationToken)
+    {
+        if (!Directory.Exists(paths.PodDisk(pod.Uid))) return;
+        if (await findLayer(id, cancellationToken) is { } upper)
+            await NodeScript.RunAsync(MoveLayer, Path.GetDirectoryName(upper)!, paths.Layer(pod.Uid, container));
+        else Warn(pod, "the runtime does not use containerd's overlayfs snapshotter");
+    }
+
+    private void Warn(Pod pod, string reason) =>
+        events.Event(pod, "Warning", "StorageLimitNotEnforced", $"The {Resource} limit is enforced only by eviction: {reason}");
+}
