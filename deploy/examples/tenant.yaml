@@ -1,0 +1,123 @@
+# A namespace for a tenant that you do not trust. docs/security.md explains why, and what the cluster needs besides.
+# For another name: sed s/tenant-a/NAME/g tenant.yaml | kubectl apply -f -. Change the user ID, too.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: tenant-a
+  labels: { pod-security.kubernetes.io/enforce: restricted, example.mk.dev/user-id: "10001" }
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: tenant, namespace: tenant-a }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit }
+subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: Group, name: tenant-a }]
+---
+apiVersion: v1
+kind: LimitRange
+metadata: { name: defaults, namespace: tenant-a }
+spec:
+  limits:
+    - type: Container
+      default: { cpu: 500m, memory: 128Mi, ephemeral-storage: 256Mi }
+      defaultRequest: { cpu: 50m }
+      min: { cpu: 10m, memory: 8Mi, ephemeral-storage: 1Mi } # for CPU and memory, a limit of 0 means no limit
+---
+apiVersion: v1
+kind: ResourceQuota
+metadata: { name: amounts, namespace: tenant-a }
+spec:
+  hard:
+    requests.cpu: "1"
+    limits.cpu: "5"
+    limits.memory: 2Gi
+    limits.ephemeral-storage: 3Gi
+    requests.storage: 5Gi
+    persistentvolumeclaims: "10"
+    standard.storageclass.storage.k8s.io/persistentvolumeclaims: "0" # claims must have the class "limited"
+    pods: "10"
+    services: "10"
+    services.loadbalancers: "0"
+    services.nodeports: "0"
+    count/pods: "20" # includes finished pods
+    count/configmaps: "30"
+    count/secrets: "30"
+    count/serviceaccounts: "10"
+    count/endpoints: "10"
+    count/events: "2000"
+    count/replicationcontrollers: "10"
+    count/controllerrevisions.apps: "100"
+    count/daemonsets.apps: "2"
+    count/deployments.apps: "10"
+    count/replicasets.apps: "120"
+    count/statefulsets.apps: "5"
+    count/cronjobs.batch: "5"
+    count/jobs.batch: "30"
+    count/horizontalpodautoscalers.autoscaling: "10"
+    count/leases.coordination.k8s.io: "10"
+    count/endpointslices.discovery.k8s.io: "40"
+    count/ingresses.networking.k8s.io: "10"
+    count/poddisruptionbudgets.policy: "10"
+    count/resourceclaims.resource.k8s.io: "0"
+    count/resourceclaimtemplates.resource.k8s.io: "0"
+---
+apiVersion: v1
+kind: ResourceQuota
+metadata: { name: no-system-pods, namespace: tenant-a }
+spec:
+  hard: { pods: "0" }
+  scopeSelector:
+    matchExpressions:
+      - { scopeName: PriorityClass, operator: In, values: [system-cluster-critical, system-node-critical] }
+---
+apiVersion: v1
+kind: ResourceQuota
+metadata: { name: no-affinity-to-other-namespaces, namespace: tenant-a }
+spec:
+  hard: { pods: "0" }
+  scopes: [CrossNamespacePodAffinity]
+---
+# Pods can reach each other and the cluster's DNS.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: { name: isolated, namespace: tenant-a }
+spec:
+  podSelector: {}
+  policyTypes: [Ingress, Egress]
+  ingress:
+    - from: [{ podSelector: {} }]
+  egress:
+    - to: [{ podSelector: {} }]
+    - to:
+        - namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: kube-system } }
+          podSelector: { matchLabels: { k8s-app: kube-dns } }
+      ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
+---
+# All tenants share this policy. The role "edit" alone would let them change NetworkPolicies and run as any user.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: { name: tenants }
+spec:
+  matchConstraints:
+    namespaceSelector:
+      matchExpressions: [{ key: example.mk.dev/user-id, operator: Exists }]
+    resourceRules:
+      - { apiGroups: [networking.k8s.io], apiVersions: [v1], operations: ["*"], resources: [networkpolicies] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/ephemeralcontainers] }
+  variables:
+    - { name: user, expression: "int(namespaceObject.metadata.labels['example.mk.dev/user-id'])" }
+  validations:
+    - expression: >-
+        request.resource.resource != 'networkpolicies'
+        || authorizer.group('networking.k8s.io').resource('networkpolicies').check('delete').allowed()
+      message: only administrators can change NetworkPolicies
+    - expression: >-
+        request.resource.resource != 'pods'
+        || [object.spec.containers, object.spec.?initContainers.orValue([]), object.spec.?ephemeralContainers.orValue([])].all(list,
+        list.all(c, c.?securityContext.?runAsUser.orValue(object.spec.?securityContext.?runAsUser.orValue(0)) == variables.user))
+      messageExpression: "'runAsUser must be ' + string(variables.user)"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: { name: tenants }
+spec: { policyName: tenants, validationActions: [Deny] }

@@ -1,0 +1,55 @@
+using MiniKube.EndToEnd.Tests.Machine;
+
+namespace MiniKube.EndToEnd.Tests;
+
+/// <summary>The namespace in deploy/examples/tenant.yaml.</summary>
+[Collection(ClusterCollection.Name)]
+public sealed class TenantTests(LocalClusterFixture cluster)
+{
+    private const string AsTenant = "--as ann --as-group tenant-a -n tenant-a";
+    private static readonly string Example = $"{LocalClusterFixture.Root}/deploy/examples/tenant.yaml";
+
+    [Fact]
+    public async Task A_tenant_runs_a_pod_but_cannot_lift_its_restrictions_or_fill_the_disk()
+    {
+        await cluster.EnsureHealthyAsync();
+        (await cluster.KubectlAsync($"apply -f {Example}")).MustSucceed();
+        await ExpectAsync("delete networkpolicy isolated --dry-run=server", "only administrators");
+        await ExpectAsync("create --dry-run=server -f -", "runAsUser must be 10001", Pod(user: 1000));
+        await ExpectAsync("run root --image busybox:1.35 --dry-run=server", "violates PodSecurity");
+        await ExpectAsync("create service nodeport open --tcp 80 --dry-run=server", "exceeded quota");
+        await ExpectAsync("create -f -", "created", Pod(user: 10001));
+        await ExpectAsync("exec writer -- busybox nslookup kubernetes.default.svc.cluster.local", "Address: 10.96.0.1\n");
+
+        // The default limit is 256Mi.
+        var sizes = await cluster.KubectlAsync($"{AsTenant} exec writer -- busybox stat -fc %b / /data /etc/hosts /dev/termination-log");
+        var blocks = Assert.Single(sizes.MustSucceed().Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Distinct());
+        Assert.InRange(long.Parse(blocks, provider: null) * 4096, 256 << 20, 304 << 20);
+        await cluster.KubectlAsync($"{AsTenant} exec writer -- busybox fallocate -l 1G /proc/1/fd/3");
+        await ExpectAsync("get pod writer -o jsonpath={.status.message}", "exceeds the total limit of containers 256Mi");
+
+        (await cluster.KubectlAsync("delete namespace tenant-a --timeout=300s")).MustSucceed();
+        (await cluster.KubectlAsync($"delete --ignore-not-found -f {Example}")).MustSucceed();
+    }
+
+    private Task ExpectAsync(string command, string text, string? input = null) => Shell.UntilAsync(text, async () =>
+    {
+        var result = await cluster.KubectlAsync($"{AsTenant} {command}", input);
+        return ((result.Output + result.Error).Contains(text, StringComparison.Ordinal), result.Output + result.Error);
+    });
+
+    private static string Pod(int user) => $$$"""
+        apiVersion: v1
+        kind: Pod
+        metadata: {name: writer}
+        spec:
+          securityContext: {runAsNonRoot: true, runAsUser: {{{user}}}, seccompProfile: {type: RuntimeDefault}}
+          volumes: [{name: data, emptyDir: {}}]
+          containers:
+          - name: main
+            image: busybox:1.35
+            command: [sh, -c, "exec 3>/data/deleted; rm /data/deleted; exec sleep 1000"]
+            securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+            volumeMounts: [{name: data, mountPath: /data, subPath: part}]
+        """;
+}
