@@ -60,11 +60,27 @@ internal static class ApiBenchmark
         {
             await using var store = await BenchmarkCluster.StartAsync(column.Store, folder.FullName, StorePort + (2 * index), members: 1);
             await using var server = new MeasuredServer(column.Program, ServerPort + index, folder.FullName, store.Urls);
-            await foreach (var turn in workload(new ApiWorkloads(server, store, options))) yield return turn;
+            await foreach (var turn in workload(new ApiWorkloads(server, store, options)))
+            {
+                await WaitUntilIdleAsync(() => server.ProcessorTime + store.ProcessorTime());
+                yield return turn;
+            }
         }
         finally
         {
             folder.Delete(recursive: true);
+        }
+    }
+
+    /// <summary>A server goes on collecting garbage after its turn, which would slow down the next one. Waits at most 5 seconds.</summary>
+    private static async Task WaitUntilIdleAsync(Func<TimeSpan> processorTime)
+    {
+        var interval = TimeSpan.FromMilliseconds(100);
+        for (var i = 0; i < 50; i++)
+        {
+            var before = processorTime();
+            await Task.Delay(interval);
+            if (processorTime() - before <= interval / 10) return;
         }
     }
 

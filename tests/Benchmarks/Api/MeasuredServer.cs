@@ -38,8 +38,8 @@ internal sealed class MeasuredServer(string program, int port, string folder, IE
     {
         get
         {
-            _process!.Refresh();
-            return _process.TotalProcessorTime;
+            _process?.Refresh();
+            return _process?.TotalProcessorTime ?? TimeSpan.Zero;
         }
     }
 
