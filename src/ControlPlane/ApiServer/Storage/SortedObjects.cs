@@ -1,169 +1,133 @@
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>An immutable map from key to object in ordinal key order: small sorted leaves under one spine. A change copies one leaf and the
-/// spine; readers keep their value and need no lock. Iteration only reads arrays.</summary>
+/// <summary>An immutable map from key to object in ordinal key order, as a B-tree. A change copies the path to one leaf, so readers keep
+/// their version and need no lock. Empty nodes are removed, but small ones are not merged.</summary>
 public sealed class SortedObjects
 {
-    private const int LeafSize = 256;
+    /// <summary>The maximum number of objects or children in a node.</summary>
+    private const int Width = 64;
 
-    private readonly StoredObject[][] _leaves;
+    // A leaf has only objects, and any other node has only children.
+    private readonly StoredObject[] _objects = [];
+    private readonly SortedObjects[] _children = [];
+    private readonly string _firstKey;
 
-    private SortedObjects(StoredObject[][] leaves, int count)
-    {
-        _leaves = leaves;
-        Count = count;
-    }
+    private SortedObjects(StoredObject[] objects) =>
+        (_objects, Count, _firstKey) = (objects, objects.Length, objects is [var first, ..] ? first.Key : "");
 
-    public static SortedObjects Empty { get; } = new([], 0);
+    private SortedObjects(SortedObjects[] children, int? count = null) =>
+        (_children, Count, _firstKey) = (children, count ?? children.Sum(child => child.Count), children[0]._firstKey);
+
+    public static SortedObjects Empty { get; } = new(objects: []);
 
     public int Count { get; }
+
+    private bool IsLeaf => _children.Length == 0;
+
+    private bool IsOverfull => _objects.Length + _children.Length > Width;
 
     /// <param name="sorted">Objects in key order, without repeats.</param>
     public static SortedObjects From(IReadOnlyList<StoredObject> sorted)
     {
-        var leaves = new List<StoredObject[]>((sorted.Count / LeafSize) + 1);
-        for (int start = 0; start < sorted.Count; start += LeafSize / 2)
-        {
-            var leaf = new StoredObject[Math.Min(LeafSize / 2, sorted.Count - start)];
-            for (int i = 0; i < leaf.Length; i++)
-                leaf[i] = sorted[start + i];
-            leaves.Add(leaf);
-        }
-        return new([.. leaves], sorted.Count);
+        SortedObjects[] level = [.. sorted.Chunk(Width).Select(objects => new SortedObjects(objects))];
+        while (level.Length > 1)
+            level = [.. level.Chunk(Width).Select(children => new SortedObjects(children))];
+        return level.FirstOrDefault(Empty);
     }
 
     public StoredObject? Find(string key)
     {
-        int leaf = LeafFor(key);
-        if (leaf < 0)
-            return null;
-        int at = Search(_leaves[leaf], key);
-        return at >= 0 ? _leaves[leaf][at] : null;
+        if (!IsLeaf)
+            return _children[ChildFor(key)].Find(key);
+        return Search(key) is >= 0 and var at ? _objects[at] : null;
     }
 
     /// <summary>A map with the object added, or replacing the one with the same key.</summary>
     public SortedObjects With(StoredObject value)
     {
-        int leaf = LeafFor(value.Key);
-        if (leaf < 0)
-            return new([[value]], 1);
-        StoredObject[] old = _leaves[leaf];
-        int at = Search(old, value.Key);
-        if (at >= 0)
-        {
-            var same = (StoredObject[])old.Clone();
-            same[at] = value;
-            return new(Replace(leaf, same), Count);
-        }
-        StoredObject[] grown = Insert(old, ~at, value);
-        return new(grown.Length <= LeafSize ? Replace(leaf, grown) : Split(leaf, grown), Count + 1);
+        SortedObjects root = Insert(value);
+        return root.IsOverfull ? new(root.Split()) : root;
     }
 
     /// <summary>A map without the key; the same map if it has no such key.</summary>
     public SortedObjects Without(string key)
     {
-        int leaf = LeafFor(key);
-        int at = leaf < 0 ? -1 : Search(_leaves[leaf], key);
-        if (at < 0)
+        if (IsLeaf)
+            return Search(key) is >= 0 and var found ? new(Splice(_objects, found, 1, [])) : this;
+        int at = ChildFor(key);
+        SortedObjects child = _children[at].Without(key);
+        if (child == _children[at])
             return this;
-        StoredObject[] old = _leaves[leaf];
-        if (old.Length == 1)
-            return new([.. _leaves[..leaf], .. _leaves[(leaf + 1)..]], Count - 1);
-        var shrunk = new StoredObject[old.Length - 1];
-        Array.Copy(old, shrunk, at);
-        Array.Copy(old, at + 1, shrunk, at, shrunk.Length - at);
-        return new(Replace(leaf, shrunk), Count - 1);
+        return Count == 1 ? Empty : new(Splice(_children, at, 1, child.Count == 0 ? [] : [child]), Count - 1);
     }
 
     /// <summary>Objects with <c>from &lt;= key &lt; to</c>, in order; null for no bound.</summary>
     public IEnumerable<StoredObject> Range(string? from = null, string? to = null)
     {
-        int leaf = from is null ? 0 : Math.Max(LeafFor(from), 0);
-        for (bool first = from is not null; leaf < _leaves.Length; leaf++, first = false)
+        foreach (SortedObjects leaf in LeavesFrom(from))
         {
-            StoredObject[] items = _leaves[leaf];
-            int i = 0;
-            if (first)
-            {
-                i = Search(items, from!);
-                i = i < 0 ? ~i : i;
-            }
-            bool endsHere = to is not null && string.CompareOrdinal(items[^1].Key, to) >= 0;
-            for (; i < items.Length; i++)
-            {
-                if (endsHere && string.CompareOrdinal(items[i].Key, to) >= 0)
-                    yield break;
-                yield return items[i];
-            }
+            StoredObject[] objects = leaf._objects;
+            bool endsHere = to is not null && objects is [.., var last] && string.CompareOrdinal(last.Key, to) >= 0;
+            int end = endsHere ? leaf.CountBelow(to!) : objects.Length;
+            for (int i = from is null ? 0 : leaf.CountBelow(from); i < end; i++)
+                yield return objects[i];
+            if (endsHere)
+                yield break;
+            from = null;
         }
     }
 
     /// <summary>The number of objects whose keys are below this one.</summary>
     public int CountBelow(string key)
     {
-        int leaf = LeafFor(key);
-        if (leaf < 0)
-            return 0;
-        int at = Search(_leaves[leaf], key);
-        return _leaves.Take(leaf).Sum(l => l.Length) + (at < 0 ? ~at : at);
+        int at = IsLeaf ? Search(key) : ChildFor(key);
+        return IsLeaf ? (at < 0 ? ~at : at) : _children.Take(at).Sum(child => child.Count) + _children[at].CountBelow(key);
     }
 
     /// <summary>Everything in one namespace; an empty namespace selects everything.</summary>
-    public IEnumerable<StoredObject> InNamespace(string ns) =>
-        ns.Length == 0 ? Range() : Range(ns + "/", ns + "0"); // '0' follows '/'
+    public IEnumerable<StoredObject> InNamespace(string ns) => Count == 0 ? []
+        : ns.Length == 0 ? Range() : Range(ns + "/", ns + "0"); // '0' follows '/'
 
-    /// <summary>The last leaf whose first key is not above the key; leaf 0 if all are; -1 if there is none.</summary>
-    private int LeafFor(string key)
+    private static T[] Splice<T>(T[] items, int at, int removed, ReadOnlySpan<T> added) =>
+        [.. items.AsSpan(0, at), .. added, .. items.AsSpan(at + removed)];
+
+    private IEnumerable<SortedObjects> LeavesFrom(string? key) =>
+        IsLeaf ? [this] : _children.Skip(key is null ? 0 : ChildFor(key)).SelectMany(child => child.LeavesFrom(key));
+
+    /// <summary>The caller splits the result if it is overfull.</summary>
+    private SortedObjects Insert(StoredObject value)
     {
-        if (_leaves.Length == 0)
-            return -1;
-        int low = 0;
-        int high = _leaves.Length - 1;
-        while (low < high)
-        {
-            int middle = (low + high + 1) >>> 1;
-            if (string.CompareOrdinal(_leaves[middle][0].Key, key) <= 0)
-                low = middle;
-            else
-                high = middle - 1;
-        }
-        return low;
+        int at = IsLeaf ? Search(value.Key) : ChildFor(value.Key);
+        if (IsLeaf)
+            return new(at >= 0 ? Splice(_objects, at, 1, [value]) : Splice(_objects, ~at, 0, [value]));
+        SortedObjects child = _children[at].Insert(value);
+        return new(Splice(_children, at, 1, child.IsOverfull ? child.Split() : [child]), Count - _children[at].Count + child.Count);
     }
 
-    private static int Search(StoredObject[] leaf, string key)
+    private SortedObjects[] Split() => IsLeaf
+        ? [new(_objects[..(Width / 2)]), new(_objects[(Width / 2)..])]
+        : [new(_children[..(Width / 2)]), new(_children[(Width / 2)..])];
+
+    /// <summary>The last child whose first key is not above the key, or the first child if all are.</summary>
+    private int ChildFor(string key)
     {
-        int low = 0;
-        int high = leaf.Length - 1;
+        int at = Search(key);
+        return at >= 0 ? at : Math.Max(~at - 1, 0);
+    }
+
+    /// <summary>The index of the object or child that starts with the key, or the complement of the index where it belongs.</summary>
+    private int Search(string key)
+    {
+        var (low, high) = (0, _objects.Length + _children.Length - 1);
         while (low <= high)
         {
             int middle = (low + high) >>> 1;
-            int order = string.CompareOrdinal(leaf[middle].Key, key);
+            int order = string.CompareOrdinal(IsLeaf ? _objects[middle].Key : _children[middle]._firstKey, key);
             if (order == 0)
                 return middle;
-            if (order < 0)
-                low = middle + 1;
-            else
-                high = middle - 1;
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);
         }
+
         return ~low;
     }
-
-    private static StoredObject[] Insert(StoredObject[] old, int at, StoredObject value)
-    {
-        var grown = new StoredObject[old.Length + 1];
-        Array.Copy(old, grown, at);
-        grown[at] = value;
-        Array.Copy(old, at, grown, at + 1, old.Length - at);
-        return grown;
-    }
-
-    private StoredObject[][] Replace(int leaf, StoredObject[] with)
-    {
-        var spine = (StoredObject[][])_leaves.Clone();
-        spine[leaf] = with;
-        return spine;
-    }
-
-    private StoredObject[][] Split(int leaf, StoredObject[] full) =>
-        [.. _leaves[..leaf], full[..(full.Length / 2)], full[(full.Length / 2)..], .. _leaves[(leaf + 1)..]];
 }

@@ -32,6 +32,26 @@ public sealed class SortedObjectsTests
     }
 
     [Fact]
+    public void RangesAndCountsStayRightWhileADeepTreeIsEmptied()
+    {
+        var random = new Random(7);
+        List<StoredObject> model = [.. Enumerable.Range(0, 9000).Select(i => StoredObjects.ConfigMap("n", $"o{i:D5}"))];
+        var sorted = SortedObjects.From(model);
+        while (model.Count > 0)
+        {
+            int at = random.Next(model.Count);
+            string key = model[at].Key;
+            model.RemoveAt(at);
+            sorted = sorted.Without(key);
+
+            Assert.Equal(at, sorted.CountBelow(key));
+            Assert.True(model.Skip(at).Take(100).SequenceEqual(sorted.Range(key, model.ElementAtOrDefault(at + 100)?.Key)));
+        }
+
+        Assert.Single(sorted.With(StoredObjects.ConfigMap("a", "x")).Range());
+    }
+
+    [Fact]
     public void AHeldValueDoesNotChange()
     {
         var before = SortedObjects.From([StoredObjects.ConfigMap("a", "x"), StoredObjects.ConfigMap("a", "y")]);
