@@ -25,6 +25,9 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot watch the addresses that the container runtime gives to pods: {Problem}")]
     public static partial void AddressesNotWatched(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read the pods of this node, so namespace limits omit new ones: {Problem}")]
+    public static partial void LocalPodsNotRead(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "The tables were emptied by somebody else; writing all rules again")]
     public static partial void RulesLost(this ILogger log);
 

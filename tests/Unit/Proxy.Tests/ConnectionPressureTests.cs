@@ -41,8 +41,8 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
     public async Task Many_small_pods_of_a_namespace_lose_entries_or_source_ports_before_a_busy_pod(string net, string outside, bool isFull)
     {
         const string Throttled = $"list set {PodPacketRules.Table} throttled-links";
-        LocalPod[] pods = [.. Enumerable.Range(1, 4).Select(i => new LocalPod($"{i}", i == 1 ? "busy" : "many", $"veth{i}", [net + i]))];
-        foreach (var (pod, count) in new[] { (1, 5), (2, 4), (3, 3), (4, 2) })
+        LocalPod[] pods = [.. Enumerable.Range(1, 5).Select(i => new LocalPod($"{i}", i == 1 ? "busy" : "many", $"veth{i}", [net + i]))];
+        foreach (var (pod, count) in new[] { (1, 5), (2, 4), (3, 4), (4, 3), (5, 3) })
             await ConnectAsync(net + pod, outside + "8", count, node: outside + "1");
         await ConnectAsync(net + "2", outside + "9", count: 1);
 
@@ -52,6 +52,19 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
         Assert.True(await PrintsAsync("conntrack", "-L", net + "1"));
         Assert.False(await PrintsAsync("nft", Throttled, "veth1"));
         Assert.Equal(!isFull, await PrintsAsync("conntrack", "-L", outside + "9"));
+    }
+
+    [Fact]
+    public async Task A_small_pod_of_the_largest_namespace_is_spared_while_another_namespace_has_more_left()
+    {
+        const string Net = "10.244.1.";
+        LocalPod[] pods = [.. "aabcd".Select((name, i) => new LocalPod($"{i}", $"{name}", $"veth{i}", [Net + i]))];
+        foreach (var (pod, count) in new[] { (0, 6), (1, 1), (2, 5), (3, 4), (4, 3) }) await ConnectAsync(Net + pod, "192.0.2.2", count);
+
+        await RelieveAsync(pods, (900, 1000), () => PrintsAsync("nft", "list ruleset", Net + "2"));
+
+        Assert.False(await PrintsAsync("nft", "list ruleset", Net + "1"));
+        Assert.True(await PrintsAsync("conntrack", "-L", Net + "1"));
     }
 
     private async Task RelieveAsync(LocalPod[] pods, (double, double) usage, Func<Task<bool>> isDone)

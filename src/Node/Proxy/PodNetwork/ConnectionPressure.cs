@@ -57,37 +57,53 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
         var sampled = entries.Count / count;
 
         // A client that is not a pod may be a node that forwards for many, so it has a separate count for each server.
-        var removed = RemoveLargest("connection tracking entries", max * sampled,
-            [.. entries.Select(e => new Owner(e.Client, IsPod(e.Client) ? null : $"--reply-src {e.Server}"))]);
-        var masqueraded = entries.Where(e => e.PortPool is not null && IsPod(e.Client)).Select(e => new Owner(e.Client, e.PortPool));
-        foreach (var pool in masqueraded.GroupBy(o => o.Filter))
-            removed.AddRange(RemoveLargest($"source ports ({pool.Key})", SourcePorts * sampled, [.. pool]));
+        var fromTable = RemoveLargest("connection tracking entries", max * sampled,
+            [.. entries.Select(e => new Owner(e.Client, IsPod(e.Client) ? null : e.Server))], filter: []);
+        var tenants = fromTable.Select(TenantOf).ToHashSet(StringComparer.Ordinal);
+        foreach (var pool in entries.Where(e => e.PortPool is not null && IsPod(e.Client)).GroupBy(e => e.PortPool!))
+        {
+            var (protocol, server, port) = pool.Key;
+            var fromPool = RemoveLargest($"source ports for {protocol} port {port} of {server}", SourcePorts * sampled,
+                [.. pool.Select(e => new Owner(e.Client, e.Server))], filter: ["-p", protocol, "--reply-port-src", port]);
+            tenants.UnionWith(fromPool.Select(TenantOf));
+        }
 
-        var tenants = removed.Select(TenantOf).ToHashSet(StringComparer.Ordinal);
-        var throttles = string.Concat(removed.Where(o => o.Filter is null).Select(o => PodPacketRules.Throttle(o.Client))
+        var throttles = string.Concat(fromTable.Select(o => o.Client).Where(IsPod).Select(PodPacketRules.Throttle)
             .Concat(pods().Where(p => tenants.Contains(p.Namespace!)).Select(PodPacketRules.ThrottleWithNamespace)));
         if (throttles.Length > 0) await commands.RequireAsync("nft", ["-f", "-"], throttles, cancellationToken);
     }
 
-    /// <summary>Starts with the largest pod of the largest namespace. Small tenants, such as a busy server's clients, are spared.</summary>
+    /// <summary>Repeatedly takes the largest pod of the namespace that has the most entries left. Small tenants, such as a busy server's
+    /// clients, are spared.</summary>
+    /// <param name="filter">Further <c>conntrack</c> options that select the entries.</param>
     /// <param name="capacity">Scaled to the size of the sample.</param>
     /// <returns>The owners that lose their entries; none below the threshold.</returns>
-    private List<Owner> RemoveLargest(string resource, double capacity, List<Owner> entries)
+    private List<Owner> RemoveLargest(string resource, double capacity, List<Owner> entries, string[] filter)
     {
         if (entries.Count < Threshold * capacity) return [];
-        var largestFirst = entries.CountBy(o => o).OrderByDescending(o => o.Value).GroupBy(o => TenantOf(o.Key))
-            .Select(owners => (Owners: owners, Count: owners.Sum(o => o.Value)))
-            .Where(t => t.Count >= SmallShare * capacity).OrderByDescending(t => t.Count).SelectMany(t => t.Owners);
+        var largestFirst = entries.CountBy(o => o).GroupBy(o => TenantOf(o.Key)).SelectMany(Rank)
+            .Where(o => o.TenantCount >= SmallShare * capacity).OrderByDescending(o => o.TenantCount);
         var (removed, left) = (new List<Owner>(), entries.Count);
-        foreach (var (owner, count) in largestFirst)
+        foreach (var (owner, count, _) in largestFirst)
         {
             if (left <= Target * capacity) break;
             left -= count;
             removed.Add(owner);
         }
         log.RemovingConnections(resource, string.Join(", ", removed.Select(TenantOf).Distinct().DefaultIfEmpty("none")));
-        _removals.Add(removed.Select(owner => $"-D --orig-src {owner}".Split(' ')));
+        _removals.Add(removed.Select(owner => owner.DeleteArguments(filter)));
         return removed;
+    }
+
+    /// <summary>Gives each owner the number of entries that its tenant has left once the tenant's larger owners are removed.</summary>
+    private static IEnumerable<(Owner Owner, int Count, int TenantCount)> Rank(IEnumerable<KeyValuePair<Owner, int>> tenant)
+    {
+        var total = 0;
+        foreach (var (owner, count) in tenant.OrderBy(o => o.Value))
+        {
+            total += count;
+            yield return (owner, count, total);
+        }
     }
 
     private bool IsPod(IPAddress client) => podNetworks.Any(n => n.Contains(client));
@@ -96,7 +112,8 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
     private string TenantOf(Owner owner)
     {
         var address = owner.Client.ToString();
-        return pods().LastOrDefault(p => p.Addresses.Contains(address))?.Namespace ?? owner.ToString();
+        return pods().LastOrDefault(p => p.Addresses.Contains(address))?.Namespace
+            ?? (owner.Server is null ? address : $"{address} (to {owner.Server})");
     }
 
     /// <summary>The settings exist only once the kernel has loaded connection tracking.</summary>
@@ -106,9 +123,11 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
         return File.Exists(file) ? double.Parse(File.ReadAllText(file), CultureInfo.InvariantCulture) : 0;
     }
 
-    /// <param name="Filter">The <c>conntrack</c> options that select some of the client's entries, or null for all of them.</param>
-    private sealed record Owner(IPAddress Client, string? Filter)
+    /// <param name="Server">Null for the client's entries for all servers.</param>
+    private sealed record Owner(IPAddress Client, IPAddress? Server)
     {
-        public override string ToString() => $"{Client} {Filter}".TrimEnd();
+        public string[] DeleteArguments(string[] filter) => Server is null
+            ? ["-D", "--orig-src", $"{Client}", .. filter]
+            : ["-D", "--orig-src", $"{Client}", "--reply-src", $"{Server}", .. filter];
     }
 }

@@ -52,7 +52,7 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            log.AddressesNotWatched(e.Message);
+            log.LocalPodsNotRead(e.Message);
         }
     }
 

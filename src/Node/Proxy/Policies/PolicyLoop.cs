@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
 using MiniKube.Node.Proxy.PodNetwork;
@@ -66,14 +67,20 @@ public sealed class PolicyLoop : IDisposable
     {
         WatchAddresses();
         await _podPackets.SyncAsync(cancellationToken);
-        await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
-        _queue.Add(Rules);
-        _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await Task.WhenAll(_flows.RunAsync(cancellationToken), _podPackets.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
-            _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
+        // The limits for pod packets must not wait for the API server.
+        await new LoopGroup(_time).Add("pod packets", _podPackets.RunAsync).Add("policies", RunPoliciesAsync).RunAsync(cancellationToken);
     }
 
     public void Dispose() => _addresses.Dispose();
+
+    private async Task RunPoliciesAsync(CancellationToken cancellationToken)
+    {
+        await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
+        _queue.Add(Rules);
+        _queue.AddAfter(Check, _options.IptablesSyncPeriod);
+        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
+            _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
+    }
 
     /// <summary>Without it, a new pod waits until the API server knows its address.</summary>
     private void WatchAddresses()
