@@ -108,13 +108,13 @@ internal sealed class LocalProvisioner
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
-            await YieldAsync(name, node, cancellationToken);
+            await DeleteUnusedFolderAsync(name, node, cancellationToken);
             _queue.AddAfter(claim.Key, TimeSpan.FromSeconds(1));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or StatusException)
         {
             Refuse(e.Message);
-            if (e is StatusException { Code: 403 }) await YieldAsync(name, node, cancellationToken); // The claim may be gone.
+            if (e is StatusException { Code: 403 }) await DeleteUnusedFolderAsync(name, node, cancellationToken); // The claim may be gone.
             if (e is StatusException || !claim.Annotations.ContainsKey(VolumeAnnotations.SelectedNode)) throw;
             await RejectNodeAsync(claim, cancellationToken);
         }
@@ -160,7 +160,7 @@ internal sealed class LocalProvisioner
     }
 
     /// <summary>Deletes the new folder if the volume does not exist or is on another node.</summary>
-    private async Task YieldAsync(string name, Node node, CancellationToken cancellationToken)
+    private async Task DeleteUnusedFolderAsync(string name, Node node, CancellationToken cancellationToken)
     {
         var existing = await _client.Resource<PersistentVolume>().FindAsync(null, name, cancellationToken);
         if (existing is null || !IsOurs(existing, node)) _folders.Delete(name);

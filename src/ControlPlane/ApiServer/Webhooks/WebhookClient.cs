@@ -27,7 +27,7 @@ public sealed class WebhookClients(IObjectReader objects, TimeProvider time, Fun
 /// credentials are sent.</summary>
 public sealed class WebhookClient
 {
-    private const int WaitPerPause = 3;
+    private const int PauseFactor = 3;
 
     private readonly WebhookAddress _address;
     private readonly TimeProvider _time;
@@ -99,7 +99,7 @@ public sealed class WebhookClient
     private async Task EndTurnAsync(IDisposable turn, TimeSpan paused)
     {
         using (turn)
-            await Task.Delay(paused * WaitPerPause, _time);
+            await Task.Delay(paused * PauseFactor, _time);
     }
 
     private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)

@@ -186,14 +186,14 @@ public sealed class NodeRestrictionTests
     [InlineData("claim-1", "claim-2", false)]
     [InlineData("default", "other", false)]
     [InlineData("uid-1", "uid-2", false)]
-    [InlineData("standard", "foreign", false)]
+    [InlineData("standard", "foreign", false, "pvc-uid-1", "Immediate", "needs its own service account")]
     [InlineData("\"\"", "\"other\"", false)]
     [InlineData("\"\"", "\"pvc-uid-1\"", true)]
     [InlineData("selected-node", "other", false)]
     [InlineData("selected-node", "other", true, "pvc-uid-1", "Immediate")]
     [InlineData("selected-node", "other", false, "pvc-uid-1-n1", "Immediate")]
     public Task Its_provisioner_creates_volumes_only_for_claims_that_wait_for_it(string partOfClaim, string replacement, bool isAllowed,
-        string name = "pvc-uid-1", string mode = "WaitForFirstConsumer")
+        string name = "pvc-uid-1", string mode = "WaitForFirstConsumer", string refusal = "is waiting for one")
     {
         _objects.With("storage.k8s.io", "storageclasses", """{"metadata":{"name":"foreign"},"provisioner":"example.com/disk"}""")
             .With("storage.k8s.io", "storageclasses",
@@ -208,7 +208,7 @@ public sealed class NodeRestrictionTests
             Extra = new Dictionary<string, IReadOnlyList<string>> { [UserInfo.NodeOfToken] = ["n1"] },
         };
         var volume = $$"""{"metadata":{"name":"{{name}}"},"spec":{"claimRef":{"namespace":"default","name":"claim-1","uid":"uid-1"} } }""";
-        return CheckAsync(Write(_objects, "persistentvolumes", volume, ns: "", user: provisioner), isAllowed ? null : "is waiting for one");
+        return CheckAsync(Write(_objects, "persistentvolumes", volume, ns: "", user: provisioner), isAllowed ? null : refusal);
     }
 
     private static async Task CheckAsync(AdmissionAttributes attributes, string? refusal)

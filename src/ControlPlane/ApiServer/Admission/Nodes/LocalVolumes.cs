@@ -33,7 +33,10 @@ internal static class LocalVolumes
         if (claim.Spec?.VolumeName is { Length: > 0 } bound && bound != volume.Name) return false;
         var found = await objects.FindAsync(
             objects.Resource("storage.k8s.io", "storageclasses"), "", claim.StorageClass, cancellationToken);
-        if (found?.As<StorageClass>() is not { Provisioner: VolumeAnnotations.LocalProvisioner } storageClass) return false;
+        if (found?.As<StorageClass>() is not { } storageClass) return false;
+        if (storageClass.Provisioner != VolumeAnnotations.LocalProvisioner)
+            throw a.Forbidden($"this service account can only create volumes for the provisioner {VolumeAnnotations.LocalProvisioner}; "
+                + $"the provisioner {storageClass.Provisioner} of the class \"{storageClass.Name}\" needs its own service account");
 
         // If the class binds immediately, all nodes compete for one name.
         return claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var selected)
