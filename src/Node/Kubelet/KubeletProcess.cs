@@ -140,7 +140,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         var commands = new ContainerdCommands(_parts.Channel, runtime, starts, _parts.Paths.PodInMemory, time);
         var probers = new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
-        var disks = new PodDisks(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync);
+        var disks = new PodDisks(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => _pods.ListRemoved() };
         var starter = new ContainerStarter(runtime, _images, new ImageCheck(_parts.Snapshots, _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,
             new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths, disks);

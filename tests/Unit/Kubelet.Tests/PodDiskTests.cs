@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Kubelet.Eviction;
 using static MiniKube.Kubelet.Tests.Samples;
@@ -9,6 +10,9 @@ public sealed class PodDiskTests : IAsyncLifetime
 {
     private static readonly Pod Small = Pod(Limited("1Mi"));
     private readonly WorkerWorld _world = new();
+
+    // Scripts run in the folder of their image, so a relative entry affects only the test that creates it.
+    static PodDiskTests() => Environment.SetEnvironmentVariable("PATH", "../fake-programs:" + Environment.GetEnvironmentVariable("PATH"));
 
     private KubeletPaths Paths => field ??= _world.Services().Paths;
 
@@ -56,8 +60,9 @@ public sealed class PodDiskTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_pod_gets_no_disk_if_a_container_has_no_limit_or_if_it_has_started_without_one()
+    public async Task A_pod_gets_no_disk_if_it_is_critical_or_lacks_a_limit_or_has_started_without_one()
     {
+        await Disks.SetUpAsync(Small.With(s => s with { Priority = 2_000_000_000 }));
         await Disks.SetUpAsync(Small.With(s => s with { InitContainers = [Container("init")] }));
         Directory.CreateDirectory(Paths.Container(Small.Uid, "main"));
         await Disks.SetUpAsync(Small);
@@ -70,6 +75,7 @@ public sealed class PodDiskTests : IAsyncLifetime
         Directory.CreateDirectory(Disk);
         await File.WriteAllTextAsync(Image, "damaged");
         await Disks.SetUpAsync(Small);
+        Assert.True(_world.HasEvent("Warning EphemeralStorageLost: The pod's ephemeral storage was corrupt and is now empty"));
         var data = Directory.CreateDirectory(Paths.EmptyDir(Small.Uid, "data")).FullName;
         VolumeFolders.Unmount(Disk);
         Assert.False(Directory.Exists(data));
@@ -77,14 +83,70 @@ public sealed class PodDiskTests : IAsyncLifetime
         Assert.True(Directory.Exists(data));
     }
 
+    [Theory]
+    [InlineData(4, false)]
+    [InlineData(8, true)]
+    [InlineData(127, true)]
+    [InlineData(137, true)]
+    public async Task An_image_is_kept_if_the_check_itself_fails(int code, bool isKept)
+    {
+        Directory.CreateDirectory(Disk);
+        await File.WriteAllTextAsync(Image, "data");
+        Break("e2fsck", Paths.Pods, code);
+        Assert.Equal(isKept, await Record.ExceptionAsync(() => Disks.SetUpAsync(Small)) is VolumeException);
+        Assert.Equal(isKept, new FileInfo(Image).Length == 4);
+    }
+
     [Fact]
-    public async Task A_namespace_that_keeps_a_deleted_disk_open_gets_no_other()
+    public async Task A_pod_runs_without_a_disk_only_until_the_node_has_mounted_one()
+    {
+        var disks = Disks;
+        var broken = Break("mount", Paths.Root, 32);
+        await disks.SetUpAsync(Small);
+        Assert.False(Directory.Exists(Disk));
+        File.Delete(broken);
+        await disks.SetUpAsync(Small);
+        Assert.True(File.Exists(Image));
+
+        Break("mount", Paths.Root, 127);
+        Break("mount", Paths.Pods, 127);
+        await Assert.ThrowsAsync<VolumeException>(() => Disks.SetUpAsync(Another("after-restart")));
+        await TearDownAsync();
+        await Assert.ThrowsAsync<VolumeException>(() => disks.SetUpAsync(Another("later")));
+    }
+
+    [Fact]
+    public async Task A_removed_disk_that_is_still_in_use_takes_no_space_and_blocks_no_pod()
     {
         await Disks.SetUpAsync(Small);
-        await using var held = File.Create(Paths.SystemFile(Small.Uid, "hosts"));
-        VolumeFolders.Remove(Paths.Pod(Small.Uid));
-        await Assert.ThrowsAsync<VolumeException>(() => Disks.SetUpAsync(Small));
-        await Disks.SetUpAsync(Small with { Metadata = Small.Metadata! with { Namespace = "other", Uid = "other" } });
+        using var image = Inode.At(Image);
+        using (var mount = Process.Start("mount", ["--bind", Disk, Upper])) await mount.WaitForExitAsync();
+        using var held = File.OpenHandle(Path.Combine(Upper, "held"), FileMode.Create, FileAccess.Write);
+        RandomAccess.Write(held, new byte[4 << 20], 0);
+        RandomAccess.FlushToDisk(held);
+        RandomAccess.Write(held, new byte[8 << 20], 0);
+        for (var i = 0; i < 500; i++) Directory.CreateDirectory(Path.Combine(Upper, $"{i}"));
+
+        await TearDownAsync();
+
+        Assert.Throws<IOException>(() => RandomAccess.Write(held, new byte[1 << 20], 0));
+        Assert.Throws<IOException>(() => Directory.CreateDirectory(Path.Combine(Upper, "new")));
+        await Disks.SetUpAsync(Another("next"));
+        held.Close();
+        VolumeFolders.Unmount(Upper); // writes whatever is still cached
+        Assert.InRange(image.AllocatedBytes, 0, 64 << 10);
+    }
+
+    [Fact]
+    public async Task A_new_pod_waits_for_the_disk_of_a_deleted_pod_of_its_namespace()
+    {
+        await Disks.SetUpAsync(Small);
+        var disks = new PodDisks(Paths, _world, (_, _) => Task.FromResult<string?>(null)) { RemovedPods = () => [Small] };
+        await Assert.ThrowsAsync<VolumeException>(() => disks.SetUpAsync(Another("next")));
+        await disks.SetUpAsync(Small with { Metadata = Small.Metadata! with { Namespace = "other", Uid = "other" } });
+        await TearDownAsync();
+        await disks.SetUpAsync(Another("next"));
+        Assert.True(Directory.Exists(Paths.PodDisk("next")));
     }
 
     [Fact]
@@ -102,11 +164,26 @@ public sealed class PodDiskTests : IAsyncLifetime
 
         using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         while (File.Exists(log) || File.Exists(Image)) await Task.Delay(10, guard.Token);
+        await _world.HearAsync(
+            "Warning LogsRemoved: Removed the pod's logs: Container main exceeded its local ephemeral storage limit \"1Mi\".");
     }
 
     [Fact]
     public void A_pod_that_was_deleted_by_force_gives_up_its_disk_soon() =>
         Assert.Equal(PodTarget.MinimumGrace, new PodTarget(Small, Removed: true).GraceSeconds);
+
+    private static Pod Another(string uid) => Small with { Metadata = Small.Metadata! with { Uid = uid } };
+
+    private Task TearDownAsync() => TestVolumes.Manager(Paths).TearDownAsync(Small.Uid, default);
+
+    /// <summary>Makes a program fail for the images in the subfolders of a folder, until the returned file is deleted.</summary>
+    private static string Break(string program, string folder, int code)
+    {
+        var file = Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "fake-programs")).FullName, program);
+        File.WriteAllText(file, $"#!/bin/sh\nexit {code}\n");
+        File.SetUnixFileMode(file, KubeletPaths.PrivateFolder);
+        return file;
+    }
 
     private static Container Limited(string limit) => Container("main") with
     {

@@ -11,10 +11,10 @@ public sealed class OverfullLogs(PodManager pods, KubeletPaths paths, TimeProvid
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    /// <returns>Null if the logs are within the limits, or if some container has no limit.</returns>
+    /// <returns>Null if the logs are within the limits, if some container has no limit, or if the pod is critical.</returns>
     public static PodFailure? Check(Pod pod, KubeletPaths paths)
     {
-        if (PodDisks.LimitOf(pod) is null || EvictionPlan.IsCritical(pod)) return null;
+        if (PodDisks.LimitOf(pod) is null) return null;
         try
         {
             var folder = SandboxConfig.LogDirectory(paths.Logs, pod);

@@ -110,8 +110,9 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
             .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.EmptyDir(pod.Uid, v.Name)), StringComparer.Ordinal);
         var named = containers.Values.Concat(volumes.Values).Aggregate(default(DiskUsage), (sum, part) => sum + part);
-        var total = containers.Keys.Select(name => paths.Layer(pod.Uid, name)).FirstOrDefault(Directory.Exists) is { } onOwnDisk
-            ? DiskUsage.OfFileSystem(onOwnDisk) + DiskUsage.Of(logs)
+        var layerOnPodDisk = containers.Keys.Select(name => paths.Layer(pod.Uid, name)).FirstOrDefault(Directory.Exists);
+        var total = layerOnPodDisk is not null
+            ? DiskUsage.OfFileSystem(layerOnPodDisk) + DiskUsage.Of(logs)
             : SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
                 .Aggregate(named + DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
         return usage with

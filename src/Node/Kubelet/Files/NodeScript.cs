@@ -6,10 +6,7 @@ namespace MiniKube.Node.Kubelet.Files;
 /// <summary>Runs shell scripts on the node. They cannot be cancelled, so that none is still running during the cleanup.</summary>
 internal static class NodeScript
 {
-    private const int CommandNotFound = 127;
-
     /// <exception cref="IOException">A command failed.</exception>
-    /// <exception cref="NotSupportedException">The exit code is 127: the node lacks something that the script needs.</exception>
     public static async Task RunAsync(string script, params string[] arguments)
     {
         try
@@ -18,8 +15,7 @@ internal static class NodeScript
             using var process = Process.Start(start)!;
             var error = (await process.StandardError.ReadToEndAsync()).Trim();
             await process.WaitForExitAsync();
-            if (process.ExitCode == CommandNotFound) throw new NotSupportedException(error);
-            if (process.ExitCode != 0) throw new IOException(error);
+            if (process.ExitCode != 0) throw new IOException(error.Length > 0 ? error : $"exit code {process.ExitCode}");
         }
         catch (Win32Exception e)
         {

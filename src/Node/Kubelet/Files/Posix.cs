@@ -50,6 +50,18 @@ internal static partial class Posix
     /// <summary>Takes the mount off the tree at once, even when something still uses it. A missing mount is not an error.</summary>
     public static void Unmount(string path) => _ = Umount2(CheckPath(path), DetachLazily | DoNotFollow);
 
+    /// <summary>Makes all further writes to an ext4 file system fail, through any mount or open file. Unwritten data is lost.
+    /// Does nothing unless the folder is on another device than its parent.</summary>
+    public static void ShutDownFileSystem(string mountPoint)
+    {
+        const uint shutDown = 0x8004587D, withoutFlush = 2;
+        using var parent = OpenPath(Path.GetDirectoryName(mountPoint)!);
+        using var path = OpenPath(mountPoint);
+        using var folder = OpenFolder(path, "."u8);
+        // Check the open folder, not its name: after a concurrent unmount, this would shut down the node's own file system.
+        if (Identify(folder).Device != Identify(parent).Device) Check(Ioctl(folder, shutDown, withoutFlush), "shut down", mountPoint);
+    }
+
     /// <summary>Creates a named pipe that only its owner can use.</summary>
     public static void MakePipe(string path) =>
         Check(MkFifo(CheckPath(path), UnixFileMode.UserRead | UnixFileMode.UserWrite), "mkfifo", path);
@@ -86,6 +98,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "syscall")]
     private static partial nint CompareTasks(nint call, nint thread, nint other, nint kind);
+
+    [LibraryImport("libc", EntryPoint = "ioctl", SetLastError = true)]
+    private static partial int Ioctl(SafeHandle file, nuint request, in uint argument);
 
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int KillCall(int pid, int signal);

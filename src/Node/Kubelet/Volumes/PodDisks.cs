@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Volumes;
@@ -20,9 +21,16 @@ public sealed class PodDisks(KubeletPaths paths, IEventRecorder events, Func<str
         cp -a fs work "$2"; rm -r fs work; ln -s "$2/fs" "$2/work" .
         """;
 
-    /// <summary>The pod's limit in bytes; null unless all containers have one. Ephemeral containers cannot have limits.</summary>
+    private readonly Lock _gate = new();
+    private Task<string?>? _probe;
+
+    /// <summary>Returns the pods that are gone from the API server, but not yet from this node.</summary>
+    public Func<IEnumerable<Pod>> RemovedPods { get; init; } = () => [];
+
+    /// <summary>The pod's limit in bytes; null unless all containers have one. Ephemeral containers cannot have limits.
+    /// Also null for a critical pod: it is never evicted, so it would be stuck with a full disk.</summary>
     public static long? LimitOf(Pod pod) =>
-        pod.Spec is { } spec && (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
+        !EvictionPlan.IsCritical(pod) && pod.Spec is { } spec && (spec.Containers ?? []).Concat(spec.InitContainers ?? [])
             .All(c => c.Resources?.Limits?.ContainsKey(Resource) == true)
             ? Amount.Units(PodResources.Limits(spec), Resource)
             : null;
@@ -38,14 +46,8 @@ public sealed class PodDisks(KubeletPaths paths, IEventRecorder events, Func<str
         if (isNew && Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()) return;
         try
         {
-            limit = Math.Min(limit, Math.Min(LargestLimit, new DriveInfo(paths.Root).TotalSize));
-            // Inodes take a sixteenth. The rest lets the pod exceed its limit, so that it is evicted as in Kubernetes.
-            await new DiskImage(folder, limit + (limit / 8) + SpareBytes, pod.Namespace).MountEphemeralAsync(disk);
-        }
-        catch (NotSupportedException e)
-        {
-            Directory.Delete(disk);
-            Warn(pod, e.Message);
+            if (isNew && await FindObstacleAsync() is { } obstacle) Warn(pod, $"the node cannot mount disk images: {obstacle}");
+            else await MountAsync(pod, Math.Min(limit, Math.Min(LargestLimit, new DriveInfo(paths.Root).TotalSize)));
         }
         catch (IOException e)
         {
@@ -63,6 +65,53 @@ public sealed class PodDisks(KubeletPaths paths, IEventRecorder events, Func<str
             await NodeScript.RunAsync(MoveLayer, Path.GetDirectoryName(upper)!, paths.Layer(pod.Uid, container));
         else Warn(pod, "the runtime does not use containerd's overlayfs snapshotter");
     }
+
+    private async Task MountAsync(Pod pod, long limit)
+    {
+        // No quota counts these pods, so a tenant could get many disks by creating pods and deleting them by force.
+        if (RemovedPods().FirstOrDefault(p => p.Namespace == pod.Namespace && DiskImage.Exists(paths.Pod(p.Uid))) is { } removed)
+            throw new VolumeException($"waiting for the deleted pod {removed.Name} to release its ephemeral storage");
+        // Inodes take a sixteenth. The rest lets the pod exceed its limit, so that it is evicted as in Kubernetes.
+        var image = new DiskImage(paths.Pod(pod.Uid), limit + (limit / 8) + SpareBytes, pod.Namespace);
+        if (DiskImage.Exists(image.Folder) && !await image.TryRepairAsync(paths.PodDisk(pod.Uid)))
+            events.Event(pod, "Warning", "EphemeralStorageLost", "The pod's ephemeral storage was corrupt and is now empty");
+        await image.MountEphemeralAsync(paths.PodDisk(pod.Uid));
+    }
+
+    /// <summary>Returns why the node cannot mount disk images, or null. Success is final, so that a tenant cannot escape its limit by
+    /// making mounts fail. A failed probe is repeated.</summary>
+    private Task<string?> FindObstacleAsync()
+    {
+        lock (_gate)
+        {
+            if (_probe is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result: not null }) _probe = Task.Run(ProbeAsync);
+            return _probe;
+        }
+    }
+
+    /// <summary>The image is in memory, so that a full disk does not look like a node without loop devices.</summary>
+    private async Task<string?> ProbeAsync()
+    {
+        // After a restart of the kubelet, tenants are already running and could disturb the probe.
+        if (Posix.MountsBelow(paths.Pods).Any(IsPodDisk)) return null;
+        Directory.CreateDirectory(paths.DiskProbe);
+        try
+        {
+            Posix.MountMemory(paths.DiskProbe, 0, KubeletPaths.PrivateFolder, 0);
+            await new DiskImage(paths.DiskProbe, SpareBytes, "probe").MountEphemeralAsync(Path.Combine(paths.DiskProbe, "disk"));
+            return null;
+        }
+        catch (IOException e)
+        {
+            return e.Message;
+        }
+        finally
+        {
+            VolumeFolders.Unmount(paths.DiskProbe);
+        }
+    }
+
+    private bool IsPodDisk(string path) => Path.GetRelativePath(paths.Pods, path).Split('/') is [var uid, _] && path == paths.PodDisk(uid);
 
     private void Warn(Pod pod, string reason) =>
         events.Event(pod, "Warning", "StorageLimitNotEnforced", $"The {Resource} limit is enforced only by eviction: {reason}");

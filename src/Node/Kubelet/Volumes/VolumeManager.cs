@@ -40,6 +40,8 @@ public sealed class VolumeManager(
         {
             // A kubelet that was killed may have left these, and they would keep the volumes busy.
             VolumeFolders.Unmount(paths.SubPaths(podUid));
+            // New pods may be waiting for this, so it must not depend on a volume that cannot be unmounted.
+            await DiskImage.DiscardAsync(paths.Pod(podUid), paths.PodDisk(podUid));
             foreach (var record in records.List().Where(r => r.PodUid == podUid))
                 problems.AddRange(
                     await _turns.RunAsync(record.Namespace, () => TryTearDownAsync(record, cancellationToken), cancellationToken));

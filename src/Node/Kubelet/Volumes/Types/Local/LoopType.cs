@@ -25,7 +25,7 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
         {
             await new DiskImage(spec.Local!.Path, size, context.Pod.Namespace).MountPersistentAsync(target);
         }
-        catch (Exception e) when (e is IOException or NotSupportedException)
+        catch (IOException e)
         {
             throw new VolumeException($"cannot mount the volume on a loop device: {e.Message}", e);
         }
