@@ -21,7 +21,7 @@ public sealed class EventRecorderTests
         api.Handler = (http, body) => http.Request.Method == "PATCH" && ++patches == 2
             ? FakeApi.StatusAsync(http, 404, "NotFound", "gone")
             : FakeApi.JsonAsync(http,
-                http.Request.Method == "PATCH" ? """{"metadata":{"name":"web.1","namespace":"ns"},"count":2}""" : body);
+                http.Request.Method == "PATCH" ? """{"metadata":{"name":"web.1","namespace":"ns"},"action":"edited"}""" : body);
         await using var client = api.Client();
         var recorder = new EventRecorder(client, "kubelet", "node-1", new FakeTimeProvider(), NullLogger.Instance);
         using var stop = new CancellationTokenSource();
@@ -37,6 +37,7 @@ public sealed class EventRecorderTests
         Assert.Equal(("kubelet", "node-1", 1), (first.Source!.Component, first.Source.Host, first.Count));
         Assert.StartsWith("web.", first.Name);
         Assert.Contains("\"count\":2", api.Requests.ElementAt(1).Body);
+        Assert.DoesNotContain("edited", api.Requests.Last().Body); // what a user has added is not kept in memory
     }
 
     [Fact]

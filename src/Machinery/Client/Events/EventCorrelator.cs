@@ -49,10 +49,10 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
         return new EventPlan(key, Make(recorded, message, now), IsRepeat: false);
     }
 
-    public void Sent(EventPlan plan, CoreEvent stored)
+    public void Sent(EventPlan plan, CoreEvent sent)
     {
         Trim(_written);
-        _written[plan.Key] = stored;
+        _written[plan.Key] = sent;
     }
 
     /// <summary>The same event as a new object.</summary>

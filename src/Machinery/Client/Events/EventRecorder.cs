@@ -82,18 +82,26 @@ public sealed class EventRecorder : IEventRecorder
         }
     }
 
+    /// <summary>Returns the Event as it was sent. The response is not used: users can edit Events, and make them very large.</summary>
     private async Task<CoreEvent> WriteAsync(EventPlan plan, CancellationToken cancellationToken)
     {
-        if (!plan.IsRepeat) return await _client.CreateAsync(plan.Event, cancellationToken);
+        if (plan.IsRepeat && await TryCountAsync(plan, cancellationToken)) return plan.Event;
+        var created = plan.IsRepeat ? _correlator.Recreate(plan.Event) : plan.Event;
+        await _client.CreateAsync(created, cancellationToken);
+        return created;
+    }
+
+    /// <returns>False if the Event has expired.</returns>
+    private async Task<bool> TryCountAsync(EventPlan plan, CancellationToken cancellationToken)
+    {
         try
         {
-            return await _client.PatchAsync(plan.Event.Namespace, plan.Event.Name, PatchKind.StrategicMerge, plan.Patch(), null,
-                cancellationToken);
+            await _client.SendPatchAsync(plan.Event.Namespace, plan.Event.Name, PatchKind.StrategicMerge, plan.Patch(), cancellationToken);
+            return true;
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            // The Event has expired.
-            return await _client.CreateAsync(_correlator.Recreate(plan.Event), cancellationToken);
+            return false;
         }
     }
 }

@@ -96,6 +96,10 @@ public sealed class ResourceClient<T>
         WriteOptions? options, CancellationToken cancellationToken) =>
             SendAsync(HttpMethod.Patch, Type.Path(ns, name, subresource) + QueryText.Of(options), body, PatchType(kind), cancellationToken);
 
+    /// <summary>Patches an object without decoding the response.</summary>
+    internal Task SendPatchAsync(string? ns, string name, PatchKind kind, ReadOnlyMemory<byte> body, CancellationToken cancellationToken) =>
+        SendRawAsync(HttpMethod.Patch, Type.Path(ns, name), body, PatchType(kind), null, cancellationToken);
+
     public Task DeleteAsync(string? ns, string name, DeleteOptions? options, CancellationToken cancellationToken) =>
         SendRawAsync(HttpMethod.Delete, Type.Path(ns, name), Body(options), Json, null, cancellationToken);
 
