@@ -169,6 +169,28 @@ public sealed class PodDiskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_largest_logs_of_a_namespace_are_removed_when_another_pod_finishes()
+    {
+        var (logs, removed) = (_world.FinishedLogs, new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously));
+        logs.Add(new Pod { Metadata = new() { Namespace = "other", Uid = "other" } }, 200_000, () => removed.SetResult("other"));
+        logs.Add(Another("small"), 1, () => removed.SetResult("small"));
+        logs.Add(Another("large"), 300_000, () => removed.SetResult("large"));
+        _world.Start(Small.With(s => s with { RestartPolicy = "Never" }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+        var log = Path.Combine(SandboxConfig.LogDirectory(Paths.Logs, Small), "main", "0.log");
+        await File.WriteAllBytesAsync(log, new byte[300_000]);
+
+        _world.Runtime.Exit("main", 0);
+        _world.Worker.Wake();
+
+        using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        Assert.Equal("large", await removed.Task.WaitAsync(guard.Token));
+        Assert.True(File.Exists(log));
+        logs.Add(Another("next"), 1, () => { });
+        while (File.Exists(log)) await Task.Delay(10, guard.Token);
+    }
+
+    [Fact]
     public void A_pod_that_was_deleted_by_force_gives_up_its_disk_soon() =>
         Assert.Equal(PodTarget.MinimumGrace, new PodTarget(Small, Removed: true).GraceSeconds);
 

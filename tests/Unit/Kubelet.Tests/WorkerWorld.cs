@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Events;
+using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Images;
 using MiniKube.Node.Kubelet.Probes;
 
@@ -22,6 +23,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     public FakeRuntime Runtime { get; }
 
     public ConfigBudget Configs { get; } = new(nodeMemoryBytes: 0);
+
+    public FinishedLogs FinishedLogs { get; } = new(perNamespace: 100_000);
 
     public ImagePuller Images => field ??= NewPuller();
 
@@ -235,6 +238,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Disks = disks,
             Starts = starts,
             Configs = Configs,
+            FinishedLogs = FinishedLogs,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = new ContainerKiller(Runtime, hooks, this, Time),
