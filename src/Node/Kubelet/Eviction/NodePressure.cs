@@ -95,8 +95,23 @@ public sealed class NodeRoomReader(string rootDir, Func<long> podMemory)
         return info;
     }
 
+    /// <summary>The ids of process groups and sessions whose leader has ended. They are still in use, but no cgroup counts them.</summary>
+    public static IEnumerable<int> LeaderlessIds()
+    {
+        var processes = Directory.EnumerateDirectories("/proc")
+            .Select(d => int.TryParse(Path.GetFileName(d), CultureInfo.InvariantCulture, out var id) ? id : 0).Where(id => id > 0).ToList();
+        return processes.SelectMany(p => new[] { Posix.GroupOf(p), Posix.SessionOf(p) }).Where(id => id > 0).Except(processes);
+    }
+
+    private static long PidsUsed()
+    {
+        // A task holds at most three ids, so fewer tasks than this cannot cause pressure.
+        var tasks = Tasks();
+        return tasks < KernelLimit("pid_max") / 4 ? tasks : tasks + LeaderlessIds().Count();
+    }
+
     // The fourth field of loadavg is running/total tasks.
-    private static long PidsUsed() =>
+    private static long Tasks() =>
         File.ReadAllText("/proc/loadavg").Split(' ') is [_, _, _, var tasks, ..]
             && long.TryParse(tasks.Split('/')[^1], CultureInfo.InvariantCulture, out var n) ? n : 0;
 

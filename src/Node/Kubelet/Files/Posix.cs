@@ -90,6 +90,14 @@ internal static partial class Posix
 
     private static IOException Failure(string call, string path) => new($"{call} {path}: {Marshal.GetLastPInvokeErrorMessage()}");
 
+    /// <returns>-1 if the process does not exist.</returns>
+    [LibraryImport("libc", EntryPoint = "getpgid")]
+    internal static partial int GroupOf(int process);
+
+    /// <inheritdoc cref="GroupOf"/>
+    [LibraryImport("libc", EntryPoint = "getsid")]
+    internal static partial int SessionOf(int process);
+
     [LibraryImport("libc", EntryPoint = "lchown", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int LChown(string path, uint owner, uint group);
 
