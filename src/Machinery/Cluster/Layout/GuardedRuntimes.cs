@@ -14,6 +14,9 @@ public static class GuardedRuntimes
 
     private const string MountCheck = "check-mounts.awk";
 
+    /// <summary>Per container. By default, the kernel has 3,072 for all containers of a machine.</summary>
+    private const int MaxTerminals = 1024;
+
     /// <summary>
     /// If /dev itself is a link, the runtime creates devices at its target on the node. If /dev/null is one, it opens the target as the
     /// output of the container. That and the read-only volumes are checked afterwards, because a volume can change at any time; the
@@ -38,6 +41,8 @@ public static class GuardedRuntimes
         done
         [ -n "$bundle" ] || exec {{runtime}} "$@"
         [ ! -L "$bundle/rootfs/dev" ] || refuse "/dev must not be a symbolic link in the image"
+        sed -i 's/"type":"devpts","source":"devpts","options":\[/&"max={{MaxTerminals}}",/' "$bundle/config.json" ||
+          refuse "could not limit the terminals of the container"
         {{Arrangement(runtime)}}
         lock --exclusive
         {{runtime}} "$@" && flock --unlock 9 || exit
