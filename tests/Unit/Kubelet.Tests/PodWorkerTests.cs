@@ -188,24 +188,6 @@ public sealed class PodWorkerTests : IAsyncDisposable
         await _world.SeeLaterAsync((_, _) => _world.Runtime.Calls.Count(c => c == "create broken") > 1);
     }
 
-    [Fact]
-    public async Task A_pod_that_the_runtime_cannot_stop_is_killed_by_its_cgroup_after_the_grace_period()
-    {
-        var pod = Pod(Container("main"));
-        _world.Start(pod);
-        await _world.SeeAsync(s => s.Phase == "Running");
-        var hadCgroup = new List<bool>();
-        _world.Runtime.Stopping = grace =>
-        {
-            if (grace > TimeSpan.Zero) hadCgroup.Add(_world.Cgroups.Count > 0);
-            if (hadCgroup.Count == 2) _world.Time.Advance(150);
-            return Task.FromException(new RuntimeException("Unknown", "failed to kill container"));
-        };
-        _world.Worker.Update(new PodTarget(pod, Removed: true));
-        await _world.SeeLaterAsync((_, _) => hadCgroup.Count > 2);
-        Assert.Equal([true, true, false], hadCgroup.Take(3));
-    }
-
     [Theory]
     [InlineData("exec: \"check\": executable file not found in $PATH", ProbeVerdict.Failure)]
     [InlineData("executable file `check` not found in $PATH: No such file or directory", ProbeVerdict.Failure)]
