@@ -1,5 +1,5 @@
-# A namespace for a tenant that you do not trust. docs/security.md explains why, and what the cluster needs besides.
-# For another name: sed s/tenant-a/NAME/g tenant.yaml | kubectl apply -f -. Change the user ID, too.
+# A namespace for a tenant that you do not trust. See docs/tenants.md.
+# To remove a tenant, delete only its namespace: all tenants share the policy at the end of this file.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -28,6 +28,7 @@ metadata: { name: amounts, namespace: tenant-a }
 spec:
   hard:
     requests.cpu: "1"
+    requests.memory: 2Gi # a pod-level request can exceed the limits of the containers
     limits.cpu: "5"
     limits.memory: 2Gi
     limits.ephemeral-storage: 3Gi

@@ -18,8 +18,12 @@ public sealed class TenantTests(LocalClusterFixture cluster)
         await ExpectAsync("create --dry-run=server -f -", "runAsUser must be 10001", Pod(user: 1000));
         await ExpectAsync("run root --image busybox:1.35 --dry-run=server", "violates PodSecurity");
         await ExpectAsync("create service nodeport open --tcp 80 --dry-run=server", "exceeded quota");
+        await ExpectAsync("create --dry-run=server -f -", "requests.memory=3Gi",
+            Pod(user: 10001) + "\n  resources: {requests: {memory: 3Gi}}");
+        await ExpectAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/tenant-web.yaml", "service/web");
         await ExpectAsync("create -f -", "created", Pod(user: 10001));
         await ExpectAsync("exec writer -- busybox nslookup kubernetes.default.svc.cluster.local", "Address: 10.96.0.1\n");
+        await ExpectAsync("exec writer -- busybox wget -S -T 3 -O- web", "200 OK");
 
         // The default limit is 256Mi.
         var sizes = await cluster.KubectlAsync($"{AsTenant} exec writer -- busybox stat -fc %b / /data /etc/hosts /dev/termination-log");
