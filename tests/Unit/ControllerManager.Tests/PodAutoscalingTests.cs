@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -86,6 +87,15 @@ public sealed class PodAutoscalingTests
         var status = new PodStatus { StartTime = DateTimeOffset.MaxValue, Conditions = [new() { Type = "Ready", Status = "True" }] };
         var rules = new ReadinessRules(TimeSpan.FromMinutes(5), TimeSpan.FromSeconds(30));
         Assert.Equal(["p0"], MeasuredPods.Of([pods[0] with { Status = status }], measures, isCpu: true, rules, Now).Unready);
+    }
+
+    [Theory]
+    [InlineData("kubernetes.io/config.mirror", false)]
+    [InlineData("other", true)]
+    public void Mirror_pods_are_not_replicas(string annotation, bool expected)
+    {
+        var pod = new Pod { Metadata = new ObjectMeta { Annotations = new Dictionary<string, string> { [annotation] = "x" } } };
+        Assert.Equal(expected, MeasuredPods.IsReplica(Scenario.AsKept(pod), Selector.Everything));
     }
 
     private static (Pod[] Pods, Dictionary<string, PodMeasure> Measures) Pods(string used)

@@ -107,7 +107,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         var selector = Selector.Parse(scale.Status.Selector);
         var target = new ScaledTarget(round.Autoscaler.Namespace, current, scale.Status.Replicas, scale.Status.Selector,
-            [.. _pods.InNamespace(round.Autoscaler.Namespace).Where(p => selector.Matches(p.Labels))]);
+            [.. _pods.InNamespace(round.Autoscaler.Namespace).Where(p => MeasuredPods.IsReplica(p, selector))]);
         var (wanted, metrics, active) = await EvaluateAsync(round, target, cancellationToken);
         status = (status with { CurrentMetrics = metrics }).With(AutoscalerStatus.ScalingActive, wanted is not null, active, Now);
         if (wanted is null) return status;

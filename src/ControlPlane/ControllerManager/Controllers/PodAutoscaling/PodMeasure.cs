@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
@@ -18,6 +19,10 @@ public sealed record ReadinessRules(TimeSpan CpuInitializationPeriod, TimeSpan I
 /// <param name="Missing">They have no value.</param>
 public sealed record MeasuredPods(IReadOnlyDictionary<string, long> Values, IReadOnlyList<string> Unready, IReadOnlyList<string> Missing)
 {
+    /// <summary>Mirror pods do not count: a node could use them to scale up any workload, until it receives a replica.</summary>
+    public static bool IsReplica(Pod pod, Selector selector) =>
+        selector.Matches(pod.Labels) && !pod.Annotations.ContainsKey(MirrorPod.Annotation);
+
     /// <param name="isCpu">Starting pods use more CPU than the load needs. Other metrics count from the start.</param>
     public static MeasuredPods Of(IEnumerable<Pod> pods, IReadOnlyDictionary<string, PodMeasure> measures, bool isCpu, ReadinessRules rules,
         DateTimeOffset now)
