@@ -93,7 +93,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
         });
         foreach ((int code, string path) in (IEnumerable<(int, string)>)[(403, ""), (403, "?watch=true"), (403, "/p"), (400, "?projection=all"),
             (400, "?projection=network&fieldSelector=spec.serviceAccountName=a"), (400, "/p?projection=network"),
-            (400, "/p/log?projection=network&watch=true")])
+            (200, "?projection=network&fieldSelector=spec.nodeName=n"), (400, "/p/log?projection=network&watch=true")])
             Assert.Equal((path, code), (path, (await _server.GetAsync(Pods + path)).Code));
     }
 

@@ -27,6 +27,7 @@ public sealed class ObjectNamesTests
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
             if (request.RequestUri!.AbsolutePath.Contains("/slow/", StringComparison.Ordinal)) await Slow.Task;
+            Assert.Contains("projection=network", request.RequestUri.Query, StringComparison.Ordinal);
             return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent("""{"metadata":{},"items":[]}""") };
         }
     }

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 
@@ -22,8 +23,10 @@ internal sealed class ObjectNames(KubeClient client) : IDisposable
         await _turns.WaitAsync(cancellationToken);
         try
         {
+            // The server may not read whole pods, because its node has its token.
+            var projection = typeof(T) == typeof(Pod) ? "network" : null;
             var list = await client.Metadata(BuiltInResources.Of<T>()).Keeping(o => o with { Metadata = o.Identity })
-                .ListAsync(ns, selection with { ResourceVersion = "0" }, cancellationToken);
+                .ListAsync(ns, selection with { ResourceVersion = "0", Projection = projection }, cancellationToken);
             return [.. list.Items.Select(o => (o.Namespace, o.Name))];
         }
         finally

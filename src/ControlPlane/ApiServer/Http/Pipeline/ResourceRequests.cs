@@ -91,11 +91,10 @@ public sealed class ResourceRequests(
             return null;
         if (verb is not ("list" or "watch") || info.Subresource.Length > 0)
             throw ApiErrors.BadRequest("projection is only supported for list and watch");
-        // A selector would reveal the values of other fields.
-        if (ListQuery.Text(request.Query, "fieldSelector").Length > 0)
-            throw ApiErrors.BadRequest("projection cannot be combined with fieldSelector");
-        return resource.Projections.FirstOrDefault(p => p.Name == name) ?? throw ApiErrors.BadRequest(
+        Projection projection = resource.Projections.FirstOrDefault(p => p.Name == name) ?? throw ApiErrors.BadRequest(
             $"unsupported projection; supported values: {string.Join(", ", resource.Projections.Select(p => p.Name))}");
+        projection.CheckSelector(ListQuery.Text(request.Query, "fieldSelector"));
+        return projection;
     }
 
     /// <summary>A watch needs seats until its first events are sent. Other requests that last long need none.</summary>
