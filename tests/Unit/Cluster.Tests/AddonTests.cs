@@ -9,11 +9,16 @@ public sealed class AddonTests
 
     public static TheoryData<Addon> Addons => [.. Addon.All];
 
+    [Fact]
+    public void The_policy_for_mirror_pods_is_installed() => Assert.Contains(
+        AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, Image, "/volumes")),
+        obj => (string?)obj["metadata"]!["name"] == "mk-mirror-pods");
+
     [Theory]
     [MemberData(nameof(Addons))]
     public void Manifest_runs_the_program_of_the_image_with_the_runtime_of_the_node(Addon addon)
     {
-        var objects = AddonManifest.Read(addon, Image, "/volumes");
+        var objects = AddonManifest.Read(addon.Name, Image, "/volumes");
         Assert.All(objects, o => Assert.NotNull(o["metadata"]?["name"]));
         var pods = objects.Select(o => o["spec"]?["template"]?["spec"]).OfType<JsonObject>().ToList();
         Assert.NotEmpty(pods);

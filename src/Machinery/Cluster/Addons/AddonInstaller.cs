@@ -25,7 +25,7 @@ public sealed class AddonInstaller(KubeClient client, string volumes, TimeProvid
     /// <exception cref="ClusterException">The server refused an object.</exception>
     public async Task<IReadOnlyList<string>> InstallAsync(ProgramImage image, CancellationToken cancellationToken)
     {
-        var manifests = Addon.All.SelectMany(a => AddonManifest.Read(a, image, volumes)).ToList();
+        var manifests = AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes)).ToList();
         var began = time.GetTimestamp();
         for (var isApplied = false; ;)
         {

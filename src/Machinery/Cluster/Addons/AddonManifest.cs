@@ -6,12 +6,15 @@ namespace MiniKube.Machinery.Cluster.Addons;
 /// <summary>The manifests of <c>deploy/manifests</c>, which are embedded in this library.</summary>
 internal static class AddonManifest
 {
-    /// <summary>The objects of an add-on, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
+    /// <summary>In the order in which they are applied: the policy for nodes, which has no program, and then the add-ons.</summary>
+    public static IEnumerable<string> Names => ["nodes", .. Addon.All.Select(a => a.Name)];
+
+    /// <summary>The objects of a manifest, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,
     /// <c>$(DOTNET_ROOT)</c> for the folder of the .NET runtime on the nodes, and <c>$(VOLUMES_DIR)</c> for that of the volumes.</summary>
-    public static IReadOnlyList<JsonObject> Read(Addon addon, ProgramImage image, string volumes)
+    public static IReadOnlyList<JsonObject> Read(string name, ProgramImage image, string volumes)
     {
-        using var stream = typeof(AddonManifest).Assembly.GetManifestResourceStream(addon.Name + ".yaml")
-            ?? throw new ClusterException($"add-on {addon.Name} has no manifest");
+        using var stream = typeof(AddonManifest).Assembly.GetManifestResourceStream(name + ".yaml")
+            ?? throw new ClusterException($"add-on {name} has no manifest");
         using var reader = new StreamReader(stream);
         var text = reader.ReadToEnd()
             .Replace("$(IMAGE)", image.Name, StringComparison.Ordinal)

@@ -31,7 +31,10 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         switch ((a.Resource.Group, a.Resource.Resource, a.Subresource))
         {
             case ("", "pods", ""): await PodAsync(a, node, cancellationToken); break;
-            case ("", "pods", "status"): CheckPodStatus(a, node); break;
+            case ("", "pods", "status"):
+                CheckPodStatus(a, node);
+                await PodAddresses.CheckAsync(a, node, cancellationToken);
+                break;
             case ("", "pods", "eviction"): await DemandOwnPodAsync(a, node, "evict", cancellationToken); break;
             case ("", "pods", _):
                 throw a.Forbidden($"unexpected pod subresource \"{a.Subresource}\", only 'status' and 'eviction' are allowed");
@@ -46,14 +49,18 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             case ("storage.k8s.io", "csinodes", _): DemandOwnName(a, node, "CSINode"); break;
             case ("certificates.k8s.io", "certificatesigningrequests", ""): CheckSigningRequest(a, node); break;
         }
+        // A finalizer would keep a deleted pod, and with it the node's access to its Secrets.
+        if (AddsFinalizer(a)) throw a.Forbidden($"node \"{node}\" cannot add finalizers");
     }
 
     // Nodes can write Events in every namespace, and a finalizer would block the deletion of the namespace.
     private static void CheckEvent(AdmissionAttributes a)
     {
-        if (a.Object?.Metadata.Finalizers?.Except(a.OldObject?.Metadata.Finalizers ?? [], StringComparer.Ordinal).Any() == true)
-            throw a.Forbidden("a node, or a pod in another namespace, cannot add finalizers to an event");
+        if (AddsFinalizer(a)) throw a.Forbidden("a node, or a pod in another namespace, cannot add finalizers to an event");
     }
+
+    private static bool AddsFinalizer(AdmissionAttributes a) =>
+        a.Object?.Metadata.Finalizers?.Except(a.OldObject?.Metadata.Finalizers ?? [], StringComparer.Ordinal).Any() == true;
 
     private static async ValueTask PodAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)
     {

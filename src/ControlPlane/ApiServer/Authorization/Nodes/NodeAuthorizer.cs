@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -15,6 +16,8 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
 
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes a, CancellationToken cancellationToken)
     {
+        if (await LockOutAsync(a.User, cancellationToken) is { } lockOut)
+            return AuthorizationDecision.Deny($"the node is locked out by the ConfigMap {lockOut.Namespace}/{lockOut.Name}");
         if (NodeIdentity.NameOf(a.User) is not { } node) return AuthorizationDecision.NoOpinion();
         if (node.Length == 0) return AuthorizationDecision.NoOpinion("unknown node for user");
         if (!a.IsResourceRequest) return ByRules(a);
@@ -37,6 +40,14 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             ("storage.k8s.io", "csinodes") => OwnNamed(a, node, "", "CSINode", ["get", "create", "update", "patch", "delete"]),
             _ => ByRules(a),
         };
+    }
+
+    /// <summary>Finds the ConfigMap that locks out a kubelet and the tokens of its pods. It outlasts the Node object.</summary>
+    private ValueTask<StoredObject?> LockOutAsync(UserInfo user, CancellationToken cancellationToken)
+    {
+        var node = NodeIdentity.NameOf(user) ?? (user.Extra.GetValueOrDefault(UserInfo.NodeOfToken) is [var name] ? name : null);
+        return node is null ? default
+            : objects.FindAsync(objects.Resource("", "configmaps"), "kube-system", $"locked-out-{node}", cancellationToken);
     }
 
     private static AuthorizationDecision ByRules(AuthorizationAttributes a) =>

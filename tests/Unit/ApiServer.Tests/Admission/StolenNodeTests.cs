@@ -1,0 +1,102 @@
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
+using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.Machinery.Api.Errors;
+using static MiniKube.ApiServer.Tests.Fakes.Requests;
+
+namespace MiniKube.ApiServer.Tests.Admission;
+
+/// <summary>Restrictions on nodes that Kubernetes does not have.</summary>
+public sealed class StolenNodeTests
+{
+    private readonly NodeRestriction _restriction = new(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+
+    private readonly InMemoryObjects _objects = new InMemoryObjects()
+        .With("", "namespaces", """{"metadata":{"name":"default"}}""")
+        .With("", "namespaces", """{"metadata":{"name":"kube-system"}}""")
+        .With("", "namespaces", """{"metadata":{"name":"shop"}}""")
+        .With("", "namespaces", """{"metadata":{"name":"open","labels":{"mk.dev/mirror-pods":"true"}}}""")
+        .With("", "nodes", """{"metadata":{"name":"n1"},"spec":{"podCIDRs":["10.0.1.0/24"]}}""")
+        .With("", "nodes", """{"metadata":{"name":"exempt","labels":{"node-restriction.kubernetes.io/any-pod-address":"true"}}}""")
+        .With("", "nodes", """
+            {"metadata":{"name":"n2"},"spec":{"podCIDRs":["10.0.2.0/24","fd00:2::/64"]},
+             "status":{"addresses":[{"type":"InternalIP","address":"192.168.0.2"},{"type":"InternalIP","address":"10.0.1.5"}]}}
+            """);
+
+    [Theory]
+    [InlineData("default", "web-n1", "kube-dns", null)]
+    [InlineData("kube-system", "etcd-n1", "etcd", null)]
+    [InlineData("open", "web-n1", "web", null)]
+    [InlineData("shop", "web-n1", "web", "mk.dev/mirror-pods=true")]
+    [InlineData("kube-system", "web-n1", "kube-dns", "must not have the label")]
+    [InlineData("kube-system", "web-n1", "metrics-server", "must not have the label")]
+    [InlineData("default", "db-0", "db", "must end with")]
+    public Task Mirror_pods_cannot_pose_as_other_pods(string ns, string name, string app, string? refusal)
+    {
+        ManifestPolicies.AddTo(_objects, "nodes.yaml");
+        var pod = $$"""
+            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"{{name}}","labels":{"k8s-app":"{{app}}"} },"spec":{"nodeName":"n1"} }
+            """;
+        return CheckAsync(ManifestPolicies.Plugin(_objects), Write(_objects, "pods", pod, ns: ns, user: Kubelet("n1")), refusal);
+    }
+
+    [Theory]
+    [InlineData("n1", "10.0.1.5", "false", true)] // although n2 claims it
+    [InlineData("n1", "172.16.0.1", "false", true)]
+    [InlineData("n1", "10.0.2.5", "false", false)]
+    [InlineData("n1", "10.0.2.5", "true", false)]
+    [InlineData("n1", "::ffff:10.0.2.5", "false", false)]
+    [InlineData("n1", "fd00:2::5", "false", false)]
+    [InlineData("n1", "192.168.0.2", "false", false)]
+    [InlineData("n1", "192.168.0.2", "true", true)]
+    [InlineData("exempt", "10.0.2.5", "false", true)]
+    public Task Pods_cannot_have_the_addresses_of_other_nodes(string node, string ip, string hostNetwork, bool isAllowed)
+    {
+        string Pod(string ips) => $$"""
+            {"metadata":{"name":"p"},"spec":{"nodeName":"{{node}}","hostNetwork":{{hostNetwork}} },"status":{"podIPs":[{{ips}}]} }
+            """;
+        return UpdateAsync(node, "pods", Pod($$"""{"ip":"{{ip}}"}"""), Pod(""), isAllowed ? null : "belongs to another node");
+    }
+
+    [Theory]
+    [InlineData("pods", """ "finalizers":["a/b"] """, "cannot add finalizers")]
+    [InlineData("nodes", """ "finalizers":["a/b"] """, "cannot add finalizers")]
+    public async Task Finalizers_can_be_kept_but_not_added(string resource, string metadata, string refusal)
+    {
+        var changed = $$"""{"metadata":{"name":"n1",{{metadata}} },"spec":{"nodeName":"n1"} }""";
+        await UpdateAsync("n1", resource, changed, """{"metadata":{"name":"n1"},"spec":{"nodeName":"n1"}}""", refusal);
+        await UpdateAsync("n1", resource, changed, changed, null);
+    }
+
+    [Theory]
+    [InlineData("list", "", "services")]
+    [InlineData("create", "", "nodes")]
+    [InlineData("create", "certificates.k8s.io", "certificatesigningrequests")]
+    public async Task A_node_can_be_locked_out_with_the_tokens_of_its_pods(string verb, string group, string resource)
+    {
+        _objects.With("", "configmaps", """{"metadata":{"namespace":"kube-system","name":"locked-out-gone"}}""");
+        var pod = new UserInfo { Name = "a", Extra = new Dictionary<string, IReadOnlyList<string>> { [UserInfo.NodeOfToken] = ["gone"] } };
+        async Task<AuthorizationVerdict> VerdictAsync(UserInfo user) => (await new NodeAuthorizer(_objects).AuthorizeAsync(
+            new() { User = user, Verb = verb, Group = group, Resource = resource, IsResourceRequest = true }, default)).Verdict;
+
+        Assert.Equal(AuthorizationVerdict.Deny, await VerdictAsync(Kubelet("gone")));
+        Assert.Equal(AuthorizationVerdict.Deny, await VerdictAsync(pod));
+        Assert.Equal(AuthorizationVerdict.Allow, await VerdictAsync(Kubelet("n1")));
+    }
+
+    private static UserInfo Kubelet(string node) => User($"system:node:{node}", "system:nodes");
+
+    private Task UpdateAsync(string node, string resource, string now, string old, string? refusal) => CheckAsync(_restriction,
+        Write(_objects, resource, now, old: old, user: Kubelet(node), subresource: "status", operation: AdmissionOperation.Update),
+        refusal);
+
+    private static async Task CheckAsync(IValidatingAdmission plugin, AdmissionAttributes write, string? refusal)
+    {
+        var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(write, default).AsTask());
+        if (refusal is null) Assert.Null(error);
+        else Assert.Contains(refusal, Assert.IsType<StatusException>(error).Message, StringComparison.Ordinal);
+    }
+}
