@@ -10,6 +10,9 @@ public sealed record ClusterSpec
     /// <summary>The most processes of one kind in the control plane.</summary>
     public const int MaxReplicas = 5;
 
+    /// <summary>The most worker nodes.</summary>
+    public const int MaxNodes = 50;
+
     public int Nodes { get; init; } = 3;
 
     /// <summary>Members of the store: 1, 3 or 5. Cannot be changed later.</summary>
@@ -92,7 +95,7 @@ public sealed record ClusterSpec
                 $"the number of stores must be 1, 3 or 5, not {Stores}: an even number tolerates no more failures than one member fewer");
         if (ConsolePort is < 0 or > ushort.MaxValue)
             throw new ClusterException($"the port of the console must be between 0 and {ushort.MaxValue}, not {ConsolePort}");
-        Require("nodes", Nodes, 50);
+        Require("nodes", Nodes, MaxNodes);
         Require("API servers", ApiServers, MaxReplicas);
         Require("schedulers", Schedulers, MaxReplicas);
         Require("controller managers", ControllerManagers, MaxReplicas);

@@ -9,14 +9,7 @@ namespace MiniKube.Machinery.Cluster.Network;
 /// the machine's a firewall's FORWARD policy might drop the traffic between nodes.</summary>
 internal static class BridgeNetwork
 {
-    private const string BridgeNamespace = "mk-switch";
-    private const string Bridge = "mk-br0";
-
-    /// <summary>Of a node. Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
-    private const string Settings = """
-        cd /proc/sys/net; echo 1 >ipv4/ip_forward || exit
-        echo 1 >bridge/bridge-nf-call-iptables; echo 0 >ipv6/conf/default/accept_dad; true
-        """;
+    public const string BridgeNamespace = "mk-switch";
 
     /// <summary>The machine's end of the cable to the bridge.</summary>
     public const string MachineDevice = "mk-host";
@@ -24,35 +17,32 @@ internal static class BridgeNetwork
     /// <summary>The same of each node.</summary>
     public const string NodeDevice = "eth0";
 
+    /// <summary>The bridge's end of the cable to a node.</summary>
+    public static string NodePort(int node) => $"mkv-{node}";
+
     /// <summary>Creates what is missing. Returns how many namespaces were created.</summary>
     public static async Task<int> EnsureAsync(ClusterSpec spec, CancellationToken cancellationToken)
     {
         var created = 0;
         if (!Exists(BridgeNamespace))
         {
-            string[] bridge =
-            [
-                $"netns add {BridgeNamespace}",
-                .. In(BridgeNamespace, "link set lo up", $"link add {Bridge} type bridge", $"link set {Bridge} up"),
-            ];
-            await CreateAsync(bridge, $"netns del {BridgeNamespace}", cancellationToken).ConfigureAwait(false);
+            await CreateAsync(BridgeScripts.Switch, $"netns del {BridgeNamespace}", cancellationToken).ConfigureAwait(false);
             created++;
         }
 
-        if (!HasMachineDevice())
-        {
-            string[] device =
-            [
-                $"link add {MachineDevice} type veth peer name up0 netns {BridgeNamespace}",
-                .. In(BridgeNamespace, $"link set up0 master {Bridge} up"),
-                .. Addresses(spec, spec.Network.ControlPlane, MachineDevice),
-                $"link set {MachineDevice} up",
-            ];
-            await CreateAsync(device, $"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
-        }
+        if (FindMachineDevice() is not { } device)
+            await CreateAsync(BridgeScripts.Machine(spec), $"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
+        else if (!device.GetPhysicalAddress().Equals(PhysicalAddress.Parse(BridgeScripts.Mac(spec.Network.ControlPlane))))
+            throw new ClusterException("the network was created by an older version; run `mk down` first, which keeps the data");
 
         foreach (var n in spec.NodeNumbers)
-            if (await EnsureNodeAsync(spec, n, cancellationToken).ConfigureAwait(false)) created++;
+        {
+            var ns = ClusterNetwork.NodeNamespace(n);
+            if (Exists(ns)) continue;
+            await CreateAsync(BridgeScripts.Node(spec, n), $"netns del {ns}", cancellationToken).ConfigureAwait(false);
+            created++;
+        }
+
         foreach (var n in spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
             await EnsureFirewallAsync(spec, n, cancellationToken).ConfigureAwait(false);
         return created;
@@ -61,7 +51,7 @@ internal static class BridgeNetwork
     /// <summary>Removes everything. Returns how many namespaces were removed.</summary>
     public static async Task<int> RemoveAsync(CancellationToken cancellationToken)
     {
-        if (HasMachineDevice())
+        if (FindMachineDevice() is not null)
             await IpAsync($"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
         var namespaces = Namespaces();
         foreach (var ns in namespaces) await IpAsync($"netns del {ns}", cancellationToken).ConfigureAwait(false);
@@ -71,7 +61,7 @@ internal static class BridgeNetwork
     /// <summary>Enables or disables the port of a node at the bridge, if there is one.</summary>
     public static Task ConnectAsync(int node, bool isConnected, CancellationToken cancellationToken) =>
         Exists(BridgeNamespace)
-            ? IpAsync($"-n {BridgeNamespace} link set mkv-{node} {(isConnected ? "up" : "down")}", cancellationToken)
+            ? IpAsync($"-n {BridgeNamespace} link set {NodePort(node)} {(isConnected ? "up" : "down")}", cancellationToken)
             : Task.CompletedTask;
 
     /// <summary>The namespaces of the cluster that is running on this machine.</summary>
@@ -89,34 +79,11 @@ internal static class BridgeNetwork
             if (via is not null) await IpAsync($"route replace {cidr} via {via}", cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>The commands that give a device its addresses. Nobody else has them, so duplicate address detection is skipped.</summary>
-    private static string[] Addresses(ClusterSpec spec, string address, string device) => spec.DualStack
-        ? [$"addr add {address}/24 dev {device}", $"addr add {NodeNetwork.V6(address)}/64 dev {device} nodad"]
-        : [$"addr add {address}/24 dev {device}"];
-
     /// <summary>/sys may show the devices of another network namespace, if it was mounted there.</summary>
-    private static bool HasMachineDevice() => NetworkInterface.GetAllNetworkInterfaces().Any(i => i.Name == MachineDevice);
+    private static NetworkInterface? FindMachineDevice() =>
+        NetworkInterface.GetAllNetworkInterfaces().FirstOrDefault(i => i.Name == MachineDevice);
 
     private static bool Exists(string ns) => File.Exists("/run/netns/" + ns);
-
-    private static async Task<bool> EnsureNodeAsync(ClusterSpec spec, int n, CancellationToken cancellationToken)
-    {
-        var (ns, machine) = (ClusterNetwork.NodeNamespace(n), spec.Network.ControlPlane);
-        if (Exists(ns)) return false;
-        string[] node =
-        [
-            $"netns add {ns}",
-            .. In(ns, "link set lo up"),
-            .. In(BridgeNamespace, $"link add mkv-{n} type veth peer name {NodeDevice} netns {ns}", $"link set mkv-{n} master {Bridge} up"),
-            .. In(ns, Addresses(spec, spec.Network.NodeIp(n), NodeDevice)),
-            .. In(ns, $"link set {NodeDevice} up", $"route add default via {machine}"),
-            .. spec.DualStack ? In(ns, $"route add ::/0 via {NodeNetwork.V6(machine)}") : [],
-        ];
-        await CreateAsync(node, $"netns del {ns}", cancellationToken).ConfigureAwait(false);
-        (await Tool.RunAsync("nsenter", [$"--net=/run/netns/{ns}", "/bin/sh", "-c", Settings],
-            cancellationToken: cancellationToken).ConfigureAwait(false)).Require();
-        return true;
-    }
 
     /// <summary>Adds the rules that a control-plane node does not have yet.</summary>
     private static async Task EnsureFirewallAsync(ClusterSpec spec, int n, CancellationToken cancellationToken)
@@ -149,13 +116,14 @@ internal static class BridgeNetwork
         ];
     }
 
-    /// <summary>Runs all commands, or undoes them: what was interrupted halfway would count as complete the next time.</summary>
-    /// <param name="undo">The command that removes everything.</param>
-    private static async Task CreateAsync(IReadOnlyList<string> commands, string undo, CancellationToken cancellationToken)
+    /// <summary>Runs the whole script, or undoes it: what was interrupted halfway would count as complete the next time.</summary>
+    /// <param name="undo">The arguments of <c>ip</c> that remove everything.</param>
+    private static async Task CreateAsync(string script, string undo, CancellationToken cancellationToken)
     {
         try
         {
-            foreach (var command in commands) await IpAsync(command, cancellationToken).ConfigureAwait(false);
+            var result = await Tool.RunAsync("/bin/sh", ["-e"], script, cancellationToken: cancellationToken).ConfigureAwait(false);
+            (result with { Command = script.Split('\n')[0] + "; ..." }).Require();
         }
         catch
         {
@@ -163,8 +131,6 @@ internal static class BridgeNetwork
             throw;
         }
     }
-
-    private static IEnumerable<string> In(string ns, params string[] commands) => commands.Select(c => $"-n {ns} {c}");
 
     private static async Task IpAsync(string command, CancellationToken cancellationToken) =>
         (await Tool.RunAsync("ip", command.Split(' '), cancellationToken: cancellationToken).ConfigureAwait(false)).Require();

@@ -1,0 +1,75 @@
+using System.Net;
+using static MiniKube.Machinery.Cluster.Network.BridgeNetwork;
+
+namespace MiniKube.Machinery.Cluster.Network;
+
+/// <summary>The scripts for <c>sh -e</c> that create the parts of the <see cref="BridgeNetwork"/>. Routes, neighbors and the ports of MAC
+/// addresses are fixed instead of learned from packets, so a node cannot attract the traffic of others. Only the addresses of load
+/// balancers are resolved with ARP. Pure.</summary>
+internal static class BridgeScripts
+{
+    private const string Bridge = "mk-br0";
+
+    public const string Switch = $"""
+        ip netns add {BridgeNamespace}
+        ip -n {BridgeNamespace} link set lo up
+        ip -n {BridgeNamespace} link add {Bridge} up type bridge
+        """;
+
+    public static string Machine(ClusterSpec spec) => $"""
+        {Device(spec, spec.Network.ControlPlane, MachineDevice, "up0")}
+        {Port(spec.Network.ControlPlane, "up0")}
+        """;
+
+    /// <summary>Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
+    public static string Node(ClusterSpec spec, int n) => $"""
+        ip netns add {ClusterNetwork.NodeNamespace(n)}
+        nsenter --net=/run/netns/{ClusterNetwork.NodeNamespace(n)} /bin/sh -e <<NODE
+        ip link set lo up
+        {Device(spec, spec.Network.NodeIp(n), NodeDevice, NodePort(n))}
+        ip route add default via {spec.Network.ControlPlane}
+        {(spec.DualStack ? $"ip route add ::/0 via {NodeNetwork.V6(spec.Network.ControlPlane)}" : "")}
+        echo 1 >/proc/sys/net/ipv4/ip_forward
+        echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables || true
+        echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad || true
+        NODE
+        {Port(spec.Network.NodeIp(n), NodePort(n))}
+        """;
+
+    /// <summary>A locally administered MAC address that ends in the IPv4 address.</summary>
+    public static string Mac(string address) =>
+        "02:00:" + string.Join(':', IPAddress.Parse(address).GetAddressBytes().Select(b => $"{b:x2}"));
+
+    /// <summary>A device that does not forward accepts IPv4 redirects unless both its own setting and <c>all</c> are off. It would accept
+    /// router advertisements even in a cluster without IPv6.</summary>
+    private static string Device(ClusterSpec spec, string address, string device, string port) => $"""
+        ip link add {device} address {Mac(address)} type veth peer name {port} netns {BridgeNamespace}
+        echo 0 | tee /proc/sys/net/ipv4/conf/{device}/accept_redirects /proc/sys/net/ipv4/conf/all/accept_redirects >/dev/null
+        if cd /proc/sys/net/ipv6/conf/{device} 2>/dev/null; then echo 0 >accept_redirects; echo 0 >accept_ra; fi
+        ip -batch - <<DEVICE
+        address add {address}/24 dev {device}
+        {(spec.DualStack ? $"address add {NodeNetwork.V6(address)}/64 dev {device} nodad" : "")}
+        link set {device} up
+        {string.Join('\n', Neighbors(spec, device))}
+        DEVICE
+        """;
+
+    /// <summary>Includes the nodes that can be added later. Permanent entries do not count against <c>gc_thresh3</c>.</summary>
+    private static IEnumerable<string> Neighbors(ClusterSpec spec, string device)
+    {
+        var largest = spec with { Nodes = ClusterSpec.MaxNodes, ApiServers = ClusterSpec.MaxReplicas };
+        foreach (var address in largest.NodeNumbers.Select(spec.Network.NodeIp).Append(spec.Network.ControlPlane))
+        {
+            var entry = $"lladdr {Mac(address)} dev {device} nud permanent";
+            yield return $"neighbor replace {address} {entry}";
+            if (spec.DualStack) yield return $"neighbor replace {NodeNetwork.V6(address)} {entry}";
+        }
+    }
+
+    private static string Port(string address, string port) => $"""
+        ip -n {BridgeNamespace} link set {port} master {Bridge}
+        bridge -n {BridgeNamespace} link set dev {port} learning off flood off
+        bridge -n {BridgeNamespace} fdb replace {Mac(address)} dev {port} master static
+        ip -n {BridgeNamespace} link set {port} up
+        """;
+}
