@@ -8,7 +8,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata: {name: "system:metrics-server"}
 rules:
-- {apiGroups: [""], resources: [nodes, pods/network], verbs: [list]}
+- {apiGroups: [""], resources: [nodes, pods/network], verbs: [list]} # with the original API server, add "pods"
 - {apiGroups: [apiregistration.k8s.io], resources: [apiservices], resourceNames: [v1beta1.metrics.k8s.io], verbs: [patch]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

@@ -35,8 +35,8 @@ public sealed class BridgeTests
 
     [Fact]
     public async Task Redirects_and_router_advertisements_are_ignored() =>
-        Assert.Equal("00000000", (await RunAsync("""
-            settings() { for s in 4/conf/all/accept_redirects 4/conf/$1/accept_redirects 6/conf/$1/accept_redirects 6/conf/$1/accept_ra
+        Assert.Equal("000000", (await RunAsync("""
+            settings() { for s in 4/conf/$1/accept_redirects 6/conf/$1/accept_redirects 6/conf/$1/accept_ra
                 do echo /proc/sys/net/ipv$s; done; }
             cat $(settings mk-host)
             on 1 cat $(settings eth0)

@@ -40,11 +40,11 @@ internal static class BridgeScripts
     public static string Mac(string address) =>
         "02:00:" + string.Join(':', IPAddress.Parse(address).GetAddressBytes().Select(b => $"{b:x2}"));
 
-    /// <summary>A device that does not forward accepts IPv4 redirects unless both its own setting and <c>all</c> are off. It would accept
-    /// router advertisements even in a cluster without IPv6.</summary>
+    /// <summary>A machine that does not forward still accepts IPv4 redirects, until its administrator turns them off for <c>all</c>.
+    /// Router advertisements would be accepted even in a cluster without IPv6.</summary>
     private static string Device(ClusterSpec spec, string address, string device, string port) => $"""
         ip link add {device} address {Mac(address)} type veth peer name {port} netns {BridgeNamespace}
-        echo 0 | tee /proc/sys/net/ipv4/conf/{device}/accept_redirects /proc/sys/net/ipv4/conf/all/accept_redirects >/dev/null
+        echo 0 >/proc/sys/net/ipv4/conf/{device}/accept_redirects
         if cd /proc/sys/net/ipv6/conf/{device} 2>/dev/null; then echo 0 >accept_redirects; echo 0 >accept_ra; fi
         ip -batch - <<DEVICE
         address add {address}/24 dev {device}
