@@ -11,6 +11,10 @@ public sealed class ObjectReader
 {
     private const int LongestKnown = 128;
 
+    /// <summary>Short strings after this many bytes of an object are not shared one by one, because there can be 200,000 of them. The lists
+    /// and dictionaries that contain them still are.</summary>
+    private const int SharedPrefixBytes = 32 * 1024;
+
     private readonly string?[] _known = new string?[8192];
     private readonly HashSet<Type> _skipped;
 
@@ -46,6 +50,8 @@ public sealed class ObjectReader
     /// </summary>
     internal string ReadString(ref Utf8JsonReader reader)
     {
+        if (UsesSharedValues && reader.TokenStartIndex > SharedPrefixBytes && reader.ValueSpan.Length <= LongestKnown)
+            return reader.GetString()!;
         if (reader.ValueIsEscaped || reader.ValueSpan.Length > LongestKnown) return Share(reader.GetString()!);
         var hash = default(HashCode);
         hash.AddBytes(reader.ValueSpan);

@@ -7,6 +7,9 @@ namespace MiniKube.Machinery.Api;
 public static class SharedValues
 {
     private const int BucketSize = 32;
+
+    /// <summary>The table never shrinks, and its weak handles slow down garbage collection.</summary>
+    private const int MaxSlots = 1 << 21;
     private static readonly Lock Gate = new();
 
     // A hash table without removal: the slot of a value that was garbage collected is reused. A value whose bucket is full is not shared,
@@ -57,7 +60,7 @@ public static class SharedValues
                 if (_values[free].IsAllocated) _values[free].SetTarget(value);
                 else _values[free] = new WeakGCHandle<object>(value);
             }
-            else if (++_overflows > _values.Length / 256)
+            else if (_values.Length < MaxSlots && ++_overflows > _values.Length / 256)
             {
                 GrowIfFull();
             }

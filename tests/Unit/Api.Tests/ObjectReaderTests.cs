@@ -76,6 +76,16 @@ public sealed class ObjectReaderTests
         Assert.InRange(others.Count(list => ReferenceEquals(list, SharedValues.List([list[0]]))), 19_000, 20_000);
     }
 
+    [Fact]
+    public void A_large_object_shares_its_lists_but_not_all_of_its_strings()
+    {
+        var args = JsonSerializer.Serialize(Enumerable.Range(0, 9000).Select(i => $"a-rather-long-argument-of-the-container-{i}"));
+        var json = Encoding.UTF8.GetBytes($$"""{"args":{{args}}}""");
+        var read = Sharing.Read<Container>(json).Args!;
+        Assert.NotSame(read[^1], SharedValues.Of(new string(read[^1].AsSpan())));
+        Assert.Same(read, Sharing.Read<Container>(json).Args);
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private static WeakReference ShareUnusedValue() => new(SharedValues.List([Guid.NewGuid()]));
 }
