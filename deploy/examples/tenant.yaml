@@ -5,6 +5,7 @@ kind: Namespace
 metadata:
   name: tenant-a
   labels: { pod-security.kubernetes.io/enforce: restricted, example.mk.dev/user-id: "10001" }
+  annotations: { mk.dev/max-object-size: 64Ki }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

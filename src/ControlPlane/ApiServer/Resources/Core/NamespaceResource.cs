@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -85,6 +86,8 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
 
     protected override void Validate(RequestContext c, Namespace obj, FieldErrors errors)
     {
+        if (obj.Annotations.TryGetValue(NamespaceSizeLimit.Annotation, out string? size) && NamespaceSizeLimit.Parse(size) is null)
+            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(NamespaceSizeLimit.Annotation), size, NamespaceSizeLimit.Rule);
         foreach (string finalizer in obj.Spec?.Finalizers ?? [])
         {
             errors.Rule(Spec.Child("finalizers"), finalizer, NameRules.QualifiedName(finalizer));
