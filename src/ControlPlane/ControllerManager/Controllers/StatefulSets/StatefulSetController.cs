@@ -18,6 +18,7 @@ public sealed class StatefulSetController : KeyedController
     private readonly OwnedObjects<StatefulSet, ControllerRevision> _revisions;
     private readonly ILister<PersistentVolumeClaim> _claims;
     private readonly RevisionWriter _revisionWriter;
+    private readonly FailedPodBackoff _backoff = new();
 
     public StatefulSetController(ControllerContext context)
         : base(context, "statefulset-controller")
@@ -35,7 +36,11 @@ public sealed class StatefulSetController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_sets.Get(key) is not { Spec.Template: { } template } set) return;
+        if (_sets.Get(key) is not { Spec.Template: { } template } set)
+        {
+            _backoff.Forget(key);
+            return;
+        }
         var (pods, _) = await _pods.ClaimAsync(set, cancellationToken, mayAdopt: p => StatefulPods.OrdinalOf(set, p) is not null);
         var (known, _) = await _revisions.ClaimAsync(set, cancellationToken);
         var inUse = pods.Select(p => p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) ?? "")
@@ -50,7 +55,9 @@ public sealed class StatefulSetController : KeyedController
         if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
         foreach (var (ordinal, revision) in plan.Create)
             await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
-        foreach (var pod in plan.Delete) await DeleteAsync(set, pod, cancellationToken);
+        var (delete, retryAt) = _backoff.Admit(key, plan.Delete, Now);
+        EnqueueAt(key, retryAt);
+        foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
         var status = StatefulSetPlan.Status(set, pods, current, update, Now);
         if (!Statuses.Same(set.Status, status))
             await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
