@@ -23,7 +23,7 @@ public sealed class TenantTests(LocalClusterFixture cluster)
         await ExpectAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/tenant-web.yaml", "service/web");
         await ExpectAsync("create -f -", "created", Pod(user: 10001));
         await ExpectAsync("exec writer -- busybox nslookup kubernetes.default.svc.cluster.local", "Address: 10.96.0.1\n");
-        await ExpectAsync("exec writer -- busybox wget -S -T 3 -O- web", "200 OK");
+        await ExpectAsync("exec writer -- busybox timeout 5 busybox wget -S -O- web", "200 OK");
 
         // The default limit is 256Mi.
         var sizes = await cluster.KubectlAsync($"{AsTenant} exec writer -- busybox stat -fc %b / /data /etc/hosts /dev/termination-log");
