@@ -23,7 +23,7 @@ internal sealed class ObjectNames(KubeClient client) : IDisposable
         await _turns.WaitAsync(cancellationToken);
         try
         {
-            // The server may not read whole pods, because its node has its token.
+            // The metrics server is not allowed to read whole pods, because a stolen node could use its token.
             var projection = typeof(T) == typeof(Pod) ? "network" : null;
             var list = await client.Metadata(BuiltInResources.Of<T>()).Keeping(o => o with { Metadata = o.Identity })
                 .ListAsync(ns, selection with { ResourceVersion = "0", Projection = projection }, cancellationToken);

@@ -105,7 +105,7 @@ public sealed class NodeRoomReader(string rootDir, Func<long> podMemory)
 
     private static long PidsUsed()
     {
-        // A task holds at most three ids, so fewer tasks than this cannot cause pressure.
+        // A task holds at most three ids, so below this number, at least a quarter of the ids are free.
         var tasks = Tasks();
         return tasks < KernelLimit("pid_max") / 4 ? tasks : tasks + LeaderlessIds().Count();
     }

@@ -16,7 +16,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
 
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes a, CancellationToken cancellationToken)
     {
-        if (await LockOutAsync(a.User, cancellationToken) is { } lockOut)
+        if (await FindLockOutAsync(a.User, cancellationToken) is { } lockOut)
             return AuthorizationDecision.Deny($"the node is locked out by the ConfigMap {lockOut.Namespace}/{lockOut.Name}");
         if (NodeIdentity.NameOf(a.User) is not { } node) return AuthorizationDecision.NoOpinion();
         if (node.Length == 0) return AuthorizationDecision.NoOpinion("unknown node for user");
@@ -43,7 +43,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
     }
 
     /// <summary>Finds the ConfigMap that locks out a kubelet and the tokens of its pods. It outlasts the Node object.</summary>
-    private ValueTask<StoredObject?> LockOutAsync(UserInfo user, CancellationToken cancellationToken)
+    private ValueTask<StoredObject?> FindLockOutAsync(UserInfo user, CancellationToken cancellationToken)
     {
         var node = NodeIdentity.NameOf(user) ?? (user.Extra.GetValueOrDefault(UserInfo.NodeOfToken) is [var name] ? name : null);
         return node is null ? default
