@@ -10,7 +10,7 @@ public sealed record ClusterSpec
     /// <summary>The most processes of one kind in the control plane.</summary>
     public const int MaxReplicas = 5;
 
-    /// <summary>The most worker nodes.</summary>
+    /// <summary>The maximum number of worker nodes.</summary>
     public const int MaxNodes = 50;
 
     public int Nodes { get; init; } = 3;

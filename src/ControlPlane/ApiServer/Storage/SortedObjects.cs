@@ -94,7 +94,7 @@ public sealed class SortedObjects
     private IEnumerable<SortedObjects> LeavesFrom(string? key) =>
         IsLeaf ? [this] : _children.Skip(key is null ? 0 : ChildFor(key)).SelectMany(child => child.LeavesFrom(key));
 
-    /// <summary>The caller splits the result if it is overfull.</summary>
+    /// <summary>Adds or replaces an object. The caller must split the returned node if it is too large.</summary>
     private SortedObjects Insert(StoredObject value)
     {
         int at = IsLeaf ? Search(value.Key) : ChildFor(value.Key);

@@ -14,7 +14,7 @@ public static class GuardedRuntimes
 
     private const string MountCheck = "check-mounts.awk";
 
-    /// <summary>Per container. By default, the kernel has 3,072 for all containers of a machine.</summary>
+    /// <summary>The maximum number of terminals per container. By default, all containers of a machine share 3,072.</summary>
     private const int MaxTerminals = 1024;
 
     /// <summary>

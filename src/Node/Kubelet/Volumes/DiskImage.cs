@@ -68,10 +68,10 @@ internal sealed record DiskImage(string Folder, long Bytes, string Namespace)
         losetup --direct-io=on "$(losetup --noheadings --output NAME --associated disk.img)" || true
         """;
 
-    /// <summary>Also creates the subfolder <c>data</c>. An existing image is never reformatted.</summary>
+    /// <summary>Mounts the image and creates the subfolder <c>data</c>. An existing image is never reformatted.</summary>
     public Task MountPersistentAsync(string target) => RunAsync(Persistent, target);
 
-    /// <summary>Has an inode for each block, and returns freed space to the node.</summary>
+    /// <summary>Mounts an image with one inode per block. The space of deleted files is returned to the node.</summary>
     public Task MountEphemeralAsync(string target) => RunAsync(Ephemeral, target);
 
     public static bool Exists(string folder) => File.Exists(FileIn(folder));

@@ -47,7 +47,7 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Where the pod's own file system is mounted. The folder exists only if the pod has one.</summary>
     public string PodDisk(string uid) => Path.Combine(Pod(uid), "disk");
 
-    /// <summary>Where the kubelet tests whether the node can mount disk images.</summary>
+    /// <summary>The folder used to test whether the node can mount disk images.</summary>
     public string DiskProbe => Path.Combine(root, "disk-probe");
 
     public string EmptyDir(string uid, string name) => Path.Combine(Writable(uid), "volumes", "kubernetes.io~empty-dir", Step(name));

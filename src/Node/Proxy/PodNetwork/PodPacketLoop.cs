@@ -26,7 +26,7 @@ public sealed partial class PodPacketLoop(ProxyOptions options, PodAddresses add
     public Task RunAsync(CancellationToken cancellationToken) =>
         ReconcileLoop.RunAsync(_queue, 1, (_, stop) => SyncAsync(stop), log, cancellationToken);
 
-    /// <summary>Only logs a warning if the node has no nftables. Not for concurrent use.</summary>
+    /// <summary>Updates the rules, or logs a warning if nftables is unavailable. Not thread-safe.</summary>
     public async Task SyncAsync(CancellationToken cancellationToken)
     {
         try
