@@ -24,7 +24,7 @@ static int Usage()
         "usage: mk-bench store [--quick] [--workloads put-1,get,watch,memory,restart,failover] [--seconds 4] [--warm-up 15] [--rounds 3] [--folder DIR] [--store PATH-OF-mk-store] [--etcd PATH] [--only ours|etcd] [--restart-mib 1024] [--kills 50] [--timeline] [--pauses]");
     Console.Error.WriteLine(
         "       mk-bench apiserver [--rows get,list,selector,pages,patch,watch,create,crds] [--stores etcd,mk-store]"
-        + " [--seconds 2] [--warm-up 8] [--peer PATH-OF-kube-apiserver] [--apiserver PATH-OF-mk-apiserver,...]");
+        + " [--seconds 2] [--rounds 5] [--warm-up 8] [--peer PATH-OF-kube-apiserver] [--apiserver PATH-OF-mk-apiserver,...]");
     Console.Error.WriteLine("       mk-bench scheduler [--nodes 3,100,1000] [--pods 2000] [--latency-ms 2] [--elsewhere 0]");
     Console.Error.WriteLine(
         "       mk-bench scheduler large [--nodes 5000] [--bound 100000] [--pods 3000] [--quiet-seconds 30] [--program PATH]");

@@ -9,7 +9,7 @@ namespace MiniKube.Benchmarks.Api;
 /// <param name="Duration">The length of each round.</param>
 /// <param name="Stores">The stores that our API server is measured on.</param>
 internal sealed record ApiBenchmarkOptions(
-    string Bundle, string[] Ours, string? Peer, TimeSpan WarmUp, TimeSpan Duration, string[] Rows, string[] Stores)
+    string Bundle, string[] Ours, string? Peer, TimeSpan WarmUp, TimeSpan Duration, int Rounds, string[] Rows, string[] Stores)
 {
     private static readonly string[] AllRows = ["get", "list", "selector", "pages", "patch", "watch", "create", "crds"];
     private static readonly string[] AllStores = ["etcd", "mk-store"];
@@ -20,7 +20,8 @@ internal sealed record ApiBenchmarkOptions(
         var values = args.Chunk(2).Where(a => a.Length == 2).ToDictionary(a => a[0], a => a[1]);
         var bundle = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "..", "bundle"));
         return new(bundle, values.GetValueOrDefault("--apiserver", $"{bundle}/mk-apiserver").Split(','), values.GetValueOrDefault("--peer"),
-            Seconds("--warm-up", "8"), Seconds("--seconds", "2"), Some("--rows", AllRows), Some("--stores", AllStores));
+            Seconds("--warm-up", "8"), Seconds("--seconds", "2"),
+            int.Parse(values.GetValueOrDefault("--rounds", "5"), CultureInfo.InvariantCulture), Some("--rows", AllRows), Some("--stores", AllStores));
 
         TimeSpan Seconds(string name, string usual) =>
             TimeSpan.FromSeconds(double.Parse(values.GetValueOrDefault(name, usual), CultureInfo.InvariantCulture));

@@ -26,7 +26,6 @@ internal sealed record CpuTimes(TimeSpan Server, TimeSpan Store, TimeSpan Client
 /// completed. All servers take the same number of turns.</summary>
 internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkCluster store, ApiBenchmarkOptions options)
 {
-    private const int Rounds = 5;
     private const int Clients = 50;
     private const int ListedPods = 5000;
     private const int Watchers = 1000;
@@ -111,13 +110,13 @@ internal sealed partial class ApiWorkloads(MeasuredServer server, BenchmarkClust
     {
         for (var clock = Stopwatch.StartNew(); clock.Elapsed < options.WarmUp;) await round();
         List<ApiResult[]> rounds = [];
-        while (rounds.Count < Rounds)
+        while (rounds.Count < options.Rounds)
         {
             yield return [];
             rounds.Add(await round());
         }
 
-        yield return rounds.OrderBy(rows => rows[0].Value).ElementAt(Rounds / 2);
+        yield return rounds.OrderBy(rows => rows[0].Value).ElementAt(options.Rounds / 2);
     }
 
     private async Task<ApiResult[]> RateAsync(string name, int clients, Func<int, Task> request)
