@@ -48,15 +48,7 @@ public sealed partial class ApiObject : ITypedObject
     public byte[] Json => _json ??= _document is null ? ApiJson.Serialize(_record!) : ObjectCodec.ToBytes(_document);
 
     /// <summary>The kind in the object, or an empty string if it has none.</summary>
-    public string Kind
-    {
-        get
-        {
-            if (_document is null)
-                return JsonMember.Text(Json, "kind"u8);
-            return _document["kind"] is JsonValue kind && kind.TryGetValue(out string? text) ? text : "";
-        }
-    }
+    public string Kind => _document is null ? JsonMember.Text(Json, "kind"u8) : JsonScalars.Text(_document["kind"]) ?? "";
 
     /// <summary>The managedFields that the object is to be stored with. They are large, so they are put into it as late as
     /// possible.</summary>

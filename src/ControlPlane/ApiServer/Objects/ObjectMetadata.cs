@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Objects;
 
@@ -53,8 +55,7 @@ public sealed class ObjectMetadata(ApiObject obj)
 
     private JsonNode? this[string member] => (obj.Document[Member] as JsonObject)?[member];
 
-    public static string Timestamp(DateTimeOffset time) =>
-        time.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public static string Timestamp(DateTimeOffset time) => new Time(time).ToString();
 
     public bool Has(string member) => this[member] is not null;
 
@@ -81,7 +82,7 @@ public sealed class ObjectMetadata(ApiObject obj)
 
     public void SetLabel(string key, string value)
     {
-        if (this["labels"] is JsonObject labels && labels[key] is JsonValue v && v.TryGetValue(out string? now) && now == value)
+        if (this["labels"] is JsonObject labels && JsonScalars.Text(labels[key]) == value)
             return;
         JsonObject metadata = obj.EditMetadata();
         if (metadata["labels"] is not JsonObject all)
@@ -89,7 +90,7 @@ public sealed class ObjectMetadata(ApiObject obj)
         all[key] = value;
     }
 
-    private string Text(string member) => this[member] is JsonValue v && v.TryGetValue(out string? s) ? s : "";
+    private string Text(string member) => JsonScalars.Text(this[member]) ?? "";
 
     private long? Number(string member) =>
         this[member] is not JsonValue v ? null : v.TryGetValue(out long n) ? n : v.TryGetValue(out int i) ? i : null;

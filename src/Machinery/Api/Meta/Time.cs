@@ -16,7 +16,7 @@ public readonly record struct Time(DateTimeOffset Value) : IComparable<Time>
 
     public int CompareTo(Time other) => Value.CompareTo(other.Value);
 
-    public override string ToString() => Value.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    public override string ToString() => string.Create(CultureInfo.InvariantCulture, $"{Value.UtcDateTime:s}Z");
 }
 
 /// <summary>A point in time, written in RFC 3339 with microseconds, in UTC. Lease timestamps use it.</summary>

@@ -54,6 +54,8 @@ internal static class ScalarCodecs
             Expect(reader, JsonTokenType.String);
             return sharing?.ReadString(ref reader) ?? reader.GetString()!;
         }
+
+        public override object FromNode(JsonNode node) => JsonScalars.Text(node) ?? base.FromNode(node);
     }
 
     private sealed class ElementCodec() : Scalar<JsonElement>(JsonMetadataServices.JsonElementConverter)

@@ -102,5 +102,5 @@ public sealed class Defaulter
 
     private static bool IsAbsent(JsonObject obj, SchemaField field) => field.Node.IsStructural
         ? !obj.ContainsKey(field.Name)
-        : obj[field.Name] is not { } value || (field.Zero != Zero.Kept && ZeroValues.IsEmptyString(value));
+        : obj[field.Name] is not { } value || (field.Zero != Zero.Kept && JsonScalars.IsEmptyText(value));
 }

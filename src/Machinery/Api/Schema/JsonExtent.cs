@@ -28,33 +28,46 @@ public readonly record struct JsonExtent(long Bytes, int Depth)
 
     public static JsonExtent Of(JsonNode? node)
     {
-        var inside = new JsonExtent(2, 0);
-        switch (node)
-        {
-            case JsonObject obj:
-                for (var i = 0; i < obj.Count; i++)
-                {
-                    var (name, value) = obj.GetAt(i);
-                    inside = inside.With(Of(value), name.Length + 4);
-                }
-
-                return inside with { Depth = inside.Depth + 1 };
-            case JsonArray list:
-                for (var i = 0; i < list.Count; i++) inside = inside.With(Of(list[i]), 1);
-                return inside with { Depth = inside.Depth + 1, LongestList = Math.Max(inside.LongestList, list.Count) };
-            case JsonValue scalar when scalar.TryGetValue<JsonElement>(out var element):
-                return new JsonExtent(JsonMarshal.GetRawUtf8Value(element).Length, 0);
-            case JsonValue scalar when scalar.TryGetValue<string>(out var text):
-                return new JsonExtent(text.Length + 2, 0);
-            default:
-                return new JsonExtent(4, 0);
-        }
+        var sum = default(Sum);
+        sum.Add(node, depth: 0);
+        return new JsonExtent(sum.Bytes, sum.Depth) { LongestList = sum.LongestList, Values = sum.Values };
     }
 
-    private JsonExtent With(JsonExtent member, int more) =>
-        new(Bytes + member.Bytes + more, Math.Max(Depth, member.Depth))
+    private struct Sum
+    {
+        public long Bytes;
+        public int Depth;
+        public int LongestList;
+        public int Values;
+
+        /// <param name="depth">The number of objects and lists around the node.</param>
+        public void Add(JsonNode? node, int depth)
         {
-            LongestList = Math.Max(LongestList, member.LongestList),
-            Values = Values + member.Values,
-        };
+            Values++;
+            switch (node)
+            {
+                case JsonObject obj:
+                    (Bytes, Depth) = (Bytes + 2, Math.Max(Depth, depth + 1));
+                    for (var i = 0; i < obj.Count; i++)
+                    {
+                        var (name, value) = obj.GetAt(i);
+                        Bytes += name.Length + 4;
+                        Add(value, depth + 1);
+                    }
+
+                    break;
+                case JsonArray list:
+                    (Bytes, Depth, LongestList) = (Bytes + 2 + list.Count, Math.Max(Depth, depth + 1), Math.Max(LongestList, list.Count));
+                    for (var i = 0; i < list.Count; i++) Add(list[i], depth + 1);
+                    break;
+                default:
+                    Bytes += BytesOfScalar(node);
+                    break;
+            }
+        }
+
+        private static int BytesOfScalar(JsonNode? node) => JsonScalars.Decoded(node)?.Length + 2
+            ?? (node is JsonValue scalar && scalar.TryGetValue(out JsonElement parsed) ? JsonMarshal.GetRawUtf8Value(parsed).Length
+                : JsonScalars.Text(node)?.Length + 2 ?? 4);
+    }
 }

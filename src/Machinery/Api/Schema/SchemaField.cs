@@ -12,6 +12,9 @@ public sealed class SchemaField
 
     public required SchemaNode Node { get; init; }
 
+    /// <summary>The index among the fields of a record; 0 in structural schemas.</summary>
+    internal int Position { get; init; }
+
     /// <summary>Protobuf field number; 0 where there is none.</summary>
     public int Number { get; init; }
 

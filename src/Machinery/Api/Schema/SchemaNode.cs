@@ -109,6 +109,9 @@ public sealed class SchemaNode
     /// <summary>In the order of the declaration; empty unless <see cref="SchemaType.Object"/>.</summary>
     public IReadOnlyList<SchemaField> Fields => _content?.Fields ?? [];
 
+    /// <summary>The same as <see cref="Fields"/>, for code that visits every value of an object.</summary>
+    internal ReadOnlySpan<SchemaField> FieldSpan => _content?.Fields;
+
     /// <summary>The members of a record that are written even if they have no value.</summary>
     internal SchemaField[] ImpliedFields => _content?.Implied ?? [];
 
@@ -130,7 +133,7 @@ public sealed class SchemaNode
     /// <summary>Object, map or list: it has something below it.</summary>
     public bool IsContainer => Type is SchemaType.Object or SchemaType.Map or SchemaType.List;
 
-    public SchemaField? Find(string name) => _content?.ByName.GetValueOrDefault(name);
+    public SchemaField? Find(string name) => _content is not null && _content.ByName.TryGetValue(name, out var field) ? field : null;
 
     public SchemaField? Find(ReadOnlySpan<char> name) =>
         _content is not null && _content.ByName.GetAlternateLookup<ReadOnlySpan<char>>().TryGetValue(name, out var field) ? field : null;
@@ -150,14 +153,13 @@ public sealed class SchemaNode
     /// because that parses their defaults, which can be large.</summary>
     private sealed class Content(Func<IReadOnlyList<SchemaField>>? fields, Func<SchemaNode>? element)
     {
-        private IReadOnlyList<SchemaField>? _fields;
+        private SchemaField[]? _fields;
         private FrozenDictionary<string, SchemaField>? _byName;
         private SchemaNode? _element;
         private object? _gate;
         private volatile DefaultsBelow _defaults;
 
-        public IReadOnlyList<SchemaField> Fields =>
-            fields is null ? [] : _fields ?? LazyInitializer.EnsureInitialized(ref _fields, ref _gate, fields);
+        public SchemaField[] Fields => fields is null ? [] : _fields ?? LazyInitializer.EnsureInitialized(ref _fields, ref _gate, ReadFields);
 
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 
@@ -179,6 +181,8 @@ public sealed class SchemaNode
                 return _defaults == DefaultsBelow.Some;
             }
         }
+
+        private SchemaField[] ReadFields() => [.. fields!()];
 
         private bool Reaches(Func<Content, bool> found)
         {

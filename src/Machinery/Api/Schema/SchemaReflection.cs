@@ -56,7 +56,7 @@ internal static class SchemaReflection
             .Select(FieldOf),
     ];
 
-    private static SchemaField FieldOf(PropertyInfo property)
+    private static SchemaField FieldOf(PropertyInfo property, int position)
     {
         var field = property.GetCustomAttribute<FieldAttribute>() ?? new FieldAttribute();
         var strategy = field.Strategy?.Split(',') ?? [];
@@ -65,6 +65,7 @@ internal static class SchemaReflection
         {
             Name = property.GetCustomAttribute<JsonPropertyNameAttribute>()!.Name,
             Node = node,
+            Position = position,
             Number = field.Number,
             Inside = field.Inside,
             Required = field.Required,

@@ -69,9 +69,9 @@ public static class SchemaValidator
 
         switch (value)
         {
-            case JsonObject obj when schema.Fields.Count > 0:
-                if (!errors.Spend(schema.Fields.Count)) return;
-                foreach (var field in schema.Fields) CheckField(obj, field, path, errors);
+            case JsonObject obj when schema.FieldSpan.Length > 0:
+                if (!errors.Spend(schema.FieldSpan.Length)) return;
+                CheckFields(obj, schema, path, errors);
                 break;
             case JsonObject map when schema is { Type: SchemaType.Map, Element: { } element } && HasChecks(element):
                 foreach (var (key, item) in map) CheckValue(item, element, path.Key(key), errors);
@@ -84,6 +84,22 @@ public static class SchemaValidator
     }
 
     private static bool HasChecks(SchemaNode schema) => schema.IsContainer || schema.IsStructural || schema.Rules is not null;
+
+    /// <summary>Errors are in the order of the schema. A record has few of its fields, so the absent ones are not looked up.</summary>
+    private static void CheckFields(JsonObject obj, SchemaNode schema, FieldPath path, SchemaErrors errors)
+    {
+        var fields = schema.FieldSpan;
+        Span<bool> isPresent = stackalloc bool[schema.IsStructural ? 0 : fields.Length];
+        for (var i = 0; !schema.IsStructural && i < obj.Count; i++)
+        {
+            if (schema.Find(obj.GetAt(i).Key) is { } field) isPresent[field.Position] = true;
+        }
+
+        for (var i = 0; i < fields.Length; i++)
+        {
+            if (schema.IsStructural || isPresent[i] || fields[i].Required) CheckField(obj, fields[i], path, errors);
+        }
+    }
 
     private static void CheckField(JsonObject obj, SchemaField field, FieldPath path, SchemaErrors errors)
     {
@@ -109,5 +125,5 @@ public static class SchemaValidator
 
     // In a record an empty string is the same as none, unless the member says otherwise.
     private static bool IsEmptyText(JsonNode? value, SchemaNode schema) =>
-        schema is { Type: SchemaType.String, IsStructural: false } && ZeroValues.IsEmptyString(value);
+        schema is { Type: SchemaType.String, IsStructural: false } && JsonScalars.IsEmptyText(value);
 }

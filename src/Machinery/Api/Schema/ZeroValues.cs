@@ -26,17 +26,12 @@ public static class ZeroValues
         JsonArray list => list.Count == 0,
         JsonValue scalar => scalar.GetValueKind() switch
         {
-            JsonValueKind.String => IsEmptyString(scalar),
+            JsonValueKind.String => JsonScalars.IsEmptyText(scalar),
             JsonValueKind.Number => (scalar.TryGetValue(out long wide) && wide == 0) || (scalar.TryGetValue(out int narrow) && narrow == 0),
             var kind => kind == JsonValueKind.False,
         },
         _ => false,
     };
-
-    /// <summary>Does not decode the text of a parsed value, which would allocate a string each time.</summary>
-    internal static bool IsEmptyString(JsonNode? value) => value is JsonValue scalar && (scalar.TryGetValue(out JsonElement parsed)
-        ? parsed.ValueKind == JsonValueKind.String && parsed.ValueEquals(""u8)
-        : scalar.TryGetValue(out string? text) && text.Length == 0);
 
     private static bool Members(JsonObject obj, SchemaNode schema)
     {
@@ -66,8 +61,8 @@ public static class ZeroValues
         if (value is JsonObject obj && schema.Type == SchemaType.Object) return Members(obj, schema);
         if (schema.Element is not { IsContainer: true } element) return false;
         var changed = false;
-        foreach (var item in value as JsonArray ?? (value as JsonObject)?.Select(m => m.Value) ?? [])
-            changed |= Below(item, element);
+        var (list, map) = (value as JsonArray, value as JsonObject);
+        for (var i = 0; i < (list?.Count ?? map?.Count); i++) changed |= Below(list is null ? map!.GetAt(i).Value : list[i], element);
         return changed;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Meta.Validation;
 
@@ -179,7 +180,7 @@ public static class ObjectMetaValidator
 
     private static string Text(JsonObject? obj, string member) => Text(obj?[member]);
 
-    private static string Text(JsonNode? node) => node is JsonValue v && v.TryGetValue<string>(out var s) ? s : "";
+    private static string Text(JsonNode? node) => JsonScalars.Text(node) ?? "";
 
     private static long Int(JsonNode node) => node is JsonValue v && v.TryGetValue<long>(out var n) ? n : 0;
 }
