@@ -93,7 +93,7 @@ internal sealed class RecordCodec : Codec
         foreach (var member in _members)
         {
             var (before, now) = (member.Get(old), member.Get(value));
-            if (ReferenceEquals(before, now)) continue;
+            if (ReferenceEquals(before, now) || (before is ValueType && before.Equals(now))) continue;
             if (now is null) document.Remove(member.Name);
             else document[member.Name] = member.Codec.Update(document[member.Name], before, now);
         }

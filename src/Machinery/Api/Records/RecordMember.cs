@@ -13,14 +13,9 @@ internal sealed class RecordMember(string name, PropertyInfo property)
 
     public Codec Codec => field ??= Codec.Of(property.PropertyType);
 
-    private Accessor Access => field ??= (Accessor)Activator.CreateInstance(
-        typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType))!;
+    private IAccessor Access => field ??= property.PropertyType.IsValueType ? ValueAccessorOf(property) : new ReferenceAccessor(property);
 
-    private Func<object, object?> Getter => field ??= Access.Getter(property);
-
-    private Action<object, object?> Setter => field ??= Access.Setter(property);
-
-    public object? Get(object record) => Getter(record);
+    public object? Get(object record) => Access.Get(record);
 
     /// <summary>Sets the property of a new record to the value after the current token, which is its name.</summary>
     public void Read(object record, ref Utf8JsonReader reader, ObjectReader? sharing)
@@ -29,7 +24,7 @@ internal sealed class RecordMember(string name, PropertyInfo property)
         {
             reader.Read();
             if (sharing?.Skips(Codec.ItemType) == true) reader.Skip();
-            else Setter(record, reader.TokenType == JsonTokenType.Null ? null : Codec.Read(ref reader, sharing));
+            else Access.Set(record, reader.TokenType == JsonTokenType.Null ? null : Codec.Read(ref reader, sharing));
         }
         catch (Exception e) when (Codec.IsMismatch(e))
         {
@@ -42,7 +37,7 @@ internal sealed class RecordMember(string name, PropertyInfo property)
     {
         try
         {
-            Setter(record, value is null ? null : Codec.FromNode(value));
+            Access.Set(record, value is null ? null : Codec.FromNode(value));
         }
         catch (Exception e) when (Codec.IsMismatch(e))
         {
@@ -52,26 +47,36 @@ internal sealed class RecordMember(string name, PropertyInfo property)
 
     private JsonException Invalid(Exception e) => new($"invalid value for {property.DeclaringType!.Name}.{Name}: {e.Message}", e);
 
-    /// <summary>Creates delegates for a property. Calls through reflection would generate code for each property.</summary>
-    private abstract class Accessor
-    {
-        public abstract Func<object, object?> Getter(PropertyInfo property);
+    private static IAccessor ValueAccessorOf(PropertyInfo property) => (IAccessor)Activator.CreateInstance(
+        typeof(ValueAccessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType), property)!;
 
-        public abstract Action<object, object?> Setter(PropertyInfo property);
+    /// <summary>Calls through reflection would generate code for each property.</summary>
+    private interface IAccessor
+    {
+        object? Get(object record);
+
+        void Set(object record, object? value);
     }
 
-    private sealed class Accessor<TRecord, TValue> : Accessor
+    /// <summary>All references are passed alike, so these properties need no generic type of their own. Nothing checks the types: the
+    /// record must have the property, and the value must come from the property's codec.</summary>
+    private sealed unsafe class ReferenceAccessor(PropertyInfo property) : IAccessor
     {
-        public override Func<object, object?> Getter(PropertyInfo property)
-        {
-            var get = property.GetMethod!.CreateDelegate<Func<TRecord, TValue>>();
-            return record => get((TRecord)record);
-        }
+        private readonly nint _get = property.GetMethod!.MethodHandle.GetFunctionPointer();
+        private readonly nint _set = property.SetMethod!.MethodHandle.GetFunctionPointer();
 
-        public override Action<object, object?> Setter(PropertyInfo property)
-        {
-            var set = property.SetMethod!.CreateDelegate<Action<TRecord, TValue?>>();
-            return (record, value) => set((TRecord)record, value is null ? default : (TValue)value);
-        }
+        public object? Get(object record) => ((delegate*<object, object?>)_get)(record);
+
+        public void Set(object record, object? value) => ((delegate*<object, object?, void>)_set)(record, value);
+    }
+
+    private sealed class ValueAccessor<TRecord, TValue>(PropertyInfo property) : IAccessor
+    {
+        private readonly Func<TRecord, TValue> _get = property.GetMethod!.CreateDelegate<Func<TRecord, TValue>>();
+        private readonly Action<TRecord, TValue?> _set = property.SetMethod!.CreateDelegate<Action<TRecord, TValue?>>();
+
+        public object? Get(object record) => _get((TRecord)record);
+
+        public void Set(object record, object? value) => _set((TRecord)record, value is null ? default : (TValue)value);
     }
 }
