@@ -1,150 +1,119 @@
-using System.Runtime.InteropServices;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Apply;
 
-/// <summary>Which fields a write added, changed and removed, as ownership sees it. The walk keeps its place on a stack and
-/// makes a path only for a difference, since most of an object is the same before and after.</summary>
-internal sealed class DocumentComparison
+/// <summary>Which fields a write changed and removed, as ownership sees it. The sets are built from the leaves up, so the parts that
+/// are the same before and after cost no memory.</summary>
+/// <param name="Changed">The fields that were added or modified, which the writer now owns.</param>
+internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Removed)
 {
     private static readonly JsonObject Empty = [];
-
-    private readonly List<string> _path = [];
-    private readonly bool _hasSameSpec;
-
-    private DocumentComparison(bool hasSameSpec) => _hasSameSpec = hasSameSpec;
-
-    public FieldSet Added { get; } = new();
-
-    public FieldSet Modified { get; } = new();
-
-    public FieldSet Removed { get; } = new();
-
-    /// <summary>What the writer now answers for.</summary>
-    public FieldSet Changed => Added.Union(Modified);
+    private static readonly Dictionary<string, List<JsonNode?>> NoElements = [];
 
     public static DocumentComparison Of(JsonObject before, JsonObject after, SchemaNode schema, bool hasSameSpec = false)
     {
-        var result = new DocumentComparison(hasSameSpec);
-        result.Members(before, after, new Shape(schema), Level.Root);
-        return result;
+        var found = Members(before, after, new Shape(schema), hasSameSpec ? Level.RootWithoutSpec : Level.Root);
+        return new(found.Changed ?? new FieldSet(), found.Removed ?? new FieldSet());
     }
 
-    private void Members(JsonObject? before, JsonObject? after, Shape shape, Level level)
+    private static Difference Members(JsonObject? before, JsonObject? after, Shape shape, Level level)
     {
-        foreach (var (name, value) in before ?? [])
+        var found = default(Difference);
+        for (var i = 0; i < before?.Count; i++)
         {
-            if (IsSkipped(name, level)) continue;
-            // A member that is written as null is there, too.
-            var isEmptied = value is not null && after is not null && after.TryGetPropertyValue(name, out var now) && now is null;
-            if (value is null && after?.ContainsKey(name) != true && shape.Node is { IsStructural: false }) Record(Removed, name);
-            else if (isEmptied && shape.Member(name) is { MergesElements: false, IsMapping: false }) Record(Modified, name);
-            else Member(name, value, after?[name], shape, level, wasThere: true);
+            var (name, value) = before.GetAt(i);
+            if (!IsSkipped(name, level)) found.AddField(name, OldMember(name, value, after, shape, level));
         }
 
-        foreach (var (name, value) in after ?? [])
+        for (var i = 0; i < after?.Count; i++)
         {
+            var (name, value) = after.GetAt(i);
             if (before?.ContainsKey(name) == true || IsSkipped(name, level)) continue;
-            var isImplied = before is not null && IsImplied(name, shape, level);
-            var wasThere = before is not null && shape.Member(name).IsRequired;
-            if (value is null && before is null) Record(Added, name);
-            else Member(name, isImplied && value is JsonObject ? Empty : null, value, shape, level, wasThere);
+            var member = shape.Member(name);
+            var implied = before is not null && value is JsonObject && IsImplied(name, shape, level) ? Empty : null;
+            found.AddField(name, value is null && before is null
+                ? Difference.Change
+                : Member(name, implied, value, member, level, wasThere: before is not null && member.IsRequired));
         }
+
+        return found;
+    }
+
+    /// <summary>A member that is written as null is there, too.</summary>
+    private static Difference OldMember(string name, JsonNode? value, JsonObject? after, Shape shape, Level level)
+    {
+        JsonNode? now = null;
+        var isThere = after?.TryGetPropertyValue(name, out now) == true;
+        var member = shape.Member(name);
+        if (value is null && !isThere && shape.Node is { IsStructural: false }) return Difference.Removal;
+        if (value is not null && isThere && now is null && member is { MergesElements: false, IsMapping: false }) return Difference.Change;
+        return Member(name, value, now, member, level, wasThere: true);
     }
 
     /// <summary>Whether the member is there, if only empty, wherever the object around it is.</summary>
     private static bool IsImplied(string name, Shape shape, Level level) => shape.Node is { IsStructural: false } node
-        && ((level == Level.Root && name is "spec" or "status") || node.Find(name)?.Zero == Zero.Implied);
+        && ((IsRoot(level) && name is "spec" or "status") || node.Find(name)?.Zero == Zero.Implied);
+
+    private static bool IsRoot(Level level) => level is Level.Root or Level.RootWithoutSpec;
 
     private static bool IsSkipped(string name, Level level) => level switch
     {
-        Level.Root => FieldSetBuilder.IsUnownedRoot(name),
+        Level.Below => false,
         Level.Metadata => FieldSetBuilder.IsUnownedMetadata(name),
-        _ => false,
+        _ => FieldSetBuilder.IsUnownedRoot(name) || (level == Level.RootWithoutSpec && name == "spec"),
     };
 
-    private void Record(FieldSet set, string name) => set.Add([.. _path, PathSteps.Field(name)]);
-
     /// <param name="wasThere">The member existed before, if only as null.</param>
-    private void Member(string name, JsonNode? before, JsonNode? after, Shape shape, Level level, bool wasThere)
+    private static Difference Member(string name, JsonNode? before, JsonNode? after, Shape member, Level level, bool wasThere)
     {
+        if (!IsRoot(level)) return Compare(before, after, member, wasThere);
+        if (name == "metadata") return Members(before as JsonObject, after as JsonObject, member, Level.Metadata);
         // Most writes leave the spec or the status as it is. Further down, this check would visit the same values again and again.
-        if (level == Level.Root && ((_hasSameSpec && name == "spec") || JsonNode.DeepEquals(before, after))) return;
-        _path.Add(PathSteps.Field(name));
-        var member = shape.Member(name);
-        if (level == Level.Root && name == "metadata") Members(before as JsonObject, after as JsonObject, member, Level.Metadata);
-        else Compare(before, after, member, wasThere);
-        _path.RemoveAt(_path.Count - 1);
+        return JsonNode.DeepEquals(before, after) ? default : Compare(before, after, member, wasThere);
     }
 
-    private void Compare(JsonNode? before, JsonNode? after, Shape shape, bool wasThere = false)
+    private static Difference Compare(JsonNode? before, JsonNode? after, Shape shape, bool wasThere = false)
     {
-        if (before is null && after is null) return;
+        if (before is null && after is null) return default;
         var hollow = IsHollow(before) && IsHollow(after);
+        // An object or list that is added is a field of its own; a list that is always there is only the sum of its elements.
         if (!hollow && shape.IsMapping && before is (null or JsonObject) && after is (null or JsonObject))
-        {
-            Members(before as JsonObject, after as JsonObject, shape, Level.Below);
-            Itself(before, after, isAlwaysThere: false);
-        }
-        else if (!hollow && shape.MergesElements && before is (null or JsonArray) && after is (null or JsonArray))
-        {
-            Elements(before as JsonArray, after as JsonArray, shape);
-            Itself(before, after, isAlwaysThere: wasThere);
-        }
-        else
-        {
-            Leaf(before is null, after is null, before is not null && after is not null && JsonNode.DeepEquals(before, after));
-        }
+            return Members(before as JsonObject, after as JsonObject, shape, Level.Below).Including(before is null, after is null);
+        if (!hollow && shape.MergesElements && before is (null or JsonArray) && after is (null or JsonArray))
+            return Elements(before as JsonArray, after as JsonArray, shape).Including(before is null && !wasThere, after is null);
+        return after is null ? Difference.Removal : JsonNode.DeepEquals(before, after) ? default : Difference.Change;
     }
 
-    // An object or list that is added is a field of its own; a list that is always there is only the sum of its elements.
-    private void Itself(JsonNode? before, JsonNode? after, bool isAlwaysThere)
+    private static Difference Elements(JsonArray? before, JsonArray? after, Shape shape)
     {
-        if (after is null) Removed.Add(Path);
-        else if (before is null && !isAlwaysThere) Added.Add(Path);
-    }
-
-    private void Elements(JsonArray? before, JsonArray? after, Shape shape)
-    {
-        var (old, now) = (Index(before, shape), Index(after, shape));
-        foreach (var (step, elements) in old) Element(step, elements, now.GetValueOrDefault(step), shape);
+        var (old, now, found) = (Index(before, shape), Index(after, shape), default(Difference));
+        foreach (var (step, elements) in old) found.Add(step, Element(elements, now.GetValueOrDefault(step), shape));
         foreach (var (step, elements) in now)
         {
-            if (!old.ContainsKey(step)) Element(step, null, elements, shape);
+            if (!old.ContainsKey(step)) found.Add(step, Element(null, elements, shape));
         }
+
+        return found;
     }
 
-    private void Element(string step, List<JsonNode?>? before, List<JsonNode?>? after, Shape shape)
+    private static Difference Element(List<JsonNode?>? before, List<JsonNode?>? after, Shape shape)
     {
-        _path.Add(step);
-        if (shape.IsSet || before?.Count > 1 || after?.Count > 1)
-            Leaf(before is null, after is null, SameElements(before, after));
-        else
-            Compare(before?[0], after?[0], shape.Element);
-        _path.RemoveAt(_path.Count - 1);
+        if (!shape.IsSet && !(before?.Count > 1 || after?.Count > 1)) return Compare(before?[0], after?[0], shape.Element);
+        if (after is null) return Difference.Removal;
+        return before?.Count == after.Count && before.Zip(after).All(p => JsonNode.DeepEquals(p.First, p.Second))
+            ? default
+            : Difference.Change;
     }
-
-    private void Leaf(bool isNew, bool isGone, bool isSame)
-    {
-        if (isNew) Added.Add(Path);
-        else if (isGone) Removed.Add(Path);
-        else if (!isSame) Modified.Add(Path);
-    }
-
-    private static bool SameElements(List<JsonNode?>? before, List<JsonNode?>? after) =>
-        before is not null && after is not null && before.Count == after.Count
-            && before.Zip(after).All(p => JsonNode.DeepEquals(p.First, p.Second));
-
-    private ReadOnlySpan<string> Path => CollectionsMarshal.AsSpan(_path);
 
     private static Dictionary<string, List<JsonNode?>> Index(JsonArray? list, Shape shape)
     {
+        if (list is null) return NoElements;
         var index = new Dictionary<string, List<JsonNode?>>(StringComparer.Ordinal);
-        for (var i = 0; i < (list?.Count ?? 0); i++)
+        for (var i = 0; i < list.Count; i++)
         {
-            var step = shape.StepTo(list![i]) ?? $"i:{i}";
-            if (!index.TryGetValue(step, out var same)) index[step] = same = [];
+            var step = shape.StepTo(list[i]) ?? $"i:{i}";
+            if (!index.TryGetValue(step, out var same)) index[step] = same = new(1);
             same.Add(list[i]);
         }
 
@@ -156,7 +125,35 @@ internal sealed class DocumentComparison
     private enum Level
     {
         Root,
+        RootWithoutSpec,
         Metadata,
         Below,
+    }
+
+    /// <summary>The differences at and below one value. A set is null instead of empty.</summary>
+    private record struct Difference(FieldSet? Changed, FieldSet? Removed)
+    {
+        public static Difference Change => new(FieldSet.Leaf, null);
+
+        public static Difference Removal => new(null, FieldSet.Leaf);
+
+        public void AddField(string name, Difference below)
+        {
+            if (below is not (null, null)) Add(PathSteps.Field(name), below);
+        }
+
+        public void Add(string step, Difference below)
+        {
+            if (below.Changed is { } changed) (Changed ??= new()).Put(step, changed);
+            if (below.Removed is { } removed) (Removed ??= new()).Put(step, removed);
+        }
+
+        /// <summary>Adds the value itself to the differences below it.</summary>
+        public Difference Including(bool isAdded, bool isRemoved)
+        {
+            if (isRemoved) (Removed ??= new()).Mark();
+            else if (isAdded) (Changed ??= new()).Mark();
+            return this;
+        }
     }
 }

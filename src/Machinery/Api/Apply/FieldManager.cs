@@ -158,7 +158,7 @@ public static class FieldManager
     // An object nobody's fields were tracked for: what it has now belongs to its past, so that apply can conflict with it.
     private static void ClaimExisting(JsonObject live, ManagedFields managed, FieldWrite write)
     {
-        var existing = WithoutReset(DocumentComparison.Of([], live, write.Schema).Added, write);
+        var existing = WithoutReset(DocumentComparison.Of([], live, write.Schema).Changed, write);
         managed.Put(new Manager(BeforeFirstApply, Manager.UpdateOperation, write.ApiVersion, ""), existing, Stamp(write));
     }
 

@@ -13,6 +13,9 @@ public sealed partial class FieldSet
 
     public FieldSet(bool isMember = false) => IsMember = isMember;
 
+    /// <summary>A path with nothing below it. Never changed.</summary>
+    internal static FieldSet Leaf { get; } = new(isMember: true);
+
     public bool IsMember { get; private set; }
 
     public bool IsEmpty => !IsMember && _children.Count == 0;
@@ -59,6 +62,7 @@ public sealed partial class FieldSet
     /// <summary>The paths of this set that are not in the other.</summary>
     public FieldSet Except(FieldSet other)
     {
+        if (other.IsEmpty) return this;
         var result = new FieldSet(IsMember && !other.IsMember);
         foreach (var (step, child) in _children)
             result.Put(step, other._children.TryGetValue(step, out var its) ? child.Except(its) : child);
@@ -130,16 +134,17 @@ public sealed partial class FieldSet
 
     internal void Mark() => IsMember = true;
 
+    /// <summary>Adds the paths below a step. Only while the set is being built.</summary>
+    internal void Put(string step, FieldSet child)
+    {
+        if (!child.IsEmpty) OwnChildren[step] = child;
+    }
+
     private string[] SortedSteps()
     {
         if (_children.Count == 0) return [];
         string[] steps = [.. _children.Keys];
         Array.Sort(steps, StringComparer.Ordinal);
         return steps;
-    }
-
-    private void Put(string step, FieldSet child)
-    {
-        if (!child.IsEmpty) OwnChildren[step] = child;
     }
 }

@@ -18,12 +18,13 @@ internal static class FieldSetBuilder
         foreach (var (name, value) in document)
         {
             if (IsUnownedRoot(name)) continue;
-            var below = root.Below(PathSteps.Field(name));
+            var below = new FieldSet();
             if (name == "metadata" && value is JsonObject meta) Metadata(meta, schema, below);
             else Walk(value, new Shape(schema).Member(name), below, isNamed: true, FieldPath.Of(name));
+            root.Put(PathSteps.Field(name), below);
         }
 
-        return root.Except(new FieldSet());
+        return root;
     }
 
     public static bool IsUnownedRoot(string name) => name is "apiVersion" or "kind";

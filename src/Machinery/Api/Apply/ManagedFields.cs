@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Apply;
 
@@ -62,13 +63,15 @@ internal sealed class ManagedFields
     /// <summary>The entries for the wire: appliers first, then by time and name.</summary>
     public JsonArray ToJson()
     {
-        Cap();
-        var rows = _rows.Values
-            .OrderBy(r => r.Manager.Operation, StringComparer.Ordinal).ThenBy(r => r.Time, StringComparer.Ordinal)
-            .ThenBy(r => r.Manager.Name, StringComparer.Ordinal).ThenBy(r => r.Manager.ApiVersion, StringComparer.Ordinal)
-            .ThenBy(r => r.Manager.Subresource, StringComparer.Ordinal);
-        return new JsonArray([.. rows.Select(Write)]);
+        if (_rows.Count > MaxUpdaters) Cap();
+        Row[] rows = [.. _rows.Values];
+        Array.Sort(rows, Compare);
+        return new JsonArray(ApiJson.Nodes, Array.ConvertAll(rows, Write));
     }
+
+    private static int Compare(Row a, Row b) => Keys(a).AsSpan().SequenceCompareTo(Keys(b), StringComparer.Ordinal);
+
+    private static string?[] Keys(Row r) => [r.Manager.Operation, r.Time, r.Manager.Name, r.Manager.ApiVersion, r.Manager.Subresource];
 
     private static JsonNode Write(Row row)
     {
@@ -112,8 +115,7 @@ internal sealed class ManagedFields
         }
     }
 
-    private static string Text(JsonObject entry, string member) =>
-        entry[member] is JsonValue v && v.TryGetValue<string>(out var text) ? text : "";
+    private static string Text(JsonObject entry, string member) => JsonScalars.Text(entry[member]) ?? "";
 
     private sealed record Row(Manager Manager, FieldSet Set, string? Time);
 }

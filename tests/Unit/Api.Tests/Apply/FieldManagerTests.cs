@@ -99,6 +99,15 @@ public class FieldManagerTests
     }
 
     [Fact]
+    public void The_first_apply_conflicts_on_an_atomic_member_that_is_always_there()
+    {
+        var (live, config) = (Json("""{"involvedObject":{"name":"a"}}"""), Json("""{"involvedObject":{"name":"b"}}"""));
+        var write = By("me") with { Schema = SchemaRegistry.For<Event>(), ApiVersion = "v1" };
+        var error = Assert.Throws<StatusException>(() => FieldManager.Apply(live, config, write, force: false));
+        Assert.Equal("Apply failed with 1 conflict: conflict with \"before-first-apply\" using v1: .involvedObject", error.Message);
+    }
+
+    [Fact]
     public void Fields_the_endpoint_resets_are_not_owned()
     {
         var write = By("me") with { ResetFields = new FieldSet().Add("f:status") };
