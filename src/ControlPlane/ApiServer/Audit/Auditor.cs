@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -53,7 +54,7 @@ public sealed class Auditor : IDisposable
     public static string IdOf(HttpRequest request) =>
         request.Headers[IdHeader] is [{ Length: > 0 and <= MaxIdLength } id] && !id.AsSpan().ContainsAnyExceptInRange('!', '~')
             ? id
-            : Guid.NewGuid().ToString("D");
+            : Uuids.Next();
 
     /// <summary>Sends batches until it is cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => _backends
