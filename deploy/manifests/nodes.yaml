@@ -11,12 +11,10 @@ spec:
   - name: node
     expression: request.userInfo.username.startsWith('system:node:')
   validations:
-  - expression: >-
-      request.namespace in ['default', 'kube-system'] || namespaceObject.metadata.?labels[?'mk.dev/mirror-pods'].orValue('') == 'true'
-    message: a mirror pod must be in default, in kube-system, or in a namespace with the label mk.dev/mirror-pods=true
-  - expression: >-
-      request.namespace != 'kube-system' || !(object.metadata.?labels[?'k8s-app'].orValue('') in ['kube-dns', 'metrics-server'])
-    message: a mirror pod in kube-system must not have the label k8s-app=kube-dns or k8s-app=metrics-server, which Services select
+  - expression: request.namespace == 'kube-system' || namespaceObject.metadata.?labels[?'mk.dev/mirror-pods'].orValue('') == 'true'
+    message: a mirror pod must be in kube-system, or in a namespace with the label mk.dev/mirror-pods=true
+  - expression: request.namespace != 'kube-system' || object.metadata.?labels.orValue({}).all(key, key in ['component', 'tier'])
+    message: a mirror pod in kube-system can only have the labels component and tier, so that it cannot join the Services of add-ons
   - expression: object.metadata.name.endsWith('-' + object.spec.?nodeName.orValue(''))
     message: the name of a mirror pod must end with a hyphen and the name of its node
 ---

@@ -27,18 +27,20 @@ public sealed class StolenNodeTests
             """);
 
     [Theory]
-    [InlineData("default", "web-n1", "kube-dns", null)]
-    [InlineData("kube-system", "etcd-n1", "etcd", null)]
-    [InlineData("open", "web-n1", "web", null)]
-    [InlineData("shop", "web-n1", "web", "mk.dev/mirror-pods=true")]
-    [InlineData("kube-system", "web-n1", "kube-dns", "must not have the label")]
-    [InlineData("kube-system", "web-n1", "metrics-server", "must not have the label")]
-    [InlineData("default", "db-0", "db", "must end with")]
-    public Task Mirror_pods_cannot_pose_as_other_pods(string ns, string name, string app, string? refusal)
+    [InlineData("kube-system", "etcd-n1", "component=etcd,tier=control-plane", null)]
+    [InlineData("kube-system", "kube-vip-n1", "", null)]
+    [InlineData("open", "web-n1", "k8s-app=kube-dns", null)]
+    [InlineData("default", "web-n1", "app=web", "mk.dev/mirror-pods=true")]
+    [InlineData("shop", "web-n1", "", "mk.dev/mirror-pods=true")]
+    [InlineData("kube-system", "web-n1", "k8s-app=kube-dns", "can only have the labels")]
+    [InlineData("kube-system", "web-n1", "k8s-app=metrics-server", "can only have the labels")]
+    [InlineData("kube-system", "web-n1", "tier=web,app.kubernetes.io/name=ingress", "can only have the labels")]
+    [InlineData("open", "db-0", "app=db", "must end with")]
+    public Task Mirror_pods_cannot_pose_as_other_pods(string ns, string name, string labels, string? refusal)
     {
         ManifestPolicies.AddTo(_objects, "nodes.yaml");
         var pod = $$"""
-            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"{{name}}","labels":{"k8s-app":"{{app}}"} },"spec":{"nodeName":"n1"} }
+            {"apiVersion":"v1","kind":"Pod","metadata":{"name":"{{name}}","labels":{{Labels(labels)}} },"spec":{"nodeName":"n1"} }
             """;
         return CheckAsync(ManifestPolicies.Plugin(_objects), Write(_objects, "pods", pod, ns: ns, user: Kubelet("n1")), refusal);
     }
@@ -88,6 +90,9 @@ public sealed class StolenNodeTests
     }
 
     private static UserInfo Kubelet(string node) => User($"system:node:{node}", "system:nodes");
+
+    private static string Labels(string pairs) => "{" + string.Join(',', pairs.Split(',', StringSplitOptions.RemoveEmptyEntries)
+        .Select(pair => $"\"{pair.Replace("=", "\":\"", StringComparison.Ordinal)}\"")) + "}";
 
     private Task UpdateAsync(string node, string resource, string now, string old, string? refusal) => CheckAsync(_restriction,
         Write(_objects, resource, now, old: old, user: Kubelet(node), subresource: "status", operation: AdmissionOperation.Update),
