@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Cluster.Addons;
 /// <summary>The manifests of <c>deploy/manifests</c>, which are embedded in this library.</summary>
 internal static class AddonManifest
 {
-    /// <summary>In the order in which they are applied: the policy for nodes, which has no program, and then the add-ons.</summary>
+    /// <summary>In the order in which they are applied: the policies for nodes, which have no program, and then the add-ons.</summary>
     public static IEnumerable<string> Names => ["nodes", .. Addon.All.Select(a => a.Name)];
 
     /// <summary>The objects of a manifest, in order. In its text, <c>$(IMAGE)</c> stands for the image of the add-ons,

@@ -91,22 +91,19 @@ public sealed class NodeAgent(
     private async Task<KubeNode> CreateOrAdoptAsync(CancellationToken cancellationToken)
     {
         var nodes = client.Resource<KubeNode>();
-        var wanted = NodeBuilder.Build(settings, facts);
         try
         {
-            return await nodes.CreateAsync(wanted, cancellationToken);
+            return await nodes.CreateAsync(NodeBuilder.Build(settings, facts), cancellationToken);
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
             var existing = await nodes.GetAsync(null, settings.NodeName, cancellationToken);
-            if (wanted.Labels.All(l => existing.Labels.GetValueOrDefault(l.Key) == l.Value)) return existing;
-            var patch = new JsonObject
-            {
-                ["metadata"] =
-                new JsonObject { ["labels"] = new JsonObject(wanted.Labels.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value))) }
-            };
-            return await nodes.PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
-                System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), null, cancellationToken);
+            // As in Kubernetes, --node-labels applies only to a new Node object.
+            var wanted = NodeBuilder.DefaultLabels(settings, facts);
+            if (wanted.All(l => existing.Labels.GetValueOrDefault(l.Key) == l.Value)) return existing;
+            var labels = new JsonObject(wanted.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)));
+            var patch = new JsonObject { ["metadata"] = new JsonObject { ["labels"] = labels } };
+            return await nodes.PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge, patch, null, cancellationToken);
         }
     }
 

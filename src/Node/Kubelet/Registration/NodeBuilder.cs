@@ -41,24 +41,21 @@ public static class NodeBuilder
         Metadata = new ObjectMeta
         {
             Name = settings.NodeName,
-            Labels = Labels(settings, facts),
+            Labels = DefaultLabels(settings, facts).UnionBy(settings.Labels, l => l.Key).ToDictionary(StringComparer.Ordinal),
             Annotations = new Dictionary<string, string> { ["volumes.kubernetes.io/controller-managed-attach-detach"] = "true" },
         },
         Spec = new NodeSpec { Taints = settings.Taints.Count > 0 ? settings.Taints : null },
     };
 
-    public static IReadOnlyDictionary<string, string> Labels(KubeletSettings settings, MachineFacts facts)
+    /// <summary>The labels that the kubelet restores whenever it starts.</summary>
+    public static Dictionary<string, string> DefaultLabels(KubeletSettings settings, MachineFacts facts) => new(StringComparer.Ordinal)
     {
-        var labels = new Dictionary<string, string>(settings.Labels, StringComparer.Ordinal)
-        {
-            [WellKnownLabels.Hostname] = settings.NodeName,
-            [WellKnownLabels.OperatingSystem] = "linux",
-            [WellKnownLabels.Architecture] = facts.Architecture,
-            ["beta.kubernetes.io/os"] = "linux",
-            ["beta.kubernetes.io/arch"] = facts.Architecture,
-        };
-        return labels;
-    }
+        [WellKnownLabels.Hostname] = settings.NodeName,
+        [WellKnownLabels.OperatingSystem] = "linux",
+        [WellKnownLabels.Architecture] = facts.Architecture,
+        ["beta.kubernetes.io/os"] = "linux",
+        ["beta.kubernetes.io/arch"] = facts.Architecture,
+    };
 
     public static IReadOnlyList<NodeAddress> Addresses(KubeletSettings settings) =>
         [.. settings.NodeAddresses.Select(a => new NodeAddress { Type = "InternalIP", Address = a }),

@@ -46,6 +46,38 @@ public sealed class StolenNodeTests
     }
 
     [Theory]
+    [InlineData("", "pool=secure", false)]
+    [InlineData("pool=public", "pool=secure", false)]
+    [InlineData("untrusted=true", "", false)]
+    [InlineData("", "node.kubernetes.io/instance-type=large", false)]
+    [InlineData("", "topology.pool=secure", false)]
+    [InlineData("topology.kubernetes.io/zone=a", "topology.kubernetes.io/zone=b", false)]
+    [InlineData("topology.kubernetes.io/zone=a", "", false)]
+    [InlineData("pool=public", "pool=public,topology.hostpath.csi/node=n1", true)]
+    [InlineData("kubernetes.io/arch=amd64", "kubernetes.io/arch=arm64,kubernetes.io/os=linux,kubernetes.io/hostname=n1", true)]
+    [InlineData("", "", true)]
+    public async Task A_node_chooses_its_labels_only_when_it_registers(string before, string after, bool isAllowed)
+    {
+        ManifestPolicies.AddTo(_objects, "nodes.yaml");
+        var (old, now) = (Node(Labels(before)), Node(Labels(after)));
+        var refusal = isAllowed ? null : "cannot change its labels";
+        Assert.Equal(isAllowed ? null : true, (await WriteNodeAsync(now, old, Kubelet("n1"), refusal))?.IsForbidden);
+        await WriteNodeAsync(now, old, Kubelet("n1"), refusal, subresource: "status");
+        await WriteNodeAsync(now, null, Kubelet("n1"), null);
+        await WriteNodeAsync(now, old, User("admin"), null);
+    }
+
+    /// <summary>The cloud controller manager would delete it, and then it could register with other labels.</summary>
+    [Fact]
+    public async Task A_node_cannot_claim_to_be_a_machine_that_is_gone()
+    {
+        ManifestPolicies.AddTo(_objects, "nodes.yaml");
+        var gone = Node("{}", """{"providerID":"local://gone"}""");
+        await WriteNodeAsync(gone, Node("{}"), Kubelet("n1"), "cannot set its providerID");
+        await WriteNodeAsync(gone, gone, Kubelet("n1"), null);
+    }
+
+    [Theory]
     [InlineData("n1", "10.0.1.5", "false", true)] // although n2 claims it
     [InlineData("n1", "172.16.0.1", "false", true)]
     [InlineData("n1", "10.0.2.5", "false", false)]
@@ -94,14 +126,22 @@ public sealed class StolenNodeTests
     private static string Labels(string pairs) => "{" + string.Join(',', pairs.Split(',', StringSplitOptions.RemoveEmptyEntries)
         .Select(pair => $"\"{pair.Replace("=", "\":\"", StringComparison.Ordinal)}\"")) + "}";
 
-    private Task UpdateAsync(string node, string resource, string now, string old, string? refusal) => CheckAsync(_restriction,
-        Write(_objects, resource, now, old: old, user: Kubelet(node), subresource: "status", operation: AdmissionOperation.Update),
-        refusal);
+    private static string Node(string labels, string spec = "{}") =>
+        $$"""{"apiVersion":"v1","kind":"Node","metadata":{"name":"n1","labels":{{labels}} },"spec":{{spec}} }""";
 
-    private static async Task CheckAsync(IValidatingAdmission plugin, AdmissionAttributes write, string? refusal)
+    private Task<StatusException?> WriteNodeAsync(string now, string? old, UserInfo user, string? refusal, string subresource = "") =>
+        CheckAsync(ManifestPolicies.Plugin(_objects), Write(_objects, "nodes", now, old: old, ns: "", name: "n1", user: user,
+            subresource: subresource, operation: old is null ? AdmissionOperation.Create : AdmissionOperation.Update), refusal);
+
+    private Task<StatusException?> UpdateAsync(string node, string resource, string now, string old, string? refusal) => CheckAsync(
+        _restriction, Write(_objects, resource, now, old: old, user: Kubelet(node), subresource: "status",
+            operation: AdmissionOperation.Update), refusal);
+
+    private static async Task<StatusException?> CheckAsync(IValidatingAdmission plugin, AdmissionAttributes write, string? refusal)
     {
         var error = await Record.ExceptionAsync(() => plugin.ValidateAsync(write, default).AsTask());
         if (refusal is null) Assert.Null(error);
         else Assert.Contains(refusal, Assert.IsType<StatusException>(error).Message, StringComparison.Ordinal);
+        return error as StatusException;
     }
 }

@@ -1,0 +1,45 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.Node.Kubelet;
+using MiniKube.Node.Kubelet.Eviction;
+using MiniKube.Node.Kubelet.Registration;
+
+namespace MiniKube.Kubelet.Tests;
+
+public sealed class RegistrationTests : IAsyncDisposable
+{
+    private readonly InMemoryApi _api = new();
+    private readonly WorkerWorld _world = new();
+
+    public async ValueTask DisposeAsync()
+    {
+        _api.Dispose();
+        await _world.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task The_labels_of_the_flag_apply_only_to_a_new_node()
+    {
+        Assert.Equal("public", (await RegisterAsync("amd64", "pool=public"))["pool"]);
+
+        var labels = await RegisterAsync("arm64", "pool=secure", "disk=ssd");
+
+        Assert.Equal(("arm64", "public"), (labels[WellKnownLabels.Architecture], labels["pool"]));
+        Assert.DoesNotContain("disk", labels);
+    }
+
+    private async Task<IReadOnlyDictionary<string, string>> RegisterAsync(string architecture, params string[] labels)
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", NodeLabels = labels }, "node");
+        var agent = new NodeAgent(client, settings, MachineFacts.Read("/") with { Architecture = architecture },
+            new NodeRoomReader("/", () => long.MaxValue), _world.Runtime, _world.Runtime, () => [], _world, _world.Time,
+            NullLogger.Instance);
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node is null) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return agent.Node.Labels;
+    }
+}
