@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Network;
 using MiniKube.Machinery.Cluster.Processes;
@@ -8,6 +9,12 @@ namespace MiniKube.Cluster.Tests;
 public sealed class BridgeTests
 {
     private static readonly ClusterSpec Spec = new() { Nodes = 1, DualStack = true, Layout = "kubeadm", Stores = 1 };
+
+    private static readonly Node[] Nodes = [.. Enumerable.Range(1, 3).Select(n => new Node
+    {
+        Metadata = new() { Name = $"node-{n}" },
+        Spec = new() { PodCIDRs = [$"10.244.{n}.0/24", $"fd00:10:244:{n}::/64"] },
+    })];
 
     [Theory]
     [InlineData("on 2", "10.89.0.12", "10.89.0.11", "0b")]
@@ -32,6 +39,46 @@ public sealed class BridgeTests
             on 3 bash -c 'echo >/dev/udp/10.89.0.12/1'
             bridge -n mk-switch fdb show
             """));
+
+    [Fact]
+    public async Task A_node_cannot_send_with_the_addresses_of_others()
+    {
+        string[] forged = ["10.89.0.1", "10.89.0.11", "10.89.0.215", "10.244.1.5", "fd00:10:89::11", "fd00:10:244:1::5"];
+        string[] allowed = ["10.89.0.13", "10.244.3.5", "10.89.0.64", "10.96.0.10", "fd00:10:89::13", "fd00:10:244:3::5"];
+
+        // Linux accepts frames with any number of tags for VLAN 0. Frames from one CPU arrive in order.
+        var received = await RunAsync($$"""
+            cd /
+            cat >/run/send <<'END'
+            import os, socket, sys
+            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+            link.bind(("eth0", 0))
+            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+            for tags in 3, 2, 1, 0:
+                for source in sys.argv[1:]:
+                    if ":" in source:
+                        packet = bytes.fromhex("86dd 60000000 0000 3b40") + socket.inet_pton(socket.AF_INET6, source) + bytes(16)
+                    else:
+                        header = bytes.fromhex("4500 0014 00000000 403b 0000") + socket.inet_aton(source) + bytes([10, 89, 0, 12])
+                        checksum = -int.from_bytes(header, "big") % 0xffff
+                        packet = b"\x08\0" + header[:10] + checksum.to_bytes(2, "big") + header[12:]
+                    link.send(bytes.fromhex("02000a59000c 02000a59000d" + "81000000" * tags) + packet)
+            END
+            on 2 nft -f - <<END
+            table inet seen {
+              set v4 { type ipv4_addr; flags dynamic; }
+              set v6 { type ipv6_addr; flags dynamic; }
+              chain input { type filter hook prerouting priority 0; add @v4 { ip saddr }; add @v6 { ip6 saddr }; }
+            }
+            END
+            on 3 $reach 10.89.0.12
+            on 3 python3 /run/send {{string.Join(' ', [.. forged, .. allowed])}}
+            for try in $(seq 6000); do on 2 nft list ruleset | grep -q {{allowed[^1]}} && break; sleep 0.01; done
+            on 2 nft list ruleset
+            """);
+
+        Assert.Equal(allowed, forged.Concat(allowed).Intersect(received.Split([' ', ',', '\n', '\t'])));
+    }
 
     [Fact]
     public async Task Redirects_and_router_advertisements_are_ignored() =>
@@ -60,6 +107,7 @@ public sealed class BridgeTests
         {{BridgeScripts.Switch}}
         {{BridgeScripts.Machine(Spec)}}
         {{string.Join('\n', Enumerable.Range(1, 3).Select(n => BridgeScripts.Node(Spec, n)))}}
+        {{BridgeScripts.SourceFilter(Spec, Nodes)}}
         {{script}}
         """)).Require();
 }

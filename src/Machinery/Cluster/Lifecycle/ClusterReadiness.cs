@@ -29,6 +29,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
             n => $"{n.Count} Ready").ConfigureAwait(false);
         await BridgeNetwork.RouteAsync(cluster.Spec, nodes, limit).ConfigureAwait(false);
+        if (await BridgeNetwork.FilterSourcesAsync(cluster.Spec, nodes, limit).ConfigureAwait(false) is { } problem)
+            progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {problem}");
         await UntilAsync(() => LabelAsync(client, limit), limit).ConfigureAwait(false);
     }, cancellationToken);
 

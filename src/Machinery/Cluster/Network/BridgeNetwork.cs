@@ -27,6 +27,8 @@ internal static class BridgeNetwork
         if (!Exists(BridgeNamespace))
         {
             await CreateAsync(BridgeScripts.Switch, $"netns del {BridgeNamespace}", cancellationToken).ConfigureAwait(false);
+            // This is repeated when the nodes have pod networks, and a failure is reported then.
+            await FilterSourcesAsync(spec, [], cancellationToken).ConfigureAwait(false);
             created++;
         }
 
@@ -77,6 +79,17 @@ internal static class BridgeNetwork
         var pods = nodes.SelectMany(n => n.PodCidrs.Select(cidr => (Cidr: cidr, Via: IpFamily.Of(cidr)?.First(n.InternalIPs))));
         foreach (var (cidr, via) in pods.Concat(spec.ServiceCidrs.Split(',').Zip<string, string?>(spec.NodeIps(1))))
             if (via is not null) await IpAsync($"route replace {cidr} via {via}", cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Keeps nodes from sending with the addresses of others. Does nothing for a cluster in containers.</summary>
+    /// <returns>Null, or why it failed: the kernel may lack nftables for bridges.</returns>
+    public static async Task<string?> FilterSourcesAsync(ClusterSpec spec, IReadOnlyCollection<Node> nodes,
+        CancellationToken cancellationToken)
+    {
+        if (spec.HasContainers) return null;
+        var result = await Tool.RunAsync("/bin/sh", ["-e"], BridgeScripts.SourceFilter(spec, nodes), cancellationToken: cancellationToken)
+            .ConfigureAwait(false);
+        return result.ExitCode == 0 ? null : result.Error.Split('\n')[0];
     }
 
     /// <summary>/sys may show the devices of another network namespace, if it was mounted there.</summary>

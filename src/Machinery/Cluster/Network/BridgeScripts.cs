@@ -1,4 +1,7 @@
 using System.Net;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.Machinery.Cluster.Network.BridgeNetwork;
 
 namespace MiniKube.Machinery.Cluster.Network;
@@ -8,7 +11,7 @@ namespace MiniKube.Machinery.Cluster.Network;
 /// balancers are resolved with ARP. Pure.</summary>
 internal static class BridgeScripts
 {
-    private const string Bridge = "mk-br0";
+    private const string Bridge = "mk-br0", MachinePort = "up0";
 
     public const string Switch = $"""
         ip netns add {BridgeNamespace}
@@ -17,8 +20,8 @@ internal static class BridgeScripts
         """;
 
     public static string Machine(ClusterSpec spec) => $"""
-        {Device(spec, spec.Network.ControlPlane, MachineDevice, "up0")}
-        {Port(spec.Network.ControlPlane, "up0")}
+        {Device(spec, spec.Network.ControlPlane, MachineDevice, MachinePort)}
+        {Port(spec.Network.ControlPlane, MachinePort)}
         """;
 
     /// <summary>Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
@@ -35,6 +38,34 @@ internal static class BridgeScripts
         NODE
         {Port(spec.Network.NodeIp(n), NodePort(n))}
         """;
+
+    /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Other addresses pass,
+    /// because replies come from Services and external IPs. Frames with VLAN tags would avoid the check. Replaces earlier rules.</summary>
+    public static string SourceFilter(ClusterSpec spec, IReadOnlyCollection<Node> nodes)
+    {
+        string[] machine = [spec.Network.ControlPlane, NodeNetwork.V6(spec.Network.ControlPlane)];
+        var owners = AllNodes(spec).SelectMany(n => spec.NodeIps(n)
+                .Concat(nodes.Where(node => node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
+                .Select(address => (Address: address, Port: NodePort(n))))
+            .Concat(machine.Select(address => (Address: address, Port: MachinePort)));
+        var rules = owners.GroupBy(o => o.Address.Contains(':') ? "ip6" : "ip").Select(family => $$"""
+            {{family.Key}} saddr . iifname { {{string.Join(", ", family.Select(o => $"{o.Address} . \"{o.Port}\""))}} } accept
+            {{family.Key}} saddr { {{string.Join(", ", family.Select(o => o.Address))}} } drop
+            """);
+        return $$"""
+            nsenter --net=/run/netns/{{BridgeNamespace}} nft -f - <<RULES
+            flush ruleset
+            table bridge mk {
+              chain sources {
+                type filter hook prerouting priority filter
+                iifname "{{MachinePort}}" accept
+                ether type != { ip, ip6, arp } drop
+                {{string.Join('\n', rules)}}
+              }
+            }
+            RULES
+            """;
+    }
 
     /// <summary>A locally administered MAC address that ends in the IPv4 address.</summary>
     public static string Mac(string address) =>
@@ -54,11 +85,14 @@ internal static class BridgeScripts
         DEVICE
         """;
 
-    /// <summary>Includes the nodes that can be added later. Permanent entries do not count against <c>gc_thresh3</c>.</summary>
+    /// <summary>Includes the nodes that can be added later.</summary>
+    private static IReadOnlyList<int> AllNodes(ClusterSpec spec) =>
+        (spec with { Nodes = ClusterSpec.MaxNodes, ApiServers = ClusterSpec.MaxReplicas }).NodeNumbers;
+
+    /// <summary>Permanent entries do not count against <c>gc_thresh3</c>.</summary>
     private static IEnumerable<string> Neighbors(ClusterSpec spec, string device)
     {
-        var largest = spec with { Nodes = ClusterSpec.MaxNodes, ApiServers = ClusterSpec.MaxReplicas };
-        foreach (var address in largest.NodeNumbers.Select(spec.Network.NodeIp).Append(spec.Network.ControlPlane))
+        foreach (var address in AllNodes(spec).Select(spec.Network.NodeIp).Append(spec.Network.ControlPlane))
         {
             var entry = $"lladdr {Mac(address)} dev {device} nud permanent";
             yield return $"neighbor replace {address} {entry}";
