@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
@@ -44,6 +45,18 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         (await cluster.ShellAsync($"mount -t tmpfs new {Disk} && {{ echo seen >{Disk}/file; kubectl exec reader -- cat /disk/file; umount {Disk}; }}"))
             .MustSucceed().MustSay("seen");
         (await cluster.KubectlAsync("delete -f -", Manifests)).MustSucceed();
+    }
+
+    /// <summary>A process holds up to three IDs: its own, and those of its group and its session.</summary>
+    [Fact]
+    public async Task The_pods_of_all_nodes_together_cannot_take_all_process_ids()
+    {
+        await cluster.EnsureHealthyAsync();
+        var limits = await NumbersAsync("cat /sys/fs/cgroup/mk/node-*/kubepods/pids.max /sys/fs/cgroup/pids/mk/node-*/kubepods/pids.max");
+        Assert.InRange(3 * limits.Sum(), 1, (await NumbersAsync("cat /proc/sys/kernel/pid_max")).Single() * 3 / 4);
+
+        async Task<IEnumerable<long>> NumbersAsync(string command) => (await cluster.ShellAsync($"{command} 2>/dev/null")).Output
+            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => long.Parse(line, CultureInfo.InvariantCulture));
     }
 
     /// <summary>Root in a container can mount its cgroups in a user namespace, and then kill every process in them.</summary>

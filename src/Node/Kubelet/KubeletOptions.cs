@@ -89,8 +89,12 @@ public sealed record KubeletOptions
     [Flag("max-pods", "Number of pods that can run on this node.")]
     public int? MaxPods { get; init; }
 
-    [Flag("pod-max-pids", "Number of processes and threads that a pod can have. The default, -1, is a sixteenth of the machine's process ids.")]
+    [Flag("pod-max-pids",
+        "Number of processes and threads that a pod can have. The default, -1, is the larger of 1024 and 1/16 of what all pods can have.")]
     public int? PodMaxPids { get; init; }
+
+    [Flag("nodes-on-machine", "Number of nodes that share this machine's kernel. Their pods get equal shares of its process IDs.")]
+    public int NodesOnMachine { get; init; } = 1;
 
     [Flag("node-status-update-frequency", "How often the status of the node is computed.")]
     public TimeSpan? NodeStatusUpdateFrequency { get; init; }

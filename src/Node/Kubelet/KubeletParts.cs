@@ -23,6 +23,8 @@ namespace MiniKube.Node.Kubelet;
 /// <summary>What a kubelet stands on: the machine, the API server and the runtime. Made first, used by all its loops.</summary>
 public sealed class KubeletParts : IAsyncDisposable
 {
+    private readonly CgroupLimits _podLimits;
+
     public KubeletParts(KubeletSettings settings, ILoggerFactory logs, TimeProvider time)
     {
         (Settings, Logs, Time) = (settings, logs, time);
@@ -37,9 +39,10 @@ public sealed class KubeletParts : IAsyncDisposable
         Events = new LoggedEvents(Recorder, Log);
         Channel = CriRuntime.Connect(settings.RuntimeEndpoint);
         Runtime = new CriRuntime(Channel, time);
-        Node = Describe(settings, Facts);
-        Room = new NodeRoomReader(settings.RootDir,
-            () => PodMemory - Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)).MemoryBytes);
+        var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
+        Node = Describe(settings, Facts, pids);
+        _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
+        Room = new NodeRoomReader(settings.RootDir, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
     }
 
     public KubeletSettings Settings { get; }
@@ -82,9 +85,7 @@ public sealed class KubeletParts : IAsyncDisposable
     public HealthChecks Health { get; } = new();
 
     /// <summary>Limits all pods together, so that they cannot take what the node's own processes need.</summary>
-    public void LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), new CgroupLimits(
-        CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory,
-        (long)(NodeRoomReader.PidsMax() * NodePressures.PidsOfPods)));
+    public void LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
 
     public IImagePulls ImagePulls(ImageAccess access, ImageCollector unused) => Settings.RegistryConfigDir is { } folder
         ? new RegistryPulls(Channel, access, folder, new ImageShares(Channel, unused, HasRoomForImages), Time)
@@ -98,15 +99,14 @@ public sealed class KubeletParts : IAsyncDisposable
 
     private bool HasRoomForImages(DiskUsage reserve) => NodePressures.HasRoomForImages(Room.Read(), Settings.Thresholds, reserve);
 
-    private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts) => new()
+    private static NodeEnvironment Describe(KubeletSettings settings, MachineFacts facts, PidLimits pids) => new()
     {
         NodeName = settings.NodeName,
         Addresses = settings.NodeAddresses,
         Allocatable = NodeBuilder.Allocatable(settings, facts),
         MemoryBytes = Amount.Units(NodeBuilder.Capacity(settings, facts)["memory"]),
         AppArmor = facts.AppArmor,
-        MaxPids = settings.PodMaxPids
-            ?? Math.Max(KubeletSettings.LeastPodPids, NodeRoomReader.PidsMax() / KubeletSettings.PodShareOfPids),
+        MaxPids = settings.PodMaxPids ?? pids.OnePod,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain,
             File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty)

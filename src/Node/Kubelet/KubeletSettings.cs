@@ -67,10 +67,7 @@ public sealed record KubeletSettings
     /// <summary>How many processes and threads a pod can have; null for a share of what the machine can have.</summary>
     public long? PodMaxPids { get; init; }
 
-    /// <summary>So that a single pod, or a few, cannot keep others from starting processes.</summary>
-    public const int PodShareOfPids = 16;
-
-    public const int LeastPodPids = 1024;
+    public int NodesOnMachine { get; init; } = 1;
 
     public TimeSpan StatusFrequency { get; init; }
 
@@ -136,6 +133,8 @@ public sealed record KubeletSettings
             ResolvConf = flags.ResolvConf ?? "/etc/resolv.conf",
             MaxPods = flags.MaxPods ?? 110,
             PodMaxPids = flags.PodMaxPids is > 0 and var pids ? pids : null,
+            NodesOnMachine = flags.NodesOnMachine > 0 ? flags.NodesOnMachine
+                : throw new FlagException("--nodes-on-machine must be positive"),
             StatusFrequency = flags.NodeStatusUpdateFrequency ?? TimeSpan.FromSeconds(10),
             StaticPodPath = flags.PodManifestPath,
             Capacity = NodeFlags.Capacity(flags.Capacity),

@@ -59,6 +59,23 @@ public sealed class EvictionTests
     }
 
     [Theory]
+    [InlineData(32768, 200_000, 1, 8192, 1024)]
+    [InlineData(32768, 200_000, 3, 2730, 1024)]
+    [InlineData(32768, 200_000, 8, 1024, 512)]
+    [InlineData(4_194_304, 200_000, 1, 180_000, 11_250)]
+    public void The_nodes_of_a_machine_share_its_process_ids(long pidMax, long threadsMax, int nodes, long allPods, long onePod) =>
+        Assert.Equal(new PidLimits(allPods, onePod), PidLimits.Of(pidMax, threadsMax, nodes));
+
+    [Theory]
+    [InlineData(2000, false)]
+    [InlineData(2730, true)]
+    public void Pods_that_fill_the_share_of_their_node_are_pressure(long tasks, bool isPressure)
+    {
+        var room = new NodeRoomReader("/", new CgroupLimits(2, null, null, Pids: 2730), () => new CgroupUsage(0, tasks, [])).Read();
+        Assert.Equal(isPressure, NodePressures.Judge(room with { PidsUsed = tasks }, EvictionThresholds.Default).Pids);
+    }
+
+    [Theory]
     [InlineData(50, 100, false)]
     [InlineData(15, 100, true)]
     [InlineData(60, 500, false)]

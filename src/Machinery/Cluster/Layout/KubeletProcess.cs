@@ -47,6 +47,7 @@ public static class KubeletProcess
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root={NodeCgroup.Root(n)}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",
+                $"--nodes-on-machine={spec.NodeNumbers.Count}",
                 $"--userns-id-range={n * IdsPerNode}:{IdsPerNode}",
                 $"--tls-cert-file={paths.PkiFile($"kubelet-{node}.crt")}",
                 $"--tls-private-key-file={paths.PkiFile($"kubelet-{node}.key")}",

@@ -40,7 +40,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
         await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
-        await StopOutdatedProxiesAsync(saved, cancellationToken).ConfigureAwait(false);
+        if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
     }
 
@@ -174,9 +174,11 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (!console.IsRunning) File.Delete(_paths.ConsoleToken);
     }
 
-    /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.</summary>
-    private Task StopOutdatedProxiesAsync(ClusterSpec? saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
-        .Where(p => p.Spec.Kind == ProcessKind.Proxy && saved is not null && saved.ProxyMode != _spec.ProxyMode)
+    /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.
+    /// Kubelets are started again with their new share of the process IDs. Their pods keep running.</summary>
+    private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
+        .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
+            || (p.Spec.Kind == ProcessKind.Kubelet && saved.NodeNumbers.Count != _spec.NodeNumbers.Count))
         .Select(p => p.StopAsync(StopGrace, cancellationToken)));
 
     /// <summary>Containers start their processes at the same time.</summary>

@@ -1,4 +1,5 @@
 using System.Globalization;
+using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
@@ -10,6 +11,9 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 
     /// <summary>How many files it can have at most; 0 if the file system has no such limit.</summary>
     public long FilesTotal { get; init; }
+
+    /// <summary>The part of their common limit for processes and threads that the node's pods use, from 0 to 1.</summary>
+    public double PodPidsUsed { get; init; }
 }
 
 /// <summary>Which pressures the node is under.</summary>
@@ -17,7 +21,7 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 /// <param name="Files">The disk can have few more files, however small.</param>
 public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files = false)
 {
-    /// <summary>How much of the machine's process ids all pods together can have.</summary>
+    /// <summary>How much of the machine's limit for threads all pods together can have.</summary>
     public const double PidsOfPods = 0.9;
 
     /// <summary>Less than pods can have. Otherwise they could use up theirs, and none would be ended.</summary>
@@ -41,7 +45,7 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds) => new(
         thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
         thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || thresholds.ImageDisk.IsUnder(room.DiskAvailable, room.DiskTotal),
-        room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidsUnderPressure,
+        (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidsUnderPressure) || room.PodPidsUsed > PidsUnderPressure,
         room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal))
     {
         IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
@@ -65,20 +69,24 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
 }
 
 /// <summary>Measures the machine: /proc and the file system below the kubelet's root.</summary>
-/// <param name="podMemory">What is left of the memory that all pods may use together.</param>
-public sealed class NodeRoomReader(string rootDir, Func<long> podMemory)
+/// <param name="podLimits">What all pods may use together.</param>
+/// <param name="podUsage">Measures what they use.</param>
+public sealed class NodeRoomReader(string rootDir, CgroupLimits podLimits, Func<CgroupUsage> podUsage)
 {
     public NodeRoom Read()
     {
         var memory = MemoryInfo();
         var disk = new DriveInfo(rootDir);
         var (_, files, freeFiles) = Posix.FileSystem(rootDir);
+        var pods = podUsage();
+        var podMemory = (podLimits.MemoryBytes ?? long.MaxValue) - pods.MemoryBytes;
         return new NodeRoom(
-            Math.Min(memory.GetValueOrDefault("MemAvailable", long.MaxValue), podMemory()), memory.GetValueOrDefault("MemTotal"),
+            Math.Min(memory.GetValueOrDefault("MemAvailable", long.MaxValue), podMemory), memory.GetValueOrDefault("MemTotal"),
             disk.AvailableFreeSpace, disk.TotalSize, PidsUsed(), PidsMax())
         {
             FilesAvailable = freeFiles,
             FilesTotal = files,
+            PodPidsUsed = (double)pods.Tasks / (podLimits.Pids ?? long.MaxValue),
         };
     }
 
@@ -105,9 +113,8 @@ public sealed class NodeRoomReader(string rootDir, Func<long> podMemory)
 
     private static long PidsUsed()
     {
-        // A task holds at most three ids, so below this number, at least a quarter of the ids are free.
         var tasks = Tasks();
-        return tasks < KernelLimit("pid_max") / 4 ? tasks : tasks + LeaderlessIds().Count();
+        return tasks < KernelLimit("pid_max") / PidLimits.IdsPerProcess ? tasks : tasks + LeaderlessIds().Count();
     }
 
     // The fourth field of loadavg is running/total tasks.
@@ -115,8 +122,10 @@ public sealed class NodeRoomReader(string rootDir, Func<long> podMemory)
         File.ReadAllText("/proc/loadavg").Split(' ') is [_, _, _, var tasks, ..]
             && long.TryParse(tasks.Split('/')[^1], CultureInfo.InvariantCulture, out var n) ? n : 0;
 
+    public static PidLimits ReadPidLimits(int nodes) => PidLimits.Of(KernelLimit("pid_max"), KernelLimit("threads-max"), nodes);
+
     /// <summary>How many processes and threads the machine can have.</summary>
-    public static long PidsMax() => Math.Min(KernelLimit("pid_max"), KernelLimit("threads-max"));
+    private static long PidsMax() => Math.Min(KernelLimit("pid_max"), KernelLimit("threads-max"));
 
     private static long KernelLimit(string name) =>
         long.TryParse(File.ReadAllText("/proc/sys/kernel/" + name).Trim(), CultureInfo.InvariantCulture, out var n) ? n : 0;
