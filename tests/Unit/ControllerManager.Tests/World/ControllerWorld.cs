@@ -24,7 +24,7 @@ internal sealed class ControllerWorld : IAsyncDisposable
     private int _addresses;
 
     /// <param name="paused">Whether only the informers run until <see cref="Resume"/>.</param>
-    public ControllerWorld(ControllerManagerOptions? options = null, bool paused = false)
+    public ControllerWorld(ControllerManagerOptions? options = null, bool paused = false, TimeProvider? time = null)
     {
         if (!paused) Resume();
         Api.OnWrite = StartPod;
@@ -32,8 +32,8 @@ internal sealed class ControllerWorld : IAsyncDisposable
         var rights = new ControllerRights(Api);
         var informers = new InformerFactory(InMemoryApi.Client("informers", rights), NullLoggerFactory.Instance, TimeProvider.System,
             KeptPods.Reader);
-        _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(), TimeProvider.System,
-            NullLoggerFactory.Instance);
+        _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(),
+            time ?? TimeProvider.System, NullLoggerFactory.Instance);
         var controllers = ControllerTable.For(options ?? new ControllerManagerOptions())
             .Select(e => e with { Create = c => e.Create(c) is { } controller ? new Paused(controller, _resumed.Task) : null });
         _running = _context.RunAsync(controllers, _stop.Token);

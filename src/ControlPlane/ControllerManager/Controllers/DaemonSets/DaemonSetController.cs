@@ -17,6 +17,7 @@ public sealed class DaemonSetController : KeyedController
     private readonly ILister<Node> _nodes;
     private readonly OwnedObjects<DaemonSet, ControllerRevision> _revisions;
     private readonly RevisionWriter _revisionWriter;
+    private readonly FailedPodBackoff _backoff = new();
 
     public DaemonSetController(ControllerContext context)
         : base(context, "daemonset-controller", workers: 2)
@@ -35,7 +36,11 @@ public sealed class DaemonSetController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_sets.Get(key) is not { IsBeingDeleted: false, Spec.Template: { } template } set) return;
+        if (_sets.Get(key) is not { IsBeingDeleted: false, Spec.Template: { } template } set)
+        {
+            _backoff.Forget(key);
+            return;
+        }
         var (pods, upToDate) = await _pods.ClaimAsync(set, cancellationToken);
         var (known, _) = await _revisions.ClaimAsync(set, cancellationToken, mayAdopt: r => r.Labels.ContainsKey(DaemonPods.HashLabel));
         var hashesInUse = pods.Select(p => p.Labels.GetValueOrDefault(DaemonPods.HashLabel)).ToHashSet(StringComparer.Ordinal);
@@ -46,11 +51,20 @@ public sealed class DaemonSetController : KeyedController
             set.Status?.CollisionCount, inUse);
         await _revisionWriter.ApplyAsync(revisions, cancellationToken);
         var hash = revisions.Current.Labels[DaemonPods.HashLabel];
-        if (upToDate) await ActAsync(key, set, DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now), cancellationToken);
+        if (upToDate) await ActAsync(key, set, Plan(key, set, pods, hash), cancellationToken);
         var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);
         if (!Statuses.Same(set.Status, status))
             await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         EnqueueAt(key, NextAvailable(set, pods));
+    }
+
+    /// <summary>If terminated pods have to wait, the plan is made again without them, so that they do not delay other nodes.</summary>
+    private DaemonSetPlan Plan(string key, DaemonSet set, IReadOnlyCollection<Pod> pods, string hash)
+    {
+        var plan = DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now);
+        if (_backoff.Admit(key, plan.Delete, Now).RetryAt is not { } retryAt) return plan;
+        EnqueueAt(key, retryAt);
+        return DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now, isBackingOff: true);
     }
 
     private async Task ActAsync(string key, DaemonSet set, DaemonSetPlan plan, CancellationToken cancellationToken)

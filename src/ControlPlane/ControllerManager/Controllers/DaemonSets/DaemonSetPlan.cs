@@ -11,8 +11,9 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
     IReadOnlyList<(string Reason, string Message)> Events)
 {
     /// <param name="hash">The revision of the current template.</param>
+    /// <param name="isBackingOff">Whether terminated pods have to wait for their replacement. An update still replaces them.</param>
     public static DaemonSetPlan For(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
-        DateTimeOffset now)
+        DateTimeOffset now, bool isBackingOff = false)
     {
         var (create, delete, events) = (new List<Node>(), new List<Pod>(), new List<(string, string)>());
         var plan = new DaemonSetPlan(new LazyPods<Node>(create, node => DaemonPods.Create(set, node, hash)), delete, events);
@@ -22,7 +23,7 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
         {
             var (shouldRun, mayStay) = DaemonPods.Fits(set, node);
             var here = byNode[node.Name].Where(p => !p.IsBeingDeleted).ToList();
-            foreach (var ended in here.Where(p => p.IsTerminal && mayStay))
+            foreach (var ended in here.Where(p => p.IsTerminal && mayStay && !isBackingOff))
             {
                 events.Add(ended.Phase == "Failed"
                     ? ("FailedDaemonPod", $"Found failed daemon pod {ended.Key} on node {node.Name}, will try to kill it")
