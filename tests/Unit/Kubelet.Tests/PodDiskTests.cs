@@ -138,6 +138,24 @@ public sealed class PodDiskTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_disk_that_cannot_be_discarded_does_not_delay_the_other_unmounts()
+    {
+        var pod = Small.With(s => s with { Volumes = [new Volume { Name = "memory", EmptyDir = new() { Medium = "Memory" } }] });
+        var records = new VolumeRecords(Paths, NullLogger.Instance);
+        var volumes = new VolumeManager([new EmptyDirType(Paths)], new(new StoredObjects(), () => null), records, Paths, _world.Time);
+        await Disks.SetUpAsync(pod);
+        await volumes.SetUpAsync(pod, _world.Services().Node.Facts(pod, []), default);
+        Assert.Single(records.List());
+        File.Move(Image, Image + ".moved");
+        File.CreateSymbolicLink(Image, "/dev/null"); // cannot be truncated
+
+        await Assert.ThrowsAsync<VolumeException>(() => volumes.TearDownAsync(pod.Uid, default));
+
+        Assert.Empty(records.List());
+        Assert.True(File.Exists(Image));
+    }
+
+    [Fact]
     public async Task A_new_pod_waits_for_the_disk_of_a_deleted_pod_of_its_namespace()
     {
         await Disks.SetUpAsync(Small);

@@ -41,10 +41,10 @@ public sealed class VolumeManager(
             // A kubelet that was killed may have left these, and they would keep the volumes busy.
             VolumeFolders.Unmount(paths.SubPaths(podUid));
             // New pods may be waiting for this, so it must not depend on a volume that cannot be unmounted.
-            await DiskImage.DiscardAsync(paths.Pod(podUid), paths.PodDisk(podUid));
+            problems.AddRange(await TryAsync(() => DiskImage.DiscardAsync(paths.Pod(podUid), paths.PodDisk(podUid))));
             foreach (var record in records.List().Where(r => r.PodUid == podUid))
-                problems.AddRange(
-                    await _turns.RunAsync(record.Namespace, () => TryTearDownAsync(record, cancellationToken), cancellationToken));
+                problems.AddRange(await _turns.RunAsync(record.Namespace,
+                    () => TryAsync(() => _lifecycle.TearDownAsync(record, cancellationToken)), cancellationToken));
             if (problems.Count > 0) throw new VolumeException(string.Join("; ", problems));
             VolumeFolders.Remove(paths.Pod(podUid));
             VolumeFolders.Remove(paths.PodInMemory(podUid));
@@ -104,14 +104,15 @@ public sealed class VolumeManager(
         }
     }
 
-    private async Task<IEnumerable<string>> TryTearDownAsync(VolumeRecord record, CancellationToken cancellationToken)
+    /// <summary>Returns the failure of a step instead of throwing it, so that the other steps still run.</summary>
+    private static async Task<IEnumerable<string>> TryAsync(Func<Task> step)
     {
         try
         {
-            await _lifecycle.TearDownAsync(record, cancellationToken);
+            await step();
             return [];
         }
-        catch (VolumeException e)
+        catch (Exception e) when (e is VolumeException or IOException)
         {
             return [e.Message];
         }
