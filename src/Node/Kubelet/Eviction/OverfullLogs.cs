@@ -1,6 +1,4 @@
-using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Pods;
-using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Eviction;
@@ -11,16 +9,13 @@ public sealed class OverfullLogs(PodManager pods, KubeletPaths paths, TimeProvid
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
 
-    /// <returns>Null if the logs are within the limits, if some container has no limit, or if the pod is critical.</returns>
-    public static PodFailure? Check(Pod pod, KubeletPaths paths)
+    /// <returns>The pod's usage with nothing but its logs. Null if some container has no limit, or if the pod is critical.</returns>
+    public static PodUsage? Measure(Pod pod, KubeletPaths paths)
     {
         if (PodDisks.LimitOf(pod) is null) return null;
         try
         {
-            var folder = SandboxConfig.LogDirectory(paths.Logs, pod);
-            var logs = pod.Spec.AllContainers()
-                .ToDictionary(c => c.Name, c => DiskUsage.Of(Path.Combine(folder, c.Name)).Bytes, StringComparer.Ordinal);
-            return EvictionPlan.OverLimit(new PodUsage(pod, Memory: 0, logs, new Dictionary<string, long>()));
+            return new PodUsage(pod, Memory: 0, PodUsageReader.Bytes(PodUsageReader.Logs(pod, paths)), new Dictionary<string, long>());
         }
         catch (IOException)
         {
@@ -35,7 +30,7 @@ public sealed class OverfullLogs(PodManager pods, KubeletPaths paths, TimeProvid
             await Task.Delay(Period, time, cancellationToken);
             foreach (var pod in pods.List().Where(EvictionPlan.MayRun))
             {
-                if (Check(pod, paths) is { } failure) pods.Evict(pod, failure);
+                if (Measure(pod, paths) is { } logs && EvictionPlan.OverLimit(logs) is { } failure) pods.Evict(pod, failure);
             }
         }
     }

@@ -46,6 +46,11 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         return usages;
     }
 
+    /// <summary>Measures the logs of a pod, by container name.</summary>
+    /// <exception cref="IOException">They were removed meanwhile.</exception>
+    public static Dictionary<string, DiskUsage> Logs(Pod pod, KubeletPaths paths) => pod.Spec.AllContainers().ToDictionary(c => c.Name,
+        c => DiskUsage.Of(Path.Combine(SandboxConfig.LogDirectory(paths.Logs, pod), c.Name)), StringComparer.Ordinal);
+
     /// <summary>Returns an empty list if the runtime times out. The kubelet then measures usage directly.</summary>
     private async Task<IReadOnlyList<Cri.ContainerStats>> StatsAsync(CancellationToken cancellationToken)
     {
@@ -103,8 +108,8 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         IEnumerable<string> processes)
     {
         var pod = usage.Pod;
-        var logs = SandboxConfig.LogDirectory(paths.Logs, pod);
-        var containers = pod.Spec.AllContainers().ToDictionary(c => c.Name, c => DiskUsage.Of(Path.Combine(logs, c.Name))
+        var logs = Logs(pod, paths);
+        var containers = pod.Spec.AllContainers().ToDictionary(c => c.Name, c => logs[c.Name]
             + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name))
             + unmeasured[c.Name].Aggregate(default(DiskUsage), (sum, folder) => sum + DiskUsage.Of(folder)), StringComparer.Ordinal);
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
@@ -112,7 +117,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var named = containers.Values.Concat(volumes.Values).Aggregate(default(DiskUsage), (sum, part) => sum + part);
         var layerOnPodDisk = containers.Keys.Select(name => paths.Layer(pod.Uid, name)).FirstOrDefault(Directory.Exists);
         var total = layerOnPodDisk is not null
-            ? DiskUsage.OfFileSystem(layerOnPodDisk) + DiskUsage.Of(logs)
+            ? logs.Values.Aggregate(DiskUsage.OfFileSystem(layerOnPodDisk), (sum, part) => sum + part)
             : SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
                 .Aggregate(named + DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
         return usage with
@@ -128,6 +133,6 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         .Select(s => new DiskUsage((long)(s.WritableLayer?.UsedBytes?.Value ?? 0), (long)(s.WritableLayer?.InodesUsed?.Value ?? 0)))
         .Aggregate(default(DiskUsage), (sum, layer) => sum + layer);
 
-    private static Dictionary<string, long> Bytes(Dictionary<string, DiskUsage> usages) =>
+    public static Dictionary<string, long> Bytes(Dictionary<string, DiskUsage> usages) =>
         usages.ToDictionary(u => u.Key, u => u.Value.Bytes, StringComparer.Ordinal);
 }
