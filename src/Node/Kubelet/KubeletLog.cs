@@ -51,10 +51,6 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Information, Message = "cleaned up {What} {Name}")]
     public static partial void CleanedUp(this ILogger log, string what, string name);
 
-    [LoggerMessage(Level = LogLevel.Information,
-        Message = "removing the containers and logs of pod {Pod}: its namespace exceeds the limit for terminated pods on this node")]
-    public static partial void PodDisplaced(this ILogger log, string pod);
-
     [LoggerMessage(Level = LogLevel.Warning, Message = "cleaning up: {Problem}")]
     public static partial void CleanUpFailed(this ILogger log, string problem);
 

@@ -153,6 +153,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Starter = starter,
             Starts = starts,
             Configs = _configs,
+            Finished = new FinishedPods(_configs.PerNamespace),
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
             UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
             Killer = new ContainerKiller(runtime, hooks, events, time),
@@ -177,7 +178,6 @@ public sealed class KubeletProcess : IAsyncDisposable
     {
         _images.ForgetPod(uid);
         _tokens.ForgetPod(uid);
-        _configs.ForgetPod(uid);
     }
 
     private void WatchNode(PodCidrLoop cidr)

@@ -42,7 +42,7 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
         for (var i = 0; i < 20 && !_world.Runtime.IsEmpty; i++)
         {
             _world.Configs.Reserve(Named($"{i}"), Large);
-            _world.Configs.End(Named($"{i}"), PodRuntimeState.Empty, () => { });
+            Finish(Named($"{i}"), _ => { });
             var listed = _world.Runtime.Listed;
             _world.Worker.Wake();
             await listed;
@@ -58,7 +58,7 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
         foreach (var uid in "aaaaabcde".Select(c => $"{c}"))
         {
             _world.Configs.Reserve(Named(uid), Large);
-            _world.Configs.End(Named(uid), PodRuntimeState.Empty, () => removed.Add(uid));
+            Finish(Named(uid), _ => removed.Add(uid));
         }
         Assert.Equal("a", Assert.Single(removed));
     }
@@ -76,14 +76,17 @@ public sealed class ConfigBudgetTests : IAsyncDisposable
     public void The_ended_pods_of_many_namespaces_are_limited_at_the_expense_of_the_largest()
     {
         var removed = new List<string>();
-        _world.Configs.End(In("small"), PodRuntimeState.Empty, () => removed.Add("small"));
+        Finish(In("small"), _ => removed.Add("small"));
         foreach (var ns in "abcdefghi".Select(c => $"{c}"))
         {
             _world.Configs.Reserve(In(ns), Large);
-            _world.Configs.End(In(ns), PodRuntimeState.Empty, () => removed.Add(ns));
+            Finish(In(ns), _ => removed.Add(ns));
         }
         Assert.Equal(["a", "b"], removed);
     }
+
+    private void Finish(Pod pod, Action<string> remove) =>
+        _world.Finished.Add(pod, _world.Configs.Release(pod, PodRuntimeState.Empty), remove);
 
     private static Pod In(string ns) => new() { Metadata = new() { Namespace = ns, Uid = ns } };
 

@@ -189,10 +189,10 @@ public sealed class PodDiskTests : IAsyncLifetime
     [Fact]
     public async Task The_largest_logs_of_a_namespace_are_removed_when_another_pod_finishes()
     {
-        var (logs, removed) = (_world.FinishedLogs, new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously));
-        logs.Add(new Pod { Metadata = new() { Namespace = "other", Uid = "other" } }, 200_000, () => removed.SetResult("other"));
-        logs.Add(Another("small"), 1, () => removed.SetResult("small"));
-        logs.Add(Another("large"), 300_000, () => removed.SetResult("large"));
+        var removed = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Finish(new Pod { Metadata = new() { Namespace = "other", Uid = "other" } }, 200_000);
+        Finish(Another("small"), 1);
+        Finish(Another("large"), 300_000);
         _world.Start(Small.With(s => s with { RestartPolicy = "Never" }));
         await _world.SeeAsync(s => s.Phase == "Running");
         var log = Path.Combine(SandboxConfig.LogDirectory(Paths.Logs, Small), "main", "0.log");
@@ -204,8 +204,16 @@ public sealed class PodDiskTests : IAsyncLifetime
         using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         Assert.Equal("large", await removed.Task.WaitAsync(guard.Token));
         Assert.True(File.Exists(log));
-        logs.Add(Another("next"), 1, () => { });
+        Finish(Another("next"), 1);
         while (File.Exists(log)) await Task.Delay(10, guard.Token);
+        await _world.HearAsync("Warning LogsRemoved: Removed the pod's logs and containers: "
+            + "the finished pods of its namespace exceed this node's limit for logs");
+
+        void Finish(Pod pod, long logBytes)
+        {
+            _world.Finished.Add(pod, configBytes: 0, _ => removed.SetResult(pod.Uid));
+            _world.Finished.SetLogs(pod, logBytes);
+        }
     }
 
     [Fact]

@@ -24,7 +24,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public ConfigBudget Configs { get; } = new(nodeMemoryBytes: 0);
 
-    public FinishedLogs FinishedLogs { get; } = new(perNamespace: 100_000);
+    public FinishedPods Finished { get; } = new(new ConfigBudget(nodeMemoryBytes: 0).PerNamespace, logLimit: 100_000);
 
     public ImagePuller Images => field ??= NewPuller();
 
@@ -238,7 +238,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Disks = disks,
             Starts = starts,
             Configs = Configs,
-            FinishedLogs = FinishedLogs,
+            Finished = Finished,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
             Killer = new ContainerKiller(Runtime, hooks, this, Time),
