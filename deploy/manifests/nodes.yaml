@@ -10,11 +10,16 @@ spec:
   matchConditions:
   - name: node
     expression: request.userInfo.username.startsWith('system:node:')
+  variables:
+  - {name: isOpen, expression: "namespaceObject.metadata.?labels[?'mk.dev/mirror-pods'].orValue('') == 'true'"}
   validations:
-  - expression: request.namespace == 'kube-system' || namespaceObject.metadata.?labels[?'mk.dev/mirror-pods'].orValue('') == 'true'
-    message: a mirror pod must be in kube-system, or in a namespace with the label mk.dev/mirror-pods=true
-  - expression: request.namespace != 'kube-system' || object.metadata.?labels.orValue({}).all(key, key in ['component', 'tier'])
-    message: a mirror pod in kube-system can only have the labels component and tier, so that it cannot join the Services of add-ons
+  - expression: variables.isOpen || request.namespace in ['default', 'kube-system']
+    message: a mirror pod must be in default, in kube-system, or in a namespace with the label mk.dev/mirror-pods=true
+  # The kubelet then creates the mirror pod without its labels.
+  - expression: >-
+      variables.isOpen || object.metadata.?labels.orValue({}).all(key, request.namespace == 'kube-system' && key in ['component', 'tier'])
+    message: >-
+      a mirror pod can have labels, other than component and tier in kube-system, only in a namespace with the label mk.dev/mirror-pods=true
   - expression: object.metadata.name.endsWith('-' + object.spec.?nodeName.orValue(''))
     message: the name of a mirror pod must end with a hyphen and the name of its node
 ---

@@ -27,6 +27,7 @@ public sealed class KubeadmTests : IAsyncLifetime
     public async Task Operators_find_what_they_expect()
     {
         await TheControlPlaneIsPodsAsync();
+        await AStaticPodIsShownWithoutItsLabelsAsync();
         await ServicesHaveBothFamiliesAsync();
         await WorkersCannotConnectToTheStoreAsync();
         await NodesCanBeExaminedWithoutTheApiAsync();
@@ -59,6 +60,15 @@ public sealed class KubeadmTests : IAsyncLifetime
     private async Task WorkersCannotConnectToTheStoreAsync() =>
         (await RunAsync($"{Mk} ssh node-1 -- 'for port in 6443 2379 2380; do busybox nc 10.89.0.211 $port -e true; printf $?; done'"))
             .MustSay("011");
+
+    private async Task AStaticPodIsShownWithoutItsLabelsAsync()
+    {
+        const string Manifest = "/etc/kubernetes/manifests/own.yaml";
+        await RunAsync($"kubectl run own --image=busybox:1.35 --dry-run=client -o yaml -- sleep 1000 | {Mk} ssh node-1 -- tee {Manifest}");
+        await UntilAsync("kubectl get pods -l '!run' --field-selector status.phase=Running", "own-node-1");
+        (await RunAsync("kubectl get pod own-node-1 -o jsonpath='{.metadata.annotations}'")).MustSay("mk.dev/mirror-pods=true");
+        await RunAsync($"{Mk} ssh node-1 -- rm {Manifest}");
+    }
 
     private async Task NodesCanBeExaminedWithoutTheApiAsync()
     {

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
@@ -10,6 +11,7 @@ namespace MiniKube.Node.Kubelet.StaticPods;
 public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManager pods, KubeClient client, Func<KubeNode?> node,
     TimeProvider time, ILogger log)
 {
+    private const string LabelsRefused = "mk.dev/labels-refused";
     private const int OrphansAtOnce = 10;
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
@@ -46,7 +48,7 @@ public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManag
     /// <summary>Takes one step. The watch reports its result, which leads to the next one.</summary>
     private Task ShowAsync(Pod? pod, Pod? mirror, KubeNode owner, CancellationToken cancellationToken)
     {
-        if (mirror is null) return _client.CreateAsync(StaticManifest.Mirror(pod!, owner), cancellationToken);
+        if (mirror is null) return CreateAsync(StaticManifest.Mirror(pod!, owner), cancellationToken);
         if (pod is null || mirror.IsBeingDeleted || mirror.Annotations[RuntimeLabels.ConfigMirror] != pod.Uid
             || (mirror.IsTerminal && !pod.IsTerminal))
         {
@@ -56,6 +58,21 @@ public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManag
         return pod.Status is { } status && StatusPatch.Between(mirror, status) is { } patch
             ? _client.PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken)
             : Task.CompletedTask;
+    }
+
+    /// <summary>A policy can refuse labels, because they would let the pod join Services. Users should still see the pod.</summary>
+    private async Task CreateAsync(Pod mirror, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _client.CreateAsync(mirror, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsInvalid && mirror.Labels.Count > 0)
+        {
+            var annotations = new Dictionary<string, string>(mirror.Annotations, StringComparer.Ordinal) { [LabelsRefused] = e.Message };
+            await _client.CreateAsync(mirror with { Metadata = mirror.Metadata! with { Labels = null, Annotations = annotations } },
+                cancellationToken);
+        }
     }
 
     private async Task<bool> TryAsync(string pod, Task request)

@@ -30,11 +30,13 @@ public sealed class StolenNodeTests
     [InlineData("kube-system", "etcd-n1", "component=etcd,tier=control-plane", null)]
     [InlineData("kube-system", "kube-vip-n1", "", null)]
     [InlineData("open", "web-n1", "k8s-app=kube-dns", null)]
-    [InlineData("default", "web-n1", "app=web", "mk.dev/mirror-pods=true")]
-    [InlineData("shop", "web-n1", "", "mk.dev/mirror-pods=true")]
-    [InlineData("kube-system", "web-n1", "k8s-app=kube-dns", "can only have the labels")]
-    [InlineData("kube-system", "web-n1", "k8s-app=metrics-server", "can only have the labels")]
-    [InlineData("kube-system", "web-n1", "tier=web,app.kubernetes.io/name=ingress", "can only have the labels")]
+    [InlineData("default", "web-n1", "", null)]
+    [InlineData("default", "web-n1", "app=web", "can have labels")]
+    [InlineData("default", "web-n1", "tier=web", "can have labels")]
+    [InlineData("shop", "web-n1", "", "must be in default")]
+    [InlineData("kube-system", "web-n1", "k8s-app=kube-dns", "can have labels")]
+    [InlineData("kube-system", "web-n1", "k8s-app=metrics-server", "can have labels")]
+    [InlineData("kube-system", "web-n1", "tier=web,app.kubernetes.io/name=ingress", "can have labels")]
     [InlineData("open", "db-0", "app=db", "must end with")]
     public Task Mirror_pods_cannot_pose_as_other_pods(string ns, string name, string labels, string? refusal)
     {
