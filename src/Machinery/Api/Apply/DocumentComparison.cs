@@ -133,9 +133,9 @@ internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Re
     /// <summary>The differences at and below one value. A set is null instead of empty.</summary>
     private record struct Difference(FieldSet? Changed, FieldSet? Removed)
     {
-        public static Difference Change => new(FieldSet.Leaf, null);
+        public static Difference Change => new(new FieldSet(isMember: true), null);
 
-        public static Difference Removal => new(null, FieldSet.Leaf);
+        public static Difference Removal => new(null, new FieldSet(isMember: true));
 
         public void AddField(string name, Difference below)
         {

@@ -13,9 +13,6 @@ public sealed partial class FieldSet
 
     public FieldSet(bool isMember = false) => IsMember = isMember;
 
-    /// <summary>A path with nothing below it. Never changed.</summary>
-    internal static FieldSet Leaf { get; } = new(isMember: true);
-
     public bool IsMember { get; private set; }
 
     public bool IsEmpty => !IsMember && _children.Count == 0;

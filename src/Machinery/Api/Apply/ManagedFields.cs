@@ -64,14 +64,12 @@ internal sealed class ManagedFields
     public JsonArray ToJson()
     {
         if (_rows.Count > MaxUpdaters) Cap();
-        Row[] rows = [.. _rows.Values];
-        Array.Sort(rows, Compare);
-        return new JsonArray(ApiJson.Nodes, Array.ConvertAll(rows, Write));
+        var rows = _rows.Values
+            .OrderBy(r => r.Manager.Operation, StringComparer.Ordinal).ThenBy(r => r.Time, StringComparer.Ordinal)
+            .ThenBy(r => r.Manager.Name, StringComparer.Ordinal).ThenBy(r => r.Manager.ApiVersion, StringComparer.Ordinal)
+            .ThenBy(r => r.Manager.Subresource, StringComparer.Ordinal);
+        return new JsonArray([.. rows.Select(Write)]);
     }
-
-    private static int Compare(Row a, Row b) => Keys(a).AsSpan().SequenceCompareTo(Keys(b), StringComparer.Ordinal);
-
-    private static string?[] Keys(Row r) => [r.Manager.Operation, r.Time, r.Manager.Name, r.Manager.ApiVersion, r.Manager.Subresource];
 
     private static JsonNode Write(Row row)
     {

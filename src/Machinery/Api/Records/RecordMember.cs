@@ -13,7 +13,8 @@ internal sealed class RecordMember(string name, PropertyInfo property)
 
     public Codec Codec => field ??= Codec.Of(property.PropertyType);
 
-    private IAccessor Access => field ??= property.PropertyType.IsValueType ? ValueAccessorOf(property) : new ReferenceAccessor(property);
+    private Accessor Access => field ??= (Accessor)Activator.CreateInstance(
+        typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType), property)!;
 
     public object? Get(object record) => Access.Get(record);
 
@@ -47,36 +48,22 @@ internal sealed class RecordMember(string name, PropertyInfo property)
 
     private JsonException Invalid(Exception e) => new($"invalid value for {property.DeclaringType!.Name}.{Name}: {e.Message}", e);
 
-    private static IAccessor ValueAccessorOf(PropertyInfo property) => (IAccessor)Activator.CreateInstance(
-        typeof(ValueAccessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType), property)!;
-
-    /// <summary>Calls through reflection would generate code for each property.</summary>
-    private interface IAccessor
+    /// <summary>Calls a property through delegates. Calls through reflection would generate code for each property.</summary>
+    private abstract class Accessor
     {
-        object? Get(object record);
+        public abstract object? Get(object record);
 
-        void Set(object record, object? value);
+        public abstract void Set(object record, object? value);
     }
 
-    /// <summary>All references are passed alike, so these properties need no generic type of their own. Nothing checks the types: the
-    /// record must have the property, and the value must come from the property's codec.</summary>
-    private sealed unsafe class ReferenceAccessor(PropertyInfo property) : IAccessor
+    private sealed class Accessor<TRecord, TValue>(PropertyInfo property) : Accessor
     {
-        private readonly nint _get = property.GetMethod!.MethodHandle.GetFunctionPointer();
-        private readonly nint _set = property.SetMethod!.MethodHandle.GetFunctionPointer();
+        private Func<TRecord, TValue> Getter => field ??= property.GetMethod!.CreateDelegate<Func<TRecord, TValue>>();
 
-        public object? Get(object record) => ((delegate*<object, object?>)_get)(record);
+        private Action<TRecord, TValue?> Setter => field ??= property.SetMethod!.CreateDelegate<Action<TRecord, TValue?>>();
 
-        public void Set(object record, object? value) => ((delegate*<object, object?, void>)_set)(record, value);
-    }
+        public override object? Get(object record) => Getter((TRecord)record);
 
-    private sealed class ValueAccessor<TRecord, TValue>(PropertyInfo property) : IAccessor
-    {
-        private readonly Func<TRecord, TValue> _get = property.GetMethod!.CreateDelegate<Func<TRecord, TValue>>();
-        private readonly Action<TRecord, TValue?> _set = property.SetMethod!.CreateDelegate<Action<TRecord, TValue?>>();
-
-        public object? Get(object record) => _get((TRecord)record);
-
-        public void Set(object record, object? value) => _set((TRecord)record, value is null ? default : (TValue)value);
+        public override void Set(object record, object? value) => Setter((TRecord)record, value is null ? default : (TValue)value);
     }
 }
