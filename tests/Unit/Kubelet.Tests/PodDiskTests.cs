@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Kubelet.Eviction;
@@ -9,6 +10,7 @@ namespace MiniKube.Kubelet.Tests;
 public sealed class PodDiskTests : IAsyncLifetime
 {
     private static readonly Pod Small = Pod(Limited("1Mi"));
+    private readonly ConcurrentQueue<string> _displaced = new();
     private readonly WorkerWorld _world = new();
 
     // Scripts run in the folder of their image, so a relative entry affects only the test that creates it.
@@ -189,31 +191,30 @@ public sealed class PodDiskTests : IAsyncLifetime
     [Fact]
     public async Task The_largest_logs_of_a_namespace_are_removed_when_another_pod_finishes()
     {
-        var removed = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
         Finish(new Pod { Metadata = new() { Namespace = "other", Uid = "other" } }, 200_000);
         Finish(Another("small"), 1);
-        Finish(Another("large"), 300_000);
-        _world.Start(Small.With(s => s with { RestartPolicy = "Never" }));
-        await _world.SeeAsync(s => s.Phase == "Running");
-        var log = Path.Combine(SandboxConfig.LogDirectory(Paths.Logs, Small), "main", "0.log");
-        await File.WriteAllBytesAsync(log, new byte[300_000]);
 
-        _world.Runtime.Exit("main", 0);
-        _world.Worker.Wake();
+        var log = await FinishAfterLargeLogsAsync(300_000);
 
-        using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        Assert.Equal("large", await removed.Task.WaitAsync(guard.Token));
+        Assert.Equal(["large"], _displaced);
         Assert.True(File.Exists(log));
         Finish(Another("next"), 1);
-        while (File.Exists(log)) await Task.Delay(10, guard.Token);
+        await UntilAsync(() => !File.Exists(log));
         await _world.HearAsync("Warning LogsRemoved: Removed the pod's logs and containers: "
             + "the finished pods of its namespace exceed this node's limit for logs");
+    }
 
-        void Finish(Pod pod, long logBytes)
-        {
-            _world.Finished.Add(pod, configBytes: 0, _ => removed.SetResult(pod.Uid));
-            _world.Finished.SetLogs(pod, logBytes);
-        }
+    [Fact]
+    public async Task The_logs_of_a_deleted_pod_do_not_count_while_a_finalizer_keeps_it()
+    {
+        var log = await FinishAfterLargeLogsAsync(60_000);
+        _world.Worker.Update(new(Small with { Metadata = Small.Metadata! with { DeletionTimestamp = Samples.Start } }));
+        await UntilAsync(() => !File.Exists(log));
+
+        Finish(Another("kept"), 70_000);
+        Finish(Another("next"), 1);
+
+        Assert.Equal(["large"], _displaced);
     }
 
     [Fact]
@@ -242,5 +243,32 @@ public sealed class PodDiskTests : IAsyncLifetime
     {
         var reader = new PodUsageReader(_world.Runtime, _world, "/", Paths, NullLogger.Instance, (_, _) => Task.FromResult<string?>(Upper));
         return EvictionPlan.OverLimit(Assert.Single(await reader.ReadAsync([Small], hasDisks: true, default)))?.Message;
+    }
+
+    private static async Task UntilAsync(Func<bool> condition)
+    {
+        using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while (!condition()) await Task.Delay(10, guard.Token);
+    }
+
+    private void Finish(Pod pod, long logBytes)
+    {
+        _world.Finished.Add(pod, configBytes: 0, _ => _displaced.Enqueue(pod.Uid));
+        _world.Finished.SetLogs(pod, logBytes);
+    }
+
+    /// <summary>Runs a pod to its end. Its logs have been counted once an earlier pod is displaced.</summary>
+    /// <returns>The path of its log.</returns>
+    private async Task<string> FinishAfterLargeLogsAsync(int logBytes)
+    {
+        Finish(Another("large"), 300_000);
+        _world.Start(Small.With(s => s with { RestartPolicy = "Never" }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+        var log = Path.Combine(SandboxConfig.LogDirectory(Paths.Logs, Small), "main", "0.log");
+        await File.WriteAllBytesAsync(log, new byte[logBytes]);
+        _world.Runtime.Exit("main", 0);
+        _world.Worker.Wake();
+        await UntilAsync(() => !_displaced.IsEmpty);
+        return log;
     }
 }

@@ -33,11 +33,12 @@ public sealed class FinishedPods(long configLimit, long logLimit = 1L << 30)
         lock (_gate)
         {
             if (_pods.Find(p => p.Uid == pod.Uid) is not { } own) return;
-            var total = 0L;
-            var others = _pods.Where(p => p.Namespace == pod.Namespace && p.Uid != pod.Uid).OrderBy(p => p.LogBytes);
-            foreach (var other in bytes > own.LogBytes ? others.ToList() : [])
-                if ((total += other.LogBytes) > logLimit) Remove(other, "logs");
+            var hasGrown = bytes > own.LogBytes;
             own.LogBytes = bytes;
+            if (!hasGrown) return;
+            var total = 0L;
+            foreach (var other in _pods.Where(p => p.Namespace == pod.Namespace && p.Uid != pod.Uid).OrderBy(p => p.LogBytes).ToList())
+                if ((total += other.LogBytes) > logLimit) Remove(other, "logs");
         }
     }
 
