@@ -53,7 +53,7 @@ public sealed class EvictionTests
     [Fact]
     public void Pods_that_have_all_process_ids_they_can_have_are_pressure()
     {
-        var room = new NodeRoom(1 << 30, 1 << 30, 1L << 40, 1L << 40, (long)(32768 * NodePressures.PidsOfPods), 32768);
+        var room = new NodeRoom(1 << 30, 1 << 30, 1L << 40, 1L << 40, (long)(32768 * PidLimits.ThreadsOfPods), 32768);
         Assert.True(NodePressures.Judge(room, EvictionThresholds.Default).Pids);
         Assert.False(NodePressures.Judge(room with { PidsUsed = 20_000 }, EvictionThresholds.Default).Pids);
     }
@@ -61,7 +61,7 @@ public sealed class EvictionTests
     [Theory]
     [InlineData(32768, 200_000, 1, 8192, 1024)]
     [InlineData(32768, 200_000, 3, 2730, 1024)]
-    [InlineData(32768, 200_000, 8, 1024, 512)]
+    [InlineData(32768, 200_000, 50, 2048, 1024)]
     [InlineData(4_194_304, 200_000, 1, 180_000, 11_250)]
     public void The_nodes_of_a_machine_share_its_process_ids(long pidMax, long threadsMax, int nodes, long allPods, long onePod) =>
         Assert.Equal(new PidLimits(allPods, onePod), PidLimits.Of(pidMax, threadsMax, nodes));

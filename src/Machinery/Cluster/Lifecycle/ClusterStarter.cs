@@ -175,7 +175,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     }
 
     /// <summary>Proxies are started again in the new mode. They remove the rules of the old one when they have written their own.
-    /// Kubelets are started again with their new share of the process IDs. Their pods keep running.</summary>
+    /// Kubelets are started again with their new share of the process IDs. That does not restart their pods.</summary>
     private Task StopOutdatedAsync(ClusterSpec saved, CancellationToken cancellationToken) => Task.WhenAll(cluster.Processes
         .Where(p => (p.Spec.Kind == ProcessKind.Proxy && saved.ProxyMode != _spec.ProxyMode)
             || (p.Spec.Kind == ProcessKind.Kubelet && saved.NodeNumbers.Count != _spec.NodeNumbers.Count))

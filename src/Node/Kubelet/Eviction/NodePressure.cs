@@ -21,9 +21,6 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 /// <param name="Files">The disk can have few more files, however small.</param>
 public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files = false)
 {
-    /// <summary>How much of the machine's limit for threads all pods together can have.</summary>
-    public const double PidsOfPods = 0.9;
-
     /// <summary>Less than pods can have. Otherwise they could use up theirs, and none would be ended.</summary>
     private const double PidsUnderPressure = 0.85;
 
@@ -114,7 +111,7 @@ public sealed class NodeRoomReader(string rootDir, CgroupLimits podLimits, Func<
     private static long PidsUsed()
     {
         var tasks = Tasks();
-        return tasks < KernelLimit("pid_max") / PidLimits.IdsPerProcess ? tasks : tasks + LeaderlessIds().Count();
+        return tasks < KernelLimit("pid_max") / PidLimits.PidMaxDivisor ? tasks : tasks + LeaderlessIds().Count();
     }
 
     // The fourth field of loadavg is running/total tasks.
