@@ -81,6 +81,15 @@ public sealed class BridgeTests
     }
 
     [Fact]
+    public void Pod_addresses_are_not_checked_if_the_network_plugin_ignores_the_ranges_of_nodes()
+    {
+        var labels = new Dictionary<string, string> { ["node-restriction.kubernetes.io/any-pod-address"] = "true" };
+        var rules = BridgeScripts.SourceFilter(Spec, [Nodes[0], Nodes[1] with { Metadata = new() { Name = "node-2", Labels = labels } }]);
+        Assert.Contains("10.89.0.11", rules, StringComparison.Ordinal);
+        Assert.DoesNotContain("10.244.", rules, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Redirects_and_router_advertisements_are_ignored() =>
         Assert.Equal("000000", (await RunAsync("""
             settings() { for s in 4/conf/$1/accept_redirects 6/conf/$1/accept_redirects 6/conf/$1/accept_ra

@@ -12,6 +12,9 @@ public static class WellKnownLabels
     /// <summary>What follows is a role of the node, for example <c>control-plane</c>.</summary>
     public const string NodeRolePrefix = "node-role.kubernetes.io/";
 
+    /// <summary><c>true</c> on a node whose network plugin ignores <c>podCIDRs</c>.</summary>
+    public const string AnyPodAddress = "node-restriction.kubernetes.io/any-pod-address";
+
     public const string ServiceName = "kubernetes.io/service-name";
 
     /// <summary>The annotation in which <c>kubectl apply</c> keeps what it applied last.</summary>

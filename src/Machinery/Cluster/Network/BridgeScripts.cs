@@ -40,9 +40,11 @@ internal static class BridgeScripts
         """;
 
     /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Other addresses pass,
-    /// because replies come from Services and external IPs. Frames with VLAN tags would avoid the check. Replaces earlier rules.</summary>
+    /// because replies come from Services and external IPs. Frames with VLAN tags are dropped, because they would avoid the check.
+    /// Replaces earlier rules.</summary>
     public static string SourceFilter(ClusterSpec spec, IReadOnlyCollection<Node> nodes)
     {
+        if (nodes.Any(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true")) nodes = [];
         string[] machine = [spec.Network.ControlPlane, NodeNetwork.V6(spec.Network.ControlPlane)];
         var owners = AllNodes(spec).SelectMany(n => spec.NodeIps(n)
                 .Concat(nodes.Where(node => node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
@@ -53,7 +55,7 @@ internal static class BridgeScripts
             {{family.Key}} saddr { {{string.Join(", ", family.Select(o => o.Address))}} } drop
             """);
         return $$"""
-            nsenter --net=/run/netns/{{BridgeNamespace}} nft -f - <<RULES
+            nsenter --net=/run/netns/{{BridgeNamespace}} nft -f - <<'RULES'
             flush ruleset
             table bridge mk {
               chain sources {

@@ -1,5 +1,6 @@
 using System.Net;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
@@ -7,8 +8,6 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 /// <summary>Network policies identify pods by their addresses, so a node may not report an address that belongs to another node.</summary>
 internal static class PodAddresses
 {
-    private const string ExemptLabel = "node-restriction.kubernetes.io/any-pod-address";
-
     public static async ValueTask CheckAsync(AdmissionAttributes a, string node, CancellationToken cancellationToken)
     {
         var (pod, objects) = (a.Object!.As<Pod>(), a.Context.Objects);
@@ -17,14 +16,14 @@ internal static class PodAddresses
             if (!IPAddress.TryParse(text, out var address)) continue;
             var nodes = await objects.SnapshotAsync(objects.Resource("", "nodes"), cancellationToken);
             var own = nodes.Find("", node)?.As<Node>() ?? new Node();
-            if (IsInRange(own, address) || own.Labels.GetValueOrDefault(ExemptLabel) == "true") continue;
+            if (IsInRange(own, address) || own.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true") continue;
             // A stolen node can claim any address as its own. That must not block pods that have no range to take an address from.
             var hasRange = pod.Spec?.HostNetwork != true && own.Spec?.PodCIDRs is { Count: > 0 };
             if (nodes.Readable.Range().Where(n => n.Name != node).Select(n => n.As<Node>())
                 .Any(other => IsInRange(other, address) || (hasRange && HasAddress(other, address))))
             {
                 throw a.Forbidden($"node \"{node}\" cannot report the pod address {text}, which belongs to another node; "
-                    + $"if the network plugin ignores podCIDRs, label the node with {ExemptLabel}=true");
+                    + $"if the network plugin ignores podCIDRs, label the node with {WellKnownLabels.AnyPodAddress}=true");
             }
         }
     }
