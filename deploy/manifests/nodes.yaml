@@ -18,8 +18,7 @@ spec:
   # The kubelet then creates the mirror pod without its labels.
   - expression: >-
       variables.isOpen || object.metadata.?labels.orValue({}).all(key, request.namespace == 'kube-system' && key in ['component', 'tier'])
-    message: >-
-      a mirror pod can have labels, other than component and tier in kube-system, only in a namespace with the label mk.dev/mirror-pods=true
+    message: this mirror pod can have labels only if its namespace has the label mk.dev/mirror-pods=true
   - expression: object.metadata.name.endsWith('-' + object.spec.?nodeName.orValue(''))
     message: the name of a mirror pod must end with a hyphen and the name of its node
 ---

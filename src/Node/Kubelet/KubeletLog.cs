@@ -78,6 +78,14 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot write the mirror pod {Pod}: {Problem}")]
     public static partial void MirrorPodFailed(this ILogger log, string pod, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "created the mirror pod {Pod} without its labels, so Services and NetworkPolicies do not select it by them: {Problem}")]
+    public static partial void MirrorPodHasNoLabels(this ILogger log, string pod, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "--node-labels applies only when a node registers; to set {Label}={Value} on this node, use kubectl label")]
+    public static partial void NodeLabelNotApplied(this ILogger log, string label, string value);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "the node is shutting down; its pods have {Seconds} seconds to end")]
     public static partial void ShuttingDown(this ILogger log, double seconds);
 

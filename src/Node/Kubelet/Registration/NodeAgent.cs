@@ -99,6 +99,7 @@ public sealed class NodeAgent(
         {
             var existing = await nodes.GetAsync(null, settings.NodeName, cancellationToken);
             // As in Kubernetes, --node-labels applies only to a new Node object.
+            foreach (var (label, value) in settings.Labels.Except(existing.Labels)) log.NodeLabelNotApplied(label, value);
             var wanted = NodeBuilder.DefaultLabels(settings, facts);
             if (wanted.All(l => existing.Labels.GetValueOrDefault(l.Key) == l.Value)) return existing;
             var labels = new JsonObject(wanted.Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)));

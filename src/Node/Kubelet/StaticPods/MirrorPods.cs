@@ -67,11 +67,12 @@ public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManag
         {
             await _client.CreateAsync(mirror, cancellationToken);
         }
-        catch (StatusException e) when (e.IsInvalid && mirror.Labels.Count > 0)
+        catch (StatusException e) when ((e.IsInvalid || e.IsForbidden) && mirror.Labels.Count > 0)
         {
             var annotations = new Dictionary<string, string>(mirror.Annotations, StringComparer.Ordinal) { [LabelsRefused] = e.Message };
             await _client.CreateAsync(mirror with { Metadata = mirror.Metadata! with { Labels = null, Annotations = annotations } },
                 cancellationToken);
+            log.MirrorPodHasNoLabels(mirror.Key, e.Message);
         }
     }
 
