@@ -30,7 +30,7 @@ public sealed class FailedPodBackoffTests
     }
 
     [Fact]
-    public async Task A_daemon_pod_that_fails_again_waits_but_does_not_delay_other_nodes()
+    public async Task A_daemon_pod_that_fails_again_waits_but_does_not_delay_a_new_node()
     {
         var time = new FakeTimeProvider(Now);
         var options = new ControllerManagerOptions { Process = new() { Controllers = ["daemonset-controller"] } };

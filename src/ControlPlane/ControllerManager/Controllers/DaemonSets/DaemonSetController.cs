@@ -58,7 +58,7 @@ public sealed class DaemonSetController : KeyedController
         EnqueueAt(key, NextAvailable(set, pods));
     }
 
-    /// <summary>If terminated pods have to wait, the plan is made again without them, so that they do not delay other nodes.</summary>
+    /// <summary>The terminated pods of all nodes share one back-off. While they wait, new nodes and updates are not delayed.</summary>
     private DaemonSetPlan Plan(string key, DaemonSet set, IReadOnlyCollection<Pod> pods, string hash)
     {
         var plan = DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now);

@@ -11,7 +11,7 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
     IReadOnlyList<(string Reason, string Message)> Events)
 {
     /// <param name="hash">The revision of the current template.</param>
-    /// <param name="isBackingOff">Whether terminated pods have to wait for their replacement. An update still replaces them.</param>
+    /// <param name="isBackingOff">Whether the deletion of terminated pods has to wait. An update still deletes them.</param>
     public static DaemonSetPlan For(DaemonSet set, IReadOnlyCollection<Node> nodes, IReadOnlyCollection<Pod> pods, string hash,
         DateTimeOffset now, bool isBackingOff = false)
     {
