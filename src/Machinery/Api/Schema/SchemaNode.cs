@@ -159,7 +159,8 @@ public sealed class SchemaNode
         private object? _gate;
         private volatile DefaultsBelow _defaults;
 
-        public SchemaField[] Fields => fields is null ? [] : _fields ?? LazyInitializer.EnsureInitialized(ref _fields, ref _gate, ReadFields);
+        public SchemaField[] Fields =>
+            fields is null ? [] : _fields ?? LazyInitializer.EnsureInitialized(ref _fields, ref _gate, ReadFields);
 
         public FrozenDictionary<string, SchemaField> ByName => _byName ??= Fields.ToFrozenDictionary(f => f.Name, StringComparer.Ordinal);
 
