@@ -16,7 +16,11 @@ public static class ObjectCodec
     /// <summary>The caches follow the store in order, so they must not wait behind the requests of a namespace.</summary>
     private const string Caches = "/caches";
 
+    private const int NonceLength = 32;
+
     private static readonly IReadOnlyDictionary<string, string> NoLabels = new Dictionary<string, string>(StringComparer.Ordinal);
+
+    private static ReadOnlySpan<byte> NonceCharacters => " \t"u8;
 
     /// <param name="tail">The key after the resource's folder: <c>namespace/name</c> or <c>name</c>.</param>
     /// <exception cref="JsonException">The value is not a JSON object with metadata.</exception>
@@ -61,6 +65,16 @@ public static class ObjectCodec
         using var text = JsonBuffer.Rent();
         WriteWithoutVersion(text.Writer, obj, "metadata");
         return text.Written.ToArray();
+    }
+
+    /// <summary>Appends random spaces and tabs, which readers of JSON ignore. Two clients can make the same change, and a server must be
+    /// able to recognize its own write if the store's response is lost. A new object needs none, because it has a random UID.</summary>
+    public static byte[] WithNonce(byte[] json)
+    {
+        var value = new byte[json.Length + NonceLength];
+        json.CopyTo(value, 0);
+        Random.Shared.GetItems(NonceCharacters, value.AsSpan(json.Length));
+        return value;
     }
 
     /// <summary>The object that a stored value stands for, resourceVersion included.</summary>
@@ -119,8 +133,9 @@ public static class ObjectCodec
         writer.WriteEndObject();
     }
 
-    private static byte[] WithResourceVersion(ReadOnlySpan<byte> value, Metadata found, long revision) =>
-        found.HasResourceVersion ? WithResourceVersion(Parse(value), revision) : Splice(value, found.Start, found.IsEmpty, revision);
+    private static byte[] WithResourceVersion(ReadOnlySpan<byte> value, Metadata found, long revision) => found.HasResourceVersion
+        ? WithResourceVersion(Parse(value), revision)
+        : Splice(value.TrimEnd(NonceCharacters), found.Start, found.IsEmpty, revision);
 
     private static byte[] WithResourceVersion(JsonObject obj, long revision)
     {

@@ -1,6 +1,7 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
@@ -83,6 +84,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     }
 
     /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>
+    /// <param name="value">If a response is lost, the write is recognized by its value, so no other client may write the same.</param>
     /// <param name="lease">0 for none.</param>
     /// <param name="parent">Another key that must still have its mod revision.</param>
     public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken,
@@ -108,6 +110,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     }
 
     /// <summary>Deletes if the key's mod revision is still <paramref name="expected"/>.</summary>
+    /// <exception cref="StatusException">504: a response was lost, and it is unknown who has deleted the key.</exception>
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
@@ -162,11 +165,10 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         {
             // An earlier attempt may have succeeded and lost its response. Then it is the first change after the expected revision.
             Event next = await NextAsync(key, expected > 0 ? expected : current!.CreateRevision - 1, cancellationToken);
-            bool isOurs = operation.RequestPut is { } put
-                ? next.Type == Event.Types.EventType.Put && next.Kv.Value.Equals(put.Value)
-                : next.Type == Event.Types.EventType.Delete;
-            if (isOurs)
+            if (next.Type == Event.Types.EventType.Put && next.Kv.Value.Equals(operation.RequestPut?.Value))
                 return new WriteResult(true, next.Kv.ModRevision, null);
+            if (next.Type == Event.Types.EventType.Delete && operation.RequestPut is null)
+                throw ApiErrors.Timeout("the object has been deleted, but the store did not confirm whether this request deleted it");
         }
         return new WriteResult(response.Succeeded, response.Header.Revision, current, Current(response, 1));
     }

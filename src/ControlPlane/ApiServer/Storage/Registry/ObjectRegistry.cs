@@ -91,7 +91,8 @@ public sealed partial class ObjectRegistry(
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
         await c.NextStepAsync();
-        byte[] value = await caches.Encryption.EncryptAsync(resource, key, bytes, cancellationToken);
+        byte[] value = await caches.Encryption.EncryptAsync(resource, key, expected == 0 ? bytes : ObjectCodec.WithNonce(bytes),
+            cancellationToken);
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;

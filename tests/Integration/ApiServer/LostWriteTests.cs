@@ -1,0 +1,91 @@
+using System.Text.Json.Nodes;
+using MiniKube.Integration.Tests.Parts;
+
+namespace MiniKube.Integration.Tests.ApiServer;
+
+/// <summary>One of two API servers loses its connection to the store during a write, and cannot tell whether the write has arrived.
+/// </summary>
+public sealed class LostWriteTests : IAsyncLifetime
+{
+    private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
+    private const string Counter = ConfigMaps + "/counter";
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
+    private EtcdProcess _etcd = null!;
+    private LossyRelay _relay = null!;
+    private RunningApiServer _unlucky = null!;
+    private RunningApiServer _other = null!;
+
+    public async Task InitializeAsync()
+    {
+        _etcd = await EtcdProcess.StartAsync();
+        _relay = new LossyRelay(_etcd.Address);
+        _other = await RunningApiServer.StartAsync(_etcd.Address);
+        _unlucky = await RunningApiServer.StartAsync(_relay.Address,
+            o => o with { Store = o.Store with { AttemptTimeout = Patience, WriteBudget = Patience, ReadBudget = Patience } });
+        // Without managedFields, which contain the time, equal changes give equal objects.
+        await _other.CreateConfigMapAsync("counter");
+        await PatchAsync(_other, """[{"op":"add","path":"/metadata/finalizers","value":["a.example/x"]}]""");
+        await PatchAsync(_other, """[{"op":"replace","path":"/metadata/managedFields","value":[{}]}]""");
+        await _unlucky.GetAsync(Counter); // fills its cache, so that the next request with this key is the write
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _unlucky.DisposeAsync();
+        await _other.DisposeAsync();
+        await _relay.DisposeAsync();
+        await _etcd.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_patch_whose_response_is_lost_is_applied_once()
+    {
+        var lost = LoseAsync(isDelivered: true, async () =>
+        {
+            while (await CountAsync() == 1) await Task.Delay(10);
+        });
+
+        Assert.Equal(200, (await AppendAsync(_unlucky)).Code);
+
+        await lost;
+        Assert.Equal(2, await CountAsync());
+    }
+
+    [Fact]
+    public async Task An_equal_patch_of_another_client_is_not_mistaken_for_a_lost_one()
+    {
+        var lost = LoseAsync(isDelivered: false, () => AppendAsync(_other));
+
+        Assert.Equal(200, (await AppendAsync(_unlucky)).Code);
+
+        await lost;
+        Assert.Equal(3, await CountAsync());
+        Assert.EndsWith("}", (await _other.ReadTextAsync(Counter)).TrimEnd('\n'), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_deletion_by_another_client_is_not_mistaken_for_a_lost_one()
+    {
+        await PatchAsync(_other, """[{"op":"remove","path":"/metadata/finalizers"}]""");
+        await _unlucky.GetAsync(Counter);
+        var lost = LoseAsync(isDelivered: false, async () => Assert.Equal(200, (await _other.SendAsync(HttpMethod.Delete, Counter)).Code));
+
+        var answer = await _unlucky.SendAsync(HttpMethod.Delete, Counter);
+
+        await lost;
+        Assert.Equal(504, answer.Code);
+        Assert.Contains("has been deleted", (string?)answer.Body["message"], StringComparison.Ordinal);
+    }
+
+    private static Task<Answer> AppendAsync(RunningApiServer server) =>
+        PatchAsync(server, """[{"op":"add","path":"/metadata/finalizers/-","value":"a.example/x"}]""");
+
+    private static Task<Answer> PatchAsync(RunningApiServer server, string patch) =>
+        server.SendAsync(HttpMethod.Patch, Counter, JsonNode.Parse(patch), "application/json-patch+json");
+
+    private Task LoseAsync(bool isDelivered, Func<Task> meanwhile) =>
+        _relay.LoseAsync("/configmaps/default/counter"u8, isDelivered, meanwhile).WaitAsync(Patience);
+
+    private async Task<int> CountAsync() => (await _other.GetAsync(Counter)).Body["metadata"]!["finalizers"]!.AsArray().Count;
+}
