@@ -141,6 +141,15 @@ public sealed class JobPlanTests
     }
 
     [Fact]
+    public void ANodeCannotChangeTheIndexOfItsPod()
+    {
+        var world = new JobWorld(new JobSpec { Completions = 4, Parallelism = 1, CompletionMode = "Indexed" });
+        world.Step();
+        var forged = world.Pods[0].Metadata! with { Annotations = new Dictionary<string, string> { [JobPods.IndexKey] = "2" } };
+        Assert.Equal(0, JobPods.IndexOf(world.Pods[0] with { Metadata = forged }));
+    }
+
+    [Fact]
     public void IndexedJobRunsEachIndexOnce()
     {
         var world = new JobWorld(new JobSpec { Completions = 4, Parallelism = 2, CompletionMode = "Indexed" });

@@ -17,9 +17,9 @@ public static class JobPods
 
     public static bool IsIndexed(Job job) => job.Spec?.CompletionMode == "Indexed";
 
-    /// <summary>The completion index of a pod, or null if it has none.</summary>
+    /// <summary>The completion index of a pod, or null if it has none. A node can change the annotation, but not the label.</summary>
     public static int? IndexOf(Pod pod) =>
-        pod.Annotations.TryGetValue(IndexKey, out var text)
+        (pod.Labels.TryGetValue(IndexKey, out var text) || pod.Annotations.TryGetValue(IndexKey, out text))
             && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
 
     public static Pod Create(Job job, int? index)
