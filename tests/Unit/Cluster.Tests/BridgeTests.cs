@@ -44,40 +44,28 @@ public sealed class BridgeTests
     public async Task A_node_cannot_send_with_the_addresses_of_others()
     {
         string[] forged = ["10.89.0.1", "10.89.0.11", "10.89.0.215", "10.244.1.5", "fd00:10:89::11", "fd00:10:244:1::5"];
-        string[] allowed = ["10.89.0.13", "10.244.3.5", "10.89.0.64", "10.96.0.10", "fd00:10:89::13", "fd00:10:244:3::5"];
+        string[] unowned = ["10.89.0.64", "10.96.0.10", "192.0.2.1", "127.0.0.2", "fd00:10:96::a"];
+        string[] allowed = ["10.89.0.13", "10.244.3.5", "fd00:10:89::13", "fd00:10:244:3::5"];
 
-        // Linux accepts frames with any number of tags for VLAN 0. Frames from one CPU arrive in order.
-        var received = await RunAsync($$"""
-            cd /
-            cat >/run/send <<'END'
-            import os, socket, sys
-            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
-            link.bind(("eth0", 0))
-            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
-            for tags in 3, 2, 1, 0:
-                for source in sys.argv[1:]:
-                    if ":" in source:
-                        packet = bytes.fromhex("86dd 60000000 0000 3b40") + socket.inet_pton(socket.AF_INET6, source) + bytes(16)
-                    else:
-                        header = bytes.fromhex("4500 0014 00000000 403b 0000") + socket.inet_aton(source) + bytes([10, 89, 0, 12])
-                        checksum = -int.from_bytes(header, "big") % 0xffff
-                        packet = b"\x08\0" + header[:10] + checksum.to_bytes(2, "big") + header[12:]
-                    link.send(bytes.fromhex("02000a59000c 02000a59000d" + "81000000" * tags) + packet)
-            END
-            on 2 nft -f - <<END
-            table inet seen {
-              set v4 { type ipv4_addr; flags dynamic; }
-              set v6 { type ipv6_addr; flags dynamic; }
-              chain input { type filter hook prerouting priority 0; add @v4 { ip saddr }; add @v6 { ip6 saddr }; }
-            }
-            END
-            on 3 $reach 10.89.0.12
-            on 3 python3 /run/send {{string.Join(' ', [.. forged, .. allowed])}}
-            for try in $(seq 6000); do on 2 nft list ruleset | grep -q {{allowed[^1]}} && break; sleep 0.01; done
-            on 2 nft list ruleset
-            """);
+        Assert.Equal(allowed, await ArrivingAsync(mac: "0c", [.. forged, .. unowned, .. allowed], s => $"{s},{SameFamily(s, "12")},80"));
+    }
 
-        Assert.Equal(allowed, forged.Concat(allowed).Intersect(received.Split([' ', ',', '\n', '\t'])));
+    /// <summary>The machine may forward packets, and its load balancer limits connections by address.</summary>
+    [Theory]
+    [InlineData("10.96.0.10", "10.89.0.1", 40000, true)]
+    [InlineData("10.89.0.64", "192.0.2.1", 40000, true)]
+    [InlineData("10.244.3.5", "10.89.0.1", 40000, true)]
+    [InlineData("10.89.0.13", "10.89.0.1", 6443, true)]
+    [InlineData("10.96.0.10", "10.244.1.5", 40000, false)]
+    [InlineData("10.96.0.10", "10.89.0.11", 40000, false)]
+    [InlineData("10.244.3.5", "10.89.0.1", 6443, false)]
+    [InlineData("10.89.0.150", "10.89.0.1", 6443, false)]
+    [InlineData("10.89.0.13", "10.96.0.1", 443, false)]
+    public async Task The_machine_gets_replies_from_Services_but_no_disguised_requests(string source, string target, int port, bool arrives)
+    {
+        const string Last = "10.244.3.99";
+        var arrived = await ArrivingAsync(mac: "01", [source, Last], s => s == Last ? $"{s},10.89.0.1,80" : $"{s},{target},{port}");
+        Assert.Equal(arrives ? [source, Last] : [Last], arrived);
     }
 
     [Fact]
@@ -104,8 +92,52 @@ public sealed class BridgeTests
         $reach 10.89.0.12
         ip -n mk-switch link set mkv-2 down
         ip -n mk-switch link set mkv-2 up
-        for address in 10.89.0.12 fd00:10:89::12 10.89.0.64; do $reach $address; on 1 $reach $address; done
+        for address in 10.89.0.12 fd00:10:89::12; do $reach $address; on 1 $reach $address; done
+        $reach 10.89.0.64
         """);
+
+    private static string SameFamily(string address, string node) => address.Contains(':') ? $"fd00:10:89::{node}" : $"10.89.0.{node}";
+
+    /// <summary>Node 3 sends a TCP packet from each source to node 2 or the machine. The last one must arrive.</summary>
+    /// <param name="packet">Returns <c>source,destination,port</c>.</param>
+    private static async Task<IEnumerable<string>> ArrivingAsync(string mac, string[] sources, Func<string, string> packet)
+    {
+        var receiver = mac == "01" ? "env" : "on 2";
+        // Linux accepts frames with any number of tags for VLAN 0. Frames from one CPU arrive in order.
+        var received = await RunAsync($$"""
+            cd /
+            cat >/run/send <<'END'
+            import os, socket, sys
+            link = socket.socket(socket.AF_PACKET, socket.SOCK_RAW)
+            link.bind(("eth0", 0))
+            os.sched_setaffinity(0, [min(os.sched_getaffinity(0))])
+            for tags in 3, 2, 1, 0:
+                for source, target, port in (text.split(",") for text in sys.argv[1:]):
+                    if ":" in source:
+                        addresses = socket.inet_pton(socket.AF_INET6, source) + socket.inet_pton(socket.AF_INET6, target)
+                        header = bytes.fromhex("86dd 60000000 0014 0640") + addresses
+                    else:
+                        header = bytes.fromhex("4500 0028 00000000 4006 0000") + socket.inet_aton(source) + socket.inet_aton(target)
+                        checksum = -int.from_bytes(header, "big") % 0xffff
+                        header = b"\x08\0" + header[:10] + checksum.to_bytes(2, "big") + header[12:]
+                    tcp = b"\0\x50" + int(port).to_bytes(2, "big") + bytes(16)
+                    link.send(bytes.fromhex("02000a5900{{mac}} 02000a59000d" + "81000000" * tags) + header + tcp)
+            END
+            on 3 $reach 10.89.0.12
+            on 3 $reach 10.89.0.1
+            {{receiver}} nft -f - <<END
+            table inet seen {
+              set v4 { type ipv4_addr; flags dynamic; }
+              set v6 { type ipv6_addr; flags dynamic; }
+              chain input { type filter hook prerouting priority 0; tcp sport 80 add @v4 { ip saddr }; tcp sport 80 add @v6 { ip6 saddr }; }
+            }
+            END
+            on 3 python3 /run/send {{string.Join(' ', sources.Select(packet))}}
+            for try in $(seq 6000); do {{receiver}} nft list ruleset | grep -q {{sources[^1]}} && break; sleep 0.01; done
+            {{receiver}} nft list ruleset
+            """);
+        return sources.Intersect(received.Split([' ', ',', '\n', '\t']));
+    }
 
     /// <param name="script">Can use <c>on NODE COMMAND</c>, and <c>$reach ADDRESS</c>, which fails unless the address answers.</param>
     private static async Task<string> RunAsync(string script) => (await Tool.RunAsync("unshare", ["--net", "--mount", "sh", "-e"], $$"""

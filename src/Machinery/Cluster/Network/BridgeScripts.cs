@@ -39,15 +39,14 @@ internal static class BridgeScripts
         {Port(spec.Network.NodeIp(n), NodePort(n))}
         """;
 
-    /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Other addresses pass,
-    /// because replies come from Services and external IPs. Frames with VLAN tags are dropped, because they would avoid the check.
-    /// Replaces earlier rules.</summary>
+    /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Frames with VLAN tags
+    /// are dropped, because they would avoid the check. Replaces earlier rules.</summary>
     public static string SourceFilter(ClusterSpec spec, IReadOnlyCollection<Node> nodes)
     {
-        if (nodes.Any(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true")) nodes = [];
+        var knowsPods = nodes.All(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) != "true");
         string[] machine = [spec.Network.ControlPlane, NodeNetwork.V6(spec.Network.ControlPlane)];
         var owners = AllNodes(spec).SelectMany(n => spec.NodeIps(n)
-                .Concat(nodes.Where(node => node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
+                .Concat(nodes.Where(node => knowsPods && node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
                 .Select(address => (Address: address, Port: NodePort(n))))
             .Concat(machine.Select(address => (Address: address, Port: MachinePort)));
         var rules = owners.GroupBy(o => o.Address.Contains(':') ? "ip6" : "ip").Select(family => $$"""
@@ -61,13 +60,37 @@ internal static class BridgeScripts
               chain sources {
                 type filter hook prerouting priority filter
                 iifname "{{MachinePort}}" accept
-                ether type != { ip, ip6, arp } drop
+                ether type arp accept
+                ether type != { ip, ip6 } drop
+                {{(knowsPods ? ApiRules(spec) : "")}}
                 {{string.Join('\n', rules)}}
+                {{(knowsPods ? UnownedSourceRules(spec) : "")}}
               }
             }
             RULES
             """;
     }
+
+    /// <summary>The load balancer limits connections by address, so a node must reach it with its own address. It must not use those of
+    /// its pods, nor be masqueraded by another node. Each node translates cluster IPs itself.</summary>
+    private static string ApiRules(ClusterSpec spec) => $$"""
+        ip daddr {{spec.Network.ControlPlane}} tcp dport {{ClusterNetwork.LoadBalancerPort}} ip saddr != { {{NodeIps(spec)}} } drop
+        ip daddr {{ClusterNetwork.ServiceCidr}} drop
+        ip6 daddr {{ClusterNetwork.ServiceCidrV6}} drop
+        """;
+
+    /// <summary>Replies from Services may go to the machine and beyond. On another node, such a packet would create a tracked connection,
+    /// and a pod's next request to that Service would count as its reply. The pod networks of new nodes are not known yet.</summary>
+    private static string UnownedSourceRules(ClusterSpec spec) => $$"""
+        ip saddr {{ClusterNetwork.PodCidr}} accept
+        ip6 saddr { {{ClusterNetwork.PodCidrV6}}, fe80::/10, :: } accept
+        ether daddr != {{Mac(spec.Network.ControlPlane)}} drop
+        ip daddr { {{ClusterNetwork.PodCidr}}, {{NodeIps(spec)}} } drop
+        ip6 daddr { {{ClusterNetwork.PodCidrV6}}, {{NodeIps(spec, NodeNetwork.V6)}} } drop
+        """;
+
+    private static string NodeIps(ClusterSpec spec, Func<string, string>? convert = null) =>
+        string.Join(", ", AllNodes(spec).Select(spec.Network.NodeIp).Select(address => convert?.Invoke(address) ?? address));
 
     /// <summary>A locally administered MAC address that ends in the IPv4 address.</summary>
     public static string Mac(string address) =>
