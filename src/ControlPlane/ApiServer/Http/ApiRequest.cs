@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -20,11 +21,17 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     /// <summary>The only fields that this list or watch may return; null for all.</summary>
     public Projection? Projection { get; init; }
 
+    /// <summary>Who has allowed the request, and what they were asked; null if it needs no permission.</summary>
+    public (IAuthorizer Authorizer, AuthorizationAttributes Attributes)? Authorization { get; init; }
+
     public ResourceDescriptor Resource => Context.Resource;
 
     public GroupResource ResourceName => Resource.Type.GroupResource;
 
     public CancellationToken Aborted => Http.RequestAborted;
+
+    public async ValueTask<bool> IsStillAllowedAsync(CancellationToken cancellationToken) =>
+        Authorization is not var (authorizer, attributes) || (await authorizer.AuthorizeAsync(attributes, cancellationToken)).IsAllowed;
 
     /// <summary>The response format. <paramref name="forms"/>: Table and PartialObjectMetadata are available.</summary>
     /// <exception cref="StatusException">406: the client accepts no format that this server supports.</exception>

@@ -38,7 +38,8 @@ public sealed class ResourceRequests(
         if (known is not null && (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null))
             trace.Describe(verb, info);
         Projection? projection = known is { Projections.Count: > 0 } ? FindProjection(http.Request, info, verb, known) : null;
-        await AuthorizeAsync(http, projection is null ? info : info with { Subresource = projection.Name }, user, verb);
+        AuthorizationAttributes allowed =
+            await AuthorizeAsync(http, projection is null ? info : info with { Subresource = projection.Name }, user, verb);
         ResourceDescriptor resource = Check(known ?? await FindAddedAsync(info, http.RequestAborted), info);
         bool write = RequestVerbs.IsWrite(verb) && resource.Subresource(info.Subresource)?.Type.Connects != true;
         WriteQuery? query = write ? WriteQuery.Read(http.Request.Query, OptionsKind(verb), IsApply(http.Request)) : null;
@@ -54,7 +55,13 @@ public sealed class ResourceRequests(
             share.EnterForwarded();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
         context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
-        var request = new ApiRequest(http, info, context, body) { Admitted = admitted, Share = share, Projection = projection };
+        var request = new ApiRequest(http, info, context, body)
+        {
+            Admitted = admitted,
+            Share = share,
+            Projection = projection,
+            Authorization = (authorizer, allowed),
+        };
         Task handled = write && admitted is not null
             ? _writes.RunAsync(context, admitted.Seats, () => WriteAsync(request, query))
             : DispatchAsync(request, query);
@@ -133,13 +140,12 @@ public sealed class ResourceRequests(
         return resources.Current.Find(info.Group, info.Version, info.ResourceName);
     }
 
-    private async ValueTask AuthorizeAsync(HttpContext http, RequestInfo info, UserInfo user, string verb)
+    private async ValueTask<AuthorizationAttributes> AuthorizeAsync(HttpContext http, RequestInfo info, UserInfo user, string verb)
     {
         AuthorizationAttributes attributes = Attributes(http.Request, info, user, verb);
         AuthorizationDecision decision = await authorizer.AuthorizeAsync(attributes, http.RequestAborted);
         AuditedRequest.Of(http)?.Authorized(decision);
-        if (!decision.IsAllowed)
-            throw Refusals.Forbidden(attributes, decision.Reason);
+        return decision.IsAllowed ? attributes : throw Refusals.Forbidden(attributes, decision.Reason);
     }
 
     internal static AuthorizationAttributes Attributes(HttpRequest request, RequestInfo info, UserInfo user, string verb)

@@ -16,6 +16,9 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
 {
     private const int MinTimeoutSeconds = 1800;
 
+    /// <summary>A watch can last for days, so it must end when its user loses the permission.</summary>
+    private static readonly TimeSpan AuthorizationLifetime = TimeSpan.FromSeconds(2);
+
     private readonly WatchPace _pace = new(time);
 
     /// <summary>Limits concurrent writes per connection to save memory: queued events are shared, but each watch buffers its own copy
@@ -45,7 +48,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
             using IDisposable? tracked = readers.Track(request, () => watcher.HeldBytes);
-            await PumpAsync(watcher, output, query, cache, stop.Token);
+            await PumpAsync(request, watcher, output, query, cache, stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -112,14 +115,22 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         return watcher;
     }
 
-    private async Task PumpAsync(CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache, CancellationToken stop)
+    private async Task PumpAsync(ApiRequest request, CacheWatcher watcher, WatchStream output, ListQuery query, KindCache cache,
+        CancellationToken stop)
     {
         string connection = output.Connection;
+        long authorized = time.GetTimestamp();
         Func<Task> send = () => output.SendQueuedAsync(watcher);
         try
         {
             while (await watcher.WaitAsync(stop))
             {
+                if (time.GetElapsedTime(authorized) > AuthorizationLifetime)
+                {
+                    if (!await request.IsStillAllowedAsync(stop))
+                        return; // the client is told why when it watches again
+                    authorized = time.GetTimestamp();
+                }
                 long bytes = watcher.QueuedBytes;
                 // Turns are short, and a wait that can be cancelled costs more.
                 await _turns.RunAsync(connection, send, CancellationToken.None);
