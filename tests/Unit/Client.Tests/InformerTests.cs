@@ -69,15 +69,17 @@ public sealed class InformerTests
         }, "listed again");
     }
 
-    [Fact]
-    public async Task An_expired_version_is_listed_again_and_only_differences_are_told()
+    [Theory]
+    [InlineData("Expired", 410)]
+    [InlineData("InternalError", 500)]
+    public async Task A_watch_that_cannot_continue_is_listed_again_and_only_differences_are_told(string reason, int code)
     {
         await using var api = await FakeApi.StartAsync();
         var watches = 0;
         var open = Channel.CreateUnbounded<string>();
         var expired = Channel.CreateUnbounded<string>();
         expired.Writer.TryWrite(
-            """{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"Expired","code":410,"message":"too old"}}""");
+            $$$"""{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"{{{reason}}}","code":{{{code}}} }}""");
         var lists = 0;
         api.Handler = (http, _) => IsWatch(http)
             ? FakeApi.StreamAsync(http, ++watches == 1 ? expired.Reader : open.Reader)

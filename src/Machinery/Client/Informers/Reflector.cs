@@ -33,8 +33,8 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
     internal ListOptions Options => new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection };
 }
 
-/// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. Only if the server no longer has
-/// that version, the resource is listed again.</summary>
+/// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. The resource is listed again only
+/// if the server no longer has that version, or cannot deliver an event.</summary>
 public sealed class Reflector<T>
     where T : class, IKubeObject
 {
@@ -91,6 +91,8 @@ public sealed class Reflector<T>
             }
             catch (Exception e)
             {
+                // The same event would fail again, for example if a webhook cannot convert an object that has been deleted since.
+                if (_listed && e is StatusException { Code: 500 }) (_listed, _version) = (false, "");
                 _sink.Failed(e);
                 await PauseAsync(e, cancellationToken);
             }
