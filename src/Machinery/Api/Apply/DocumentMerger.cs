@@ -10,10 +10,11 @@ internal static class DocumentMerger
 
     private static JsonNode? Value(JsonNode? live, JsonNode? config, Shape shape) => (live, config) switch
     {
-        (_, null) => live?.DeepClone(),
+        (JsonObject { Count: > 0 }, null) when shape.IsMapping => live.DeepClone(), // its members may have other owners
+        (JsonArray { Count: > 0 }, null) when shape.MergesElements => live.DeepClone(),
         (JsonObject a, JsonObject b) when shape.IsMapping => Objects(a, b, shape),
         (JsonArray a, JsonArray b) when shape.MergesElements => Lists(a, b, shape),
-        _ => config.DeepClone(),
+        _ => config?.DeepClone(),
     };
 
     private static JsonObject Objects(JsonObject live, JsonObject config, Shape shape)

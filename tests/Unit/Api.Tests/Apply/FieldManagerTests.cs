@@ -108,6 +108,17 @@ public class FieldManagerTests
     }
 
     [Fact]
+    public void Null_replaces_a_value_where_the_schema_allows_it()
+    {
+        var schema = System.Text.Json.JsonElement.Parse("""{"type":"object","properties":{"note":{"type":"string","nullable":true}}}""");
+        var write = By("me") with { Schema = OpenApiSchemaReader.ReadKind(schema, new ApiKindAttribute("a.io", "v1", "A"), "") };
+        var live = FieldManager.Apply(null, Json("""{"note":"a"}"""), write, force: false);
+        var cleared = Json("""{"note":null}""");
+        Assert.Contains(new("note", null), FieldManager.Apply(live, cleared, write, force: false).ToList());
+        Assert.Throws<StatusException>(() => FieldManager.Apply(live, cleared, write with { Manager = "other" }, force: false));
+    }
+
+    [Fact]
     public void Fields_the_endpoint_resets_are_not_owned()
     {
         var write = By("me") with { ResetFields = new FieldSet().Add("f:status") };
