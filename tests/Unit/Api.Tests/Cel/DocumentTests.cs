@@ -48,6 +48,7 @@ public sealed class DocumentTests
     [InlineData("self.spec.labels['a.b/c'] == '1' && 'a.b/c' in self.spec.labels && self.spec.labels.all(k, k.size() == 5)")]
     [InlineData("self.metadata.name == 'x' && self.spec.set == oldSelf.spec.set && self.spec.map == oldSelf.spec.map")]
     [InlineData("self.spec.set + ['c', 'a'] == ['a', 'b', 'c'] && (self.spec.map + oldSelf.spec.map).map(e, e.k) == ['a', 'b']")]
+    [InlineData("self.spec.set != ['a', 'a']")]
     public void Rules_that_hold(string expression)
     {
         var compilation = Environment.Compile(expression);

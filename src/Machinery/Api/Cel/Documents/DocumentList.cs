@@ -35,12 +35,15 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         budget?.Work(16 * Count);
         var mine = new Dictionary<CelValue, CelValue>(new BudgetedComparer(budget));
         foreach (var element in elements.ToArray()) mine[KeyOf(element)] = element;
+        var matched = new HashSet<CelValue>(mine.Comparer); // the other list can repeat a value, for example a time in two notations
         foreach (var element in other.ToArray())
         {
-            if (!mine.TryGetValue(KeyOf(element), out var found) || !Equality.AreEqual(found, element, budget)) return false;
+            var key = KeyOf(element);
+            if (!mine.TryGetValue(key, out var found) || !Equality.AreEqual(found, element, budget)) return false;
+            matched.Add(key);
         }
 
-        return true;
+        return matched.Count == mine.Count;
     }
 
     public override CelList Plus(CelList other, CelBudget budget)
