@@ -14,7 +14,7 @@ internal static class ObjectChange
 {
     /// <summary>What the server sets. A webhook may replace an object as a whole and leave these out.</summary>
     private static readonly string[] SystemMetadata = ["namespace", "uid", "resourceVersion", "generation", "creationTimestamp",
-        "deletionTimestamp", "deletionGracePeriodSeconds"];
+        "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"];
 
     private static readonly string[] SetOnCreation = ["uid", "generation", "creationTimestamp"];
 

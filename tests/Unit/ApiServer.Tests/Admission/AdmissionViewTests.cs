@@ -45,6 +45,19 @@ public sealed class AdmissionViewTests
     }
 
     [Fact]
+    public async Task A_mutation_cannot_add_a_self_link()
+    {
+        Policy("mutating", """
+            "mutations":[{"patchType":"JSONPatch","jsonPatch":{"expression":"[JSONPatch{op: 'add', path: '/metadata/selfLink', value: '/x'}]"}}]
+            """);
+        var write = Requests.Write(_objects, "configmaps", """{"metadata":{"name":"a"}}""");
+
+        await Gate().MutateAsync(write.Context, AdmissionOperation.Create, write.Object, null, default);
+
+        Assert.False(write.Object!.Metadata.Has("selfLink"));
+    }
+
+    [Fact]
     public async Task The_managed_fields_include_the_write()
     {
         Refuse("object.metadata.?managedFields.orValue([]).exists(m, m.manager == 'kubectl-edit')");
