@@ -13,6 +13,8 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject Definitions)
 {
     private const int MaxBytes = 4 * 1024 * 1024;
+    private const string RefPrefix = "#/definitions/";
+    private const string KindsExtension = "x-kubernetes-group-version-kind";
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
@@ -38,10 +40,42 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         {
             return None; // a member has another type than OpenAPI says
         }
+        if (!definitions.All(d => IsReadable(d.Value, definitions)))
+            return None;
+        RemoveForeignKinds(definitions, group: root.Split('/')[2]);
         var paths = new JsonObject((v2["paths"] as JsonObject ?? [])
             .Where(p => p.Key.TrimEnd('/') == root || p.Key.StartsWith(root + "/", StringComparison.Ordinal))
             .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone())));
         return new AggregatedOpenApi(null, paths, definitions);
+    }
+
+    /// <summary>kubectl rejects the merged document of all groups if it cannot read one schema.</summary>
+    private static bool IsReadable(JsonNode? node, JsonObject definitions)
+    {
+        if (node is not JsonObject schema)
+            return false;
+        if (schema["$ref"] is { } reference)
+            return schema["type"] is null && schema["properties"] is null && JsonScalars.Text(reference) is { } target
+                && target.StartsWith(RefPrefix, StringComparison.Ordinal) && definitions.ContainsKey(target[RefPrefix.Length..]);
+        return (schema["type"] is { } type ? JsonScalars.Text(type) : "object") switch
+        {
+            "array" => IsReadable(schema["items"], definitions),
+            "object" => (schema["properties"] as JsonObject ?? []).All(p => IsReadable(p.Value, definitions))
+                && (schema["additionalProperties"] is not JsonObject values || IsReadable(values, definitions)),
+            var other => other is "string" or "number" or "integer" or "boolean",
+        };
+    }
+
+    /// <summary>kubectl validates an object with any definition that claims its kind.</summary>
+    private static void RemoveForeignKinds(JsonObject definitions, string group)
+    {
+        foreach (JsonObject definition in definitions.Select(d => d.Value).OfType<JsonObject>())
+        {
+            var kinds = definition[KindsExtension] as JsonArray ?? [];
+            kinds.RemoveAll(kind => JsonScalars.Text((kind as JsonObject)?["group"]) != group);
+            if (kinds.Count == 0)
+                definition.Remove(KindsExtension);
+        }
     }
 
     private static JsonObject? Parse(byte[]? json)

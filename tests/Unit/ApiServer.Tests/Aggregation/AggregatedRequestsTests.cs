@@ -148,8 +148,24 @@ public sealed class AggregatedRequestsTests : IDisposable
     [Theory]
     [InlineData("""{"definitions":{"a":{}},"definitions":{}}""")]
     [InlineData("""{"definitions":{"a":{"type":"x","type":"y"}}}""")]
-    public void An_OpenAPI_document_with_a_repeated_name_is_left_out(string document) =>
+    [InlineData("""{"definitions":{"a":{"properties":{"b":{"$ref":"#/definitions/nope"}}}}}""")]
+    [InlineData("""{"definitions":{"a":{"type":"string","$ref":"#/definitions/a"}}}""")]
+    [InlineData("""{"definitions":{"a":{"type":"object","additionalProperties":{"type":"array"}}}}""")]
+    [InlineData("""{"definitions":{"a":{"type":"array","items":{"type":"text"}}}}""")]
+    public void An_OpenAPI_document_that_kubectl_cannot_read_is_left_out(string document) =>
         Assert.Same(AggregatedOpenApi.None, AggregatedOpenApi.ReadV2(Encoding.UTF8.GetBytes(document), Root));
+
+    [Fact]
+    public void An_OpenAPI_document_cannot_describe_the_kinds_of_other_groups()
+    {
+        var definitions = AggregatedOpenApi.ReadV2([.. """
+            {"definitions":{"a":{"x-kubernetes-group-version-kind":[{"group":"","version":"v1","kind":"ConfigMap"}]},
+             "b":{"properties":{"all":{"type":"array","items":{"$ref":"#/definitions/a"}}},
+                  "x-kubernetes-group-version-kind":[{"group":"apps"},{"group":"example.com"}]}}}
+            """u8], Root).Definitions;
+        Assert.Equal("{}", definitions["a"]!.ToJsonString());
+        Assert.Equal("""[{"group":"example.com"}]""", definitions["b"]!["x-kubernetes-group-version-kind"]!.ToJsonString());
+    }
 
     private async Task<(int Code, string Body, IHeaderDictionary Headers)> AskAsync(RequestDelegate server,
         string target = Root + "/things",
