@@ -9,11 +9,11 @@ public sealed class LostWriteTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
     private const string Counter = ConfigMaps + "/counter";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private EtcdProcess _etcd = null!;
     private LossyRelay _relay = null!;
-    private RunningApiServer _unlucky = null!;
+    private RunningApiServer _relayed = null!;
     private RunningApiServer _other = null!;
 
     public async Task InitializeAsync()
@@ -21,18 +21,18 @@ public sealed class LostWriteTests : IAsyncLifetime
         _etcd = await EtcdProcess.StartAsync();
         _relay = new LossyRelay(_etcd.Address);
         _other = await RunningApiServer.StartAsync(_etcd.Address);
-        _unlucky = await RunningApiServer.StartAsync(_relay.Address,
-            o => o with { Store = o.Store with { AttemptTimeout = Patience, WriteBudget = Patience, ReadBudget = Patience } });
+        _relayed = await RunningApiServer.StartAsync(_relay.Address,
+            o => o with { Store = o.Store with { AttemptTimeout = Limit, WriteBudget = Limit, ReadBudget = Limit } });
         // Without managedFields, which contain the time, equal changes give equal objects.
         await _other.CreateConfigMapAsync("counter");
         await PatchAsync(_other, """[{"op":"add","path":"/metadata/finalizers","value":["a.example/x"]}]""");
         await PatchAsync(_other, """[{"op":"replace","path":"/metadata/managedFields","value":[{}]}]""");
-        await _unlucky.GetAsync(Counter); // fills its cache, so that the next request with this key is the write
+        await _relayed.GetAsync(Counter); // fills its cache, so that the next request with this key is the write
     }
 
     public async Task DisposeAsync()
     {
-        await _unlucky.DisposeAsync();
+        await _relayed.DisposeAsync();
         await _other.DisposeAsync();
         await _relay.DisposeAsync();
         await _etcd.DisposeAsync();
@@ -46,7 +46,7 @@ public sealed class LostWriteTests : IAsyncLifetime
             while (await CountAsync() == 1) await Task.Delay(10);
         });
 
-        Assert.Equal(200, (await AppendAsync(_unlucky)).Code);
+        Assert.Equal(200, (await AppendAsync(_relayed)).Code);
 
         await lost;
         Assert.Equal(2, await CountAsync());
@@ -57,7 +57,7 @@ public sealed class LostWriteTests : IAsyncLifetime
     {
         var lost = LoseAsync(isDelivered: false, () => AppendAsync(_other));
 
-        Assert.Equal(200, (await AppendAsync(_unlucky)).Code);
+        Assert.Equal(200, (await AppendAsync(_relayed)).Code);
 
         await lost;
         Assert.Equal(3, await CountAsync());
@@ -68,14 +68,33 @@ public sealed class LostWriteTests : IAsyncLifetime
     public async Task The_deletion_by_another_client_is_not_mistaken_for_a_lost_one()
     {
         await PatchAsync(_other, """[{"op":"remove","path":"/metadata/finalizers"}]""");
-        await _unlucky.GetAsync(Counter);
+        await _relayed.GetAsync(Counter);
         var lost = LoseAsync(isDelivered: false, async () => Assert.Equal(200, (await _other.SendAsync(HttpMethod.Delete, Counter)).Code));
 
-        var answer = await _unlucky.SendAsync(HttpMethod.Delete, Counter);
+        var answer = await _relayed.SendAsync(HttpMethod.Delete, Counter);
 
         await lost;
         Assert.Equal(504, answer.Code);
         Assert.Contains("has been deleted", (string?)answer.Body["message"], StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_Service_releases_its_port_even_if_the_response_to_its_deletion_is_lost()
+    {
+        const string Services = "/api/v1/namespaces/default/services";
+        var service = JsonNode.Parse("""{"metadata":{"name":"web"},"spec":{"type":"NodePort","ports":[{"port":80,"nodePort":30080}]}}""");
+        Assert.Equal(201, (await _other.SendAsync(HttpMethod.Post, Services, service)).Code);
+        await _relayed.GetAsync(Services + "/web");
+        var lost = _relay.LoseAsync("/default/web"u8, isDelivered: true, async () =>
+        {
+            while ((await _other.GetAsync(Services + "/web")).Code == 200) await Task.Delay(10);
+        });
+
+        Assert.Equal(504, (await _relayed.SendAsync(HttpMethod.Delete, Services + "/web")).Code);
+
+        await lost.WaitAsync(Limit);
+        service!["metadata"]!["name"] = "next";
+        Assert.Equal(201, (await _relayed.SendAsync(HttpMethod.Post, Services, service)).Code);
     }
 
     private static Task<Answer> AppendAsync(RunningApiServer server) =>
@@ -85,7 +104,7 @@ public sealed class LostWriteTests : IAsyncLifetime
         server.SendAsync(HttpMethod.Patch, Counter, JsonNode.Parse(patch), "application/json-patch+json");
 
     private Task LoseAsync(bool isDelivered, Func<Task> meanwhile) =>
-        _relay.LoseAsync("/configmaps/default/counter"u8, isDelivered, meanwhile).WaitAsync(Patience);
+        _relay.LoseAsync("/configmaps/default/counter"u8, isDelivered, meanwhile).WaitAsync(Limit);
 
     private async Task<int> CountAsync() => (await _other.GetAsync(Counter)).Body["metadata"]!["finalizers"]!.AsArray().Count;
 }

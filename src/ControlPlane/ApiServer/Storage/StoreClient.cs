@@ -1,7 +1,6 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
@@ -84,7 +83,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     }
 
     /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>
-    /// <param name="value">If a response is lost, the write is recognized by its value, so no other client may write the same.</param>
+    /// <param name="value">If a response is lost, the write is recognized by its value, so that must be unique.</param>
     /// <param name="lease">0 for none.</param>
     /// <param name="parent">Another key that must still have its mod revision.</param>
     public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken,
@@ -110,7 +109,6 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     }
 
     /// <summary>Deletes if the key's mod revision is still <paramref name="expected"/>.</summary>
-    /// <exception cref="StatusException">504: a response was lost, and it is unknown who has deleted the key.</exception>
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
@@ -168,7 +166,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             if (next.Type == Event.Types.EventType.Put && next.Kv.Value.Equals(operation.RequestPut?.Value))
                 return new WriteResult(true, next.Kv.ModRevision, null);
             if (next.Type == Event.Types.EventType.Delete && operation.RequestPut is null)
-                throw ApiErrors.Timeout("the object has been deleted, but the store did not confirm whether this request deleted it");
+                return new WriteResult(true, next.Kv.ModRevision, current) { IsUnconfirmed = true };
         }
         return new WriteResult(response.Succeeded, response.Header.Revision, current, Current(response, 1));
     }
@@ -193,7 +191,11 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
 /// <summary>The result of a guarded write. If it was refused, <c>Current</c> is the present value, or null if there is none.</summary>
 /// <param name="Revision">The store's revision after the write.</param>
 /// <param name="Parent">As <c>Current</c>, for the other key that the write depended on.</param>
-public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current, KeyValue? Parent = null);
+public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current, KeyValue? Parent = null)
+{
+    /// <summary>The response to a deletion was lost, and the history does not show which client deleted the key.</summary>
+    public bool IsUnconfirmed { get; init; }
+}
 
 /// <summary>The size of the data with its history, and the limit above which the store rejects all writes.</summary>
 /// <param name="ReportedQuota">Not positive if neither the store nor a flag names one.</param>

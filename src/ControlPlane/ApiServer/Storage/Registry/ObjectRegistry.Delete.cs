@@ -73,20 +73,23 @@ public sealed partial class ObjectRegistry
     {
         cancellationToken.ThrowIfCancellationRequested();
         ObjectMetadata metadata = obj.Metadata;
+        WriteResult result;
         try
         {
-            WriteResult result = await client.DeleteAsync(keys.Key(c.Resource, metadata.Namespace, metadata.Name), expected,
-                CancellationToken.None);
-            if (!result.Written)
-                return false;
-            metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
+            result = await client.DeleteAsync(keys.Key(c.Resource, metadata.Namespace, metadata.Name), expected, CancellationToken.None);
         }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: true);
         }
-        await c.Resource.Strategy.AfterDeleteAsync(c, obj, CancellationToken.None);
-        return true;
+        if (!result.Written)
+            return false;
+        metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
+        if (result.Current is null) // otherwise a new object of this name may hold the same things
+            await c.Resource.Strategy.AfterDeleteAsync(c, obj, CancellationToken.None);
+        return result.IsUnconfirmed
+            ? throw ApiErrors.Timeout("the object has been deleted, but the store did not confirm whether this request deleted it")
+            : true;
     }
 }
 
