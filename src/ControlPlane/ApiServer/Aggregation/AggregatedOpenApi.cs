@@ -13,10 +13,20 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject Definitions)
 {
     private const int MaxBytes = 4 * 1024 * 1024;
-    private const string RefPrefix = "#/definitions/";
-    private const string KindsExtension = "x-kubernetes-group-version-kind";
+    private const string RefPrefix = OpenApiSchemas.V2RefPrefix;
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
+
+    /// <summary>Copies a definition without its claims to kinds of other groups. kubectl would validate those kinds with it.</summary>
+    internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<string> groups)
+    {
+        JsonObject copy = definition.DeepClone().AsObject();
+        JsonArray kinds = copy[OpenApiSchemas.KindsExtension] as JsonArray ?? [];
+        kinds.RemoveAll(kind => !groups.Contains(JsonScalars.Text((kind as JsonObject)?["group"]) ?? ""));
+        if (kinds.Count == 0)
+            copy.Remove(OpenApiSchemas.KindsExtension);
+        return copy;
+    }
 
     /// <summary>What cannot be read is left out: clients need these documents only to explain and check objects.</summary>
     internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, CancellationToken cancellationToken)
@@ -42,7 +52,6 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         }
         if (!definitions.All(d => IsReadable(d.Value, definitions)))
             return None;
-        RemoveForeignKinds(definitions, group: root.Split('/')[2]);
         var paths = new JsonObject((v2["paths"] as JsonObject ?? [])
             .Where(p => p.Key.TrimEnd('/') == root || p.Key.StartsWith(root + "/", StringComparison.Ordinal))
             .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone())));
@@ -64,18 +73,6 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
                 && (schema["additionalProperties"] is not JsonObject values || IsReadable(values, definitions)),
             var other => other is "string" or "number" or "integer" or "boolean",
         };
-    }
-
-    /// <summary>kubectl validates an object with any definition that claims its kind.</summary>
-    private static void RemoveForeignKinds(JsonObject definitions, string group)
-    {
-        foreach (JsonObject definition in definitions.Select(d => d.Value).OfType<JsonObject>())
-        {
-            var kinds = definition[KindsExtension] as JsonArray ?? [];
-            kinds.RemoveAll(kind => JsonScalars.Text((kind as JsonObject)?["group"]) != group);
-            if (kinds.Count == 0)
-                definition.Remove(KindsExtension);
-        }
     }
 
     private static JsonObject? Parse(byte[]? json)

@@ -88,10 +88,11 @@ public sealed class OpenApiEndpoints
     {
         var schemas = new OpenApiSchemas(v3: false, Described);
         var (paths, definitions) = (new OpenApiPaths(schemas, v3: false).Of(Described), schemas.All());
+        HashSet<string> groups = [.. _aggregated.Select(api => api.Group)]; // one server can have several
         foreach (var api in _aggregated)
         {
             foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, value?.DeepClone());
-            foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, value?.DeepClone());
+            foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, AggregatedOpenApi.Restrict(value!, groups));
         }
 
         return new JsonObject { ["swagger"] = "2.0", ["info"] = Info(), ["paths"] = paths, ["definitions"] = definitions };

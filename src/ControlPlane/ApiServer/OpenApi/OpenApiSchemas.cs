@@ -12,6 +12,8 @@ namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 /// <param name="types">Every resource served.</param>
 public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
 {
+    public const string V2RefPrefix = "#/definitions/";
+    public const string KindsExtension = "x-kubernetes-group-version-kind";
     public const string DeleteOptions = Meta + "DeleteOptions";
     public const string Patch = Meta + "Patch";
     public const string Status = Meta + "Status";
@@ -47,7 +49,7 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
         return Definitions(seen);
     }
 
-    public JsonObject Reference(string name) => new() { ["$ref"] = (v3 ? "#/components/schemas/" : "#/definitions/") + name };
+    public JsonObject Reference(string name) => new() { ["$ref"] = (v3 ? "#/components/schemas/" : V2RefPrefix) + name };
 
     /// <summary>Resources that are not built in have no record for their lists.</summary>
     private static Dictionary<string, SchemaNode> Added(IReadOnlyList<ResourceType> types)
@@ -84,7 +86,7 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
         if (node.Type != SchemaType.Object) return Primitive(node);
         // Version 2 cannot allow unknown members beside known ones.
         var definition = node.PreservesUnknown && !v3 ? new JsonObject { ["type"] = "object" } : ObjectOf(node);
-        if (Kinds(name, node) is { Count: > 0 } kinds) definition["x-kubernetes-group-version-kind"] = kinds;
+        if (Kinds(name, node) is { Count: > 0 } kinds) definition[KindsExtension] = kinds;
         return definition;
     }
 

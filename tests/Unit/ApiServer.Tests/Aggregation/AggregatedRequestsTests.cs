@@ -163,8 +163,10 @@ public sealed class AggregatedRequestsTests : IDisposable
              "b":{"properties":{"all":{"type":"array","items":{"$ref":"#/definitions/a"}}},
                   "x-kubernetes-group-version-kind":[{"group":"apps"},{"group":"example.com"}]}}}
             """u8], Root).Definitions;
-        Assert.Equal("{}", definitions["a"]!.ToJsonString());
-        Assert.Equal("""[{"group":"example.com"}]""", definitions["b"]!["x-kubernetes-group-version-kind"]!.ToJsonString());
+        HashSet<string> groups = ["example.com"];
+        Assert.Empty(AggregatedOpenApi.Restrict(definitions["a"]!, groups));
+        Assert.Equal("""[{"group":"example.com"}]""",
+            AggregatedOpenApi.Restrict(definitions["b"]!, groups)["x-kubernetes-group-version-kind"]!.ToJsonString());
     }
 
     private async Task<(int Code, string Body, IHeaderDictionary Headers)> AskAsync(RequestDelegate server,
