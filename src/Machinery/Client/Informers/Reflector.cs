@@ -34,7 +34,7 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
 }
 
 /// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. The resource is listed again only
-/// if the server no longer has that version, or cannot deliver an event.</summary>
+/// if the server no longer has that version, or reports an internal error.</summary>
 public sealed class Reflector<T>
     where T : class, IKubeObject
 {

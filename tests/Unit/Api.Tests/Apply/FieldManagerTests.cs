@@ -119,6 +119,19 @@ public class FieldManagerTests
     }
 
     [Fact]
+    public void Null_does_not_remove_the_members_of_other_managers()
+    {
+        var schema = System.Text.Json.JsonElement.Parse("""
+            {"type":"object","properties":{"map":{"type":"object","nullable":true,"additionalProperties":{"type":"string"}},
+             "set":{"type":"array","nullable":true,"items":{"type":"string"},"x-kubernetes-list-type":"set"}}}
+            """);
+        var write = By("other") with { Schema = OpenApiSchemaReader.ReadKind(schema, new ApiKindAttribute("a.io", "v1", "A"), "") };
+        var live = FieldManager.Apply(null, Json("""{"map":{"a":"1"},"set":["a"]}"""), write, force: false);
+        var applied = FieldManager.Apply(live, Json("""{"map":null,"set":null}"""), write with { Manager = "me" }, force: false);
+        Assert.Equal(("1", "a"), ((string?)applied["map"]!["a"], (string?)applied["set"]![0]));
+    }
+
+    [Fact]
     public void Fields_the_endpoint_resets_are_not_owned()
     {
         var write = By("me") with { ResetFields = new FieldSet().Add("f:status") };
