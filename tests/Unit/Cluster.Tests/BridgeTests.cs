@@ -47,7 +47,9 @@ public sealed class BridgeTests
         string[] unowned = ["10.89.0.64", "10.96.0.10", "192.0.2.1", "127.0.0.2", "fd00:10:96::a"];
         string[] allowed = ["10.89.0.13", "10.244.3.5", "fd00:10:89::13", "fd00:10:244:3::5"];
 
-        Assert.Equal(allowed, await ArrivingAsync(mac: "0c", [.. forged, .. unowned, .. allowed], s => $"{s},{SameFamily(s, "12")},80"));
+        Assert.Equal(allowed, await ArrivingAsync(mac: "0c", [.. forged, .. unowned, .. allowed], s => $"{s},{Target(s)},80"));
+
+        static string Target(string source) => source.Contains(':') ? "fd00:10:89::12" : source == "127.0.0.2" ? "127.0.0.1" : "10.89.0.12";
     }
 
     /// <summary>The machine may forward packets, and its load balancer limits connections by address.</summary>
@@ -60,7 +62,12 @@ public sealed class BridgeTests
     [InlineData("10.96.0.10", "10.89.0.11", 40000, false)]
     [InlineData("10.244.3.5", "10.89.0.1", 6443, false)]
     [InlineData("10.89.0.150", "10.89.0.1", 6443, false)]
+    [InlineData("10.244.3.5", "10.89.0.1", 6445, false)]
+    [InlineData("10.244.3.5", "10.89.0.211", 6443, false)]
     [InlineData("10.89.0.13", "10.96.0.1", 443, false)]
+    [InlineData("fd00:10:96::a", "fd00:10:89::1", 40000, true)]
+    [InlineData("fd00:10:96::a", "fd00:10:244:1::5", 40000, false)]
+    [InlineData("fd00:10:89::13", "fd00:10:96::1", 443, false)]
     public async Task The_machine_gets_replies_from_Services_but_no_disguised_requests(string source, string target, int port, bool arrives)
     {
         const string Last = "10.244.3.99";
@@ -68,13 +75,22 @@ public sealed class BridgeTests
         Assert.Equal(arrives ? [source, Last] : [Last], arrived);
     }
 
+    /// <summary>Masquerading chooses any source port.</summary>
+    [Fact]
+    public Task A_pod_can_reply_to_a_node_at_the_port_of_an_API_server() => RunAsync("""
+        on 3 ip address add 10.244.3.5 dev lo
+        on 2 ip route add 10.244.3.0/24 via 10.89.0.13
+        cd /
+        on 2 python3 -c 'import socket; socket.create_connection(("10.244.3.5", 1), 60, ("", 6444))' 2>&1 | grep -q ConnectionRefused
+        """);
+
     [Fact]
     public void Pod_addresses_are_not_checked_if_the_network_plugin_ignores_the_ranges_of_nodes()
     {
         var labels = new Dictionary<string, string> { ["node-restriction.kubernetes.io/any-pod-address"] = "true" };
         var rules = BridgeScripts.SourceFilter(Spec, [Nodes[0], Nodes[1] with { Metadata = new() { Name = "node-2", Labels = labels } }]);
         Assert.Contains("10.89.0.11", rules, StringComparison.Ordinal);
-        Assert.DoesNotContain("10.244.", rules, StringComparison.Ordinal);
+        Assert.DoesNotContain("10.244.1.", rules, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -95,8 +111,6 @@ public sealed class BridgeTests
         for address in 10.89.0.12 fd00:10:89::12; do $reach $address; on 1 $reach $address; done
         $reach 10.89.0.64
         """);
-
-    private static string SameFamily(string address, string node) => address.Contains(':') ? $"fd00:10:89::{node}" : $"10.89.0.{node}";
 
     /// <summary>Node 3 sends a TCP packet from each source to node 2 or the machine. The last one must arrive.</summary>
     /// <param name="packet">Returns <c>source,destination,port</c>.</param>

@@ -40,13 +40,14 @@ internal static class BridgeScripts
         """;
 
     /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Frames with VLAN tags
-    /// are dropped, because they would avoid the check. Replaces earlier rules.</summary>
+    /// are dropped, because they would avoid the check. Unless the network plugin chooses its own addresses, this also checks pod
+    /// addresses, <see cref="ApiRules"/> and <see cref="UnownedSourceRules"/>. Replaces earlier rules.</summary>
     public static string SourceFilter(ClusterSpec spec, IReadOnlyCollection<Node> nodes)
     {
-        var knowsPods = nodes.All(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) != "true");
+        var isStrict = nodes.All(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) != "true");
         string[] machine = [spec.Network.ControlPlane, NodeNetwork.V6(spec.Network.ControlPlane)];
         var owners = AllNodes(spec).SelectMany(n => spec.NodeIps(n)
-                .Concat(nodes.Where(node => knowsPods && node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
+                .Concat(nodes.Where(node => isStrict && node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))
                 .Select(address => (Address: address, Port: NodePort(n))))
             .Concat(machine.Select(address => (Address: address, Port: MachinePort)));
         var rules = owners.GroupBy(o => o.Address.Contains(':') ? "ip6" : "ip").Select(family => $$"""
@@ -57,30 +58,36 @@ internal static class BridgeScripts
             nsenter --net=/run/netns/{{BridgeNamespace}} nft -f - <<'RULES'
             flush ruleset
             table bridge mk {
+              chain replies {
+                tcp flags & ack == ack ip saddr {{ClusterNetwork.PodCidr}} return
+                drop
+              }
               chain sources {
                 type filter hook prerouting priority filter
                 iifname "{{MachinePort}}" accept
                 ether type arp accept
                 ether type != { ip, ip6 } drop
-                {{(knowsPods ? ApiRules(spec) : "")}}
+                {{(isStrict ? ApiRules(spec) : "")}}
                 {{string.Join('\n', rules)}}
-                {{(knowsPods ? UnownedSourceRules(spec) : "")}}
+                {{(isStrict ? UnownedSourceRules(spec) : "")}}
               }
             }
             RULES
             """;
     }
 
-    /// <summary>The load balancer limits connections by address, so a node must reach it with its own address. It must not use those of
-    /// its pods, nor be masqueraded by another node. Each node translates cluster IPs itself.</summary>
+    /// <summary>API servers and their load balancer divide connections among addresses, so a node must reach them with its own address.
+    /// It must not use those of its pods, nor be masqueraded by another node. Each node translates cluster IPs itself.</summary>
     private static string ApiRules(ClusterSpec spec) => $$"""
-        ip daddr {{spec.Network.ControlPlane}} tcp dport {{ClusterNetwork.LoadBalancerPort}} ip saddr != { {{NodeIps(spec)}} } drop
+        ip daddr { {{spec.Network.ControlPlane}}, {{NodeIps(spec)}} } ip saddr != { {{NodeIps(spec)}} } \
+          tcp dport {{ClusterNetwork.LoadBalancerPort}}-{{ClusterNetwork.ApiServerPort(ClusterSpec.MaxReplicas)}} jump replies
         ip daddr {{ClusterNetwork.ServiceCidr}} drop
         ip6 daddr {{ClusterNetwork.ServiceCidrV6}} drop
         """;
 
-    /// <summary>Replies from Services may go to the machine and beyond. On another node, such a packet would create a tracked connection,
-    /// and a pod's next request to that Service would count as its reply. The pod networks of new nodes are not known yet.</summary>
+    /// <summary>Replies from Services may go only to the machine and to outside networks. On another node, such a packet would create a
+    /// tracked connection, and a pod's next request to that Service would count as its reply. Unassigned pod addresses are accepted,
+    /// because the pod networks of new nodes are not known yet.</summary>
     private static string UnownedSourceRules(ClusterSpec spec) => $$"""
         ip saddr {{ClusterNetwork.PodCidr}} accept
         ip6 saddr { {{ClusterNetwork.PodCidrV6}}, fe80::/10, :: } accept
