@@ -13,7 +13,7 @@ public sealed class RevokedWatchTests
     {
         await using var etcd = await EtcdProcess.StartAsync();
         await using var server = await RunningApiServer.StartAsync(etcd.Address);
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         await server.SendAsync(HttpMethod.Post, Bindings, JsonNode.Parse("""
             {"metadata":{"name":"bob"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"},"subjects":[{"kind":"User","name":"bob"}]}
             """));
@@ -21,15 +21,21 @@ public sealed class RevokedWatchTests
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps + "?watch=1") { Headers = { { "Impersonate-User", "bob" } } };
         using var watch = await server.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         using var events = new StreamReader(await watch.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+        await using var allowed = server.WatchAsync(ConfigMaps + "?watch=1&resourceVersion=0").GetAsyncEnumerator();
+        await server.CreateConfigMapAsync("first");
+        Assert.True(await allowed.MoveNextAsync());
 
         Assert.Equal(200, (await server.SendAsync(HttpMethod.Delete, Bindings + "/bob")).Code);
 
         var created = 0;
         do
         {
-            await Task.Delay(100, patience.Token);
+            await Task.Delay(100, limit.Token);
             await server.CreateConfigMapAsync($"c{created++}");
         }
-        while (await events.ReadLineAsync(patience.Token) is not null);
+        while (await events.ReadLineAsync(limit.Token) is not null);
+
+        await server.CreateConfigMapAsync("last");
+        while ((string?)allowed.Current.Object["metadata"]!["name"] != "last") Assert.True(await allowed.MoveNextAsync());
     }
 }

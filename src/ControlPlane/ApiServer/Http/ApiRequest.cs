@@ -21,7 +21,7 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     /// <summary>The only fields that this list or watch may return; null for all.</summary>
     public Projection? Projection { get; init; }
 
-    /// <summary>Who has allowed the request, and what they were asked; null if it needs no permission.</summary>
+    /// <summary>The authorizer and the attributes that it allowed; null if the request needs no permission.</summary>
     public (IAuthorizer Authorizer, AuthorizationAttributes Attributes)? Authorization { get; init; }
 
     public ResourceDescriptor Resource => Context.Resource;

@@ -36,11 +36,16 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         response.Headers.CacheControl = "no-cache, private";
     }
 
-    public async Task SendQueuedAsync(CacheWatcher watcher)
+    /// <param name="isInterrupted">Whether to return although there are more events. A slow client's queue is never empty.</param>
+    public async Task SendQueuedAsync(CacheWatcher watcher, Func<bool> isInterrupted)
     {
         BodySender.Reserve(_output, watcher.QueuedBytes + (watcher.QueuedBytes / 16)); // with room for each event's envelope
         while (watcher.TryRead(out WatchItem item))
+        {
             await WriteAsync(item);
+            if (isInterrupted() && !watcher.IsEmpty)
+                break;
+        }
         await FlushAsync();
     }
 

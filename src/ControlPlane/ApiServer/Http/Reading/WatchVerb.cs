@@ -119,13 +119,14 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         CancellationToken stop)
     {
         string connection = output.Connection;
-        long authorized = time.GetTimestamp();
-        Func<Task> send = () => output.SendQueuedAsync(watcher);
+        long? authorized = null; // the client may have delayed the first events
+        Func<bool> needsAuthorization = () => authorized is not { } at || time.GetElapsedTime(at) > AuthorizationLifetime;
+        Func<Task> send = () => output.SendQueuedAsync(watcher, needsAuthorization);
         try
         {
             while (await watcher.WaitAsync(stop))
             {
-                if (time.GetElapsedTime(authorized) > AuthorizationLifetime)
+                if (needsAuthorization())
                 {
                     if (!await request.IsStillAllowedAsync(stop))
                         return; // the client is told why when it watches again
