@@ -5,7 +5,6 @@ using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
-using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -54,7 +53,7 @@ public sealed class Auditor : IDisposable
     public static string IdOf(HttpRequest request) =>
         request.Headers[IdHeader] is [{ Length: > 0 and <= MaxIdLength } id] && !id.AsSpan().ContainsAnyExceptInRange('!', '~')
             ? id
-            : Uuids.Next();
+            : Guid.NewGuid().ToString("D");
 
     /// <summary>Sends batches until it is cancelled.</summary>
     public Task RunAsync(CancellationToken cancellationToken) => _backends

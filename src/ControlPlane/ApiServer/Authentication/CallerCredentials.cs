@@ -8,17 +8,14 @@ namespace MiniKube.ControlPlane.ApiServer.Authentication;
 /// </summary>
 public static class CallerCredentials
 {
+    private static readonly string[] Prefixes = ["Impersonate-", "X-Remote-"];
+
     /// <param name="identity">The headers that proxies use.</param>
     public static void Remove(IHeaderDictionary headers, RequestHeaderOptions identity)
     {
         headers.Authorization = default;
-        List<string> credentials = [];
-        foreach (var (name, _) in headers)
-        {
-            if (IsCredential(name) || identity.IsIdentity(name)) credentials.Add(name);
-        }
-
-        foreach (var name in credentials) headers.Remove(name);
+        foreach (var name in headers.Keys.Where(k => IsCredential(k) || identity.IsIdentity(k)).ToList())
+            headers.Remove(name);
         if (headers.SecWebSocketProtocol.Count == 0) return;
         var protocols = headers.SecWebSocketProtocol.ToString().Split(',', StringSplitOptions.TrimEntries)
             .Where(p => !BearerTokenAuthenticator.IsToken(p)).ToArray();
@@ -26,7 +23,6 @@ public static class CallerCredentials
     }
 
     // Some servers convert underscores of header names to hyphens.
-    private static bool IsCredential(string header) => header.Replace('_', '-') is var name
-        && (name.StartsWith("Impersonate-", StringComparison.OrdinalIgnoreCase)
-            || name.StartsWith("X-Remote-", StringComparison.OrdinalIgnoreCase));
+    private static bool IsCredential(string header) =>
+        Prefixes.Any(p => header.Replace('_', '-').StartsWith(p, StringComparison.OrdinalIgnoreCase));
 }

@@ -30,11 +30,7 @@ public sealed record RequestHeaderOptions
     public bool IsIdentity(string header)
     {
         string name = header.Replace('_', '-');
-        foreach (string prefix in ExtraHeaderPrefixes)
-            if (name.StartsWith(prefix, StringComparison.OrdinalIgnoreCase))
-                return true;
-        return IsAmong(UsernameHeaders) || IsAmong(UidHeaders) || IsAmong(GroupHeaders);
-
-        bool IsAmong(ReadOnlySpan<string> names) => names.Contains(name, StringComparer.OrdinalIgnoreCase);
+        return UsernameHeaders.Concat(UidHeaders).Concat(GroupHeaders).Contains(name, StringComparer.OrdinalIgnoreCase)
+            || ExtraHeaderPrefixes.Any(p => name.StartsWith(p, StringComparison.OrdinalIgnoreCase));
     }
 }

@@ -12,9 +12,7 @@ public static class FieldManagerNames
     {
         if (!string.IsNullOrEmpty(fieldManager)) return fieldManager;
         var prefix = (userAgent ?? "").Split('/')[0];
-        var printable = prefix.Length <= MaxLength && !prefix.AsSpan().ContainsAnyExceptInRange(' ', '~')
-            ? prefix
-            : new string([.. prefix.Where(c => !char.IsControl(c)).Take(MaxLength)]);
+        var printable = new string([.. prefix.Where(c => !char.IsControl(c)).Take(MaxLength)]);
         return printable.Length == 0 ? "unknown" : printable;
     }
 

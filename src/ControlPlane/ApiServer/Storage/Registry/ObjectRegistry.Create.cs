@@ -65,7 +65,7 @@ public sealed partial class ObjectRegistry
             metadata.Remove(member);
         if (c.Resource.Namespaced)
             metadata.Namespace = c.Namespace;
-        metadata.Uid = Uuids.Next();
+        metadata.Uid = Guid.NewGuid().ToString("D");
         metadata.CreationTimestamp = ObjectMetadata.Timestamp(time.GetUtcNow());
         c.Name = metadata.Name;
     }
