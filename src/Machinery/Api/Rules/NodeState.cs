@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;
@@ -15,6 +16,9 @@ public static class NodeState
         /// <summary>The networks of the node's pods, one for each address family. Empty until they are allocated.</summary>
         public IReadOnlyList<string> PodCidrs =>
             node.Spec?.PodCIDRs is { Count: > 0 } all ? all : node.Spec?.PodCIDR is { Length: > 0 } one ? [one] : [];
+
+        /// <summary>Whether the node's network plugin ignores <c>podCIDRs</c>.</summary>
+        public bool AllowsAnyPodAddress => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true";
 
         public IEnumerable<string> InternalIPs => (node.Status?.Addresses ?? []).Where(a => a.Type == "InternalIP").Select(a => a.Address);
     }

@@ -12,7 +12,6 @@ public static class WellKnownLabels
     /// <summary>What follows is a role of the node, for example <c>control-plane</c>.</summary>
     public const string NodeRolePrefix = "node-role.kubernetes.io/";
 
-    /// <summary><c>true</c> on a node whose network plugin ignores <c>podCIDRs</c>.</summary>
     public const string AnyPodAddress = "node-restriction.kubernetes.io/any-pod-address";
 
     public const string ServiceName = "kubernetes.io/service-name";

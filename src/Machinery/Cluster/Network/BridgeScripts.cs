@@ -44,7 +44,7 @@ internal static class BridgeScripts
     /// addresses, <see cref="ApiRules"/> and <see cref="UnownedSourceRules"/>. Replaces earlier rules.</summary>
     public static string SourceFilter(ClusterSpec spec, IReadOnlyCollection<Node> nodes)
     {
-        var isStrict = nodes.All(node => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) != "true");
+        var isStrict = !nodes.Any(node => node.AllowsAnyPodAddress);
         string[] machine = [spec.Network.ControlPlane, NodeNetwork.V6(spec.Network.ControlPlane)];
         var owners = AllNodes(spec).SelectMany(n => spec.NodeIps(n)
                 .Concat(nodes.Where(node => isStrict && node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs))

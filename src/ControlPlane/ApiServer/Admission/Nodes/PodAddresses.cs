@@ -16,7 +16,7 @@ internal static class PodAddresses
             if (!IPAddress.TryParse(text, out var address)) continue;
             var nodes = await objects.SnapshotAsync(objects.Resource("", "nodes"), cancellationToken);
             var own = nodes.Find("", node)?.As<Node>() ?? new Node();
-            if (IsInRange(own, address) || own.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true") continue;
+            if (IsInRange(own, address) || own.AllowsAnyPodAddress) continue;
             // A stolen node can claim any address as its own. That must not block pods that have no range to take an address from.
             var hasRange = pod.Spec?.HostNetwork != true && own.Spec?.PodCIDRs is { Count: > 0 };
             if (nodes.Readable.Range().Where(n => n.Name != node).Select(n => n.As<Node>())
