@@ -79,7 +79,7 @@ internal static partial class KubeletLog
     public static partial void MirrorPodFailed(this ILogger log, string pod, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "created the mirror pod {Pod} without its labels, so Services and NetworkPolicies do not select it by them: {Problem}")]
+        Message = "created the mirror pod {Pod} without its labels, so Services and NetworkPolicies cannot select it by label: {Problem}")]
     public static partial void MirrorPodHasNoLabels(this ILogger log, string pod, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning,

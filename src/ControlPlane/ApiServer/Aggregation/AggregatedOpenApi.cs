@@ -17,7 +17,7 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
-    /// <summary>Copies a definition without its claims to kinds of other groups. kubectl would validate those kinds with it.</summary>
+    /// <summary>Copies a definition, and removes the kinds of other groups from it. kubectl would use it to validate them.</summary>
     internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<string> groups)
     {
         JsonObject copy = definition.DeepClone().AsObject();

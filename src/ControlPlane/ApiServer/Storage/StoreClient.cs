@@ -83,7 +83,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     }
 
     /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>
-    /// <param name="value">If a response is lost, the write is recognized by its value, so that must be unique.</param>
+    /// <param name="value">If a response is lost, the write is recognized by this value, so it must be unique.</param>
     /// <param name="lease">0 for none.</param>
     /// <param name="parent">Another key that must still have its mod revision.</param>
     public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken,

@@ -3,8 +3,8 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Apply;
 
-/// <summary>Which fields a write changed and removed, as ownership sees it. The sets are built from the leaves up, so the parts that
-/// are the same before and after cost no memory.</summary>
+/// <summary>The fields that a write changed and removed, for tracking their owners. The sets are built from the leaves up, so
+/// unchanged fields need no memory.</summary>
 /// <param name="Changed">The fields that were added or modified, which the writer now owns.</param>
 internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Removed)
 {
@@ -130,7 +130,7 @@ internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Re
         Below,
     }
 
-    /// <summary>The differences at and below one value. A set is null instead of empty.</summary>
+    /// <summary>The differences at and below one value. Null stands for an empty set.</summary>
     private record struct Difference(FieldSet? Changed, FieldSet? Removed)
     {
         public static Difference Change => new(new FieldSet(isMember: true), null);

@@ -12,7 +12,7 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
     /// <summary>How many files it can have at most; 0 if the file system has no such limit.</summary>
     public long FilesTotal { get; init; }
 
-    /// <summary>The part of their common limit for processes and threads that the node's pods use, from 0 to 1.</summary>
+    /// <summary>The processes and threads of all pods, as a fraction of their limit.</summary>
     public double PodPidsUsed { get; init; }
 }
 

@@ -7,12 +7,12 @@ public sealed record PidLimits(long AllPods, long OnePod)
     /// ended. With this divisor, a quarter of the IDs remain for the machine's own processes.</summary>
     public const int PidMaxDivisor = 4;
 
-    /// <summary>How much of the machine's limit for threads all pods together can have.</summary>
+    /// <summary>The fraction of <c>threads-max</c> that all pods together can use.</summary>
     public const double ThreadsOfPods = 0.9;
 
     private const int EnoughForOnePod = 1024;
 
-    /// <summary>A node must be able to run its pods, even if the shares of many nodes then exceed what the machine has.</summary>
+    /// <summary>The minimum for a node. With many nodes, the sum can exceed the machine's limit.</summary>
     private const int EnoughForANode = 2 * EnoughForOnePod;
 
     /// <param name="pidMax">The kernel's <c>pid_max</c>.</param>

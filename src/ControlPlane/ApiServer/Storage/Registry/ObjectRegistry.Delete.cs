@@ -85,7 +85,7 @@ public sealed partial class ObjectRegistry
         if (!result.Written)
             return false;
         metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
-        if (result.Current is null) // otherwise a new object of this name may hold the same things
+        if (result.Current is null) // otherwise a new object of this name may use the same addresses or ports
             await c.Resource.Strategy.AfterDeleteAsync(c, obj, CancellationToken.None);
         return result.IsUnconfirmed
             ? throw ApiErrors.Timeout("the object has been deleted, but the store did not confirm whether this request deleted it")
