@@ -54,9 +54,30 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         await cluster.EnsureHealthyAsync();
         var limits = await NumbersAsync("cat /sys/fs/cgroup/mk/node-*/kubepods/pids.max /sys/fs/cgroup/pids/mk/node-*/kubepods/pids.max");
         Assert.InRange(3 * limits.Sum(), 1, (await NumbersAsync("cat /proc/sys/kernel/pid_max")).Single() * 3 / 4);
+    }
 
-        async Task<IEnumerable<long>> NumbersAsync(string command) => (await cluster.ShellAsync($"{command} 2>/dev/null")).Output
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => long.Parse(line, CultureInfo.InvariantCulture));
+    [Fact]
+    public async Task The_pods_of_a_namespace_share_a_part_of_the_process_ids_of_their_node()
+    {
+        const string Kubepods = "$(ls -d /sys/fs/cgroup/pids/mk/node-1/kubepods /sys/fs/cgroup/mk/node-1/kubepods 2>/dev/null)";
+        await cluster.EnsureHealthyAsync();
+        (await cluster.KubectlAsync("create namespace forks")).MustSucceed();
+        await Shell.UntilAsync("the pod is created", async () =>
+        {
+            var result = await cluster.KubectlAsync(
+                """run idle -n forks --image busybox:1.35 --overrides '{"spec":{"nodeName":"node-1"}}' -- sleep 1000""");
+            return (result.ExitCode == 0, result.Error);
+        });
+        (await cluster.KubectlAsync("wait -n forks --for=condition=Ready pod/idle --timeout=300s")).MustSucceed();
+
+        var limits = await NumbersAsync($"cat {Kubepods}/pids.max {Kubepods}/ns-forks/pids.max");
+        Assert.Equal(limits[0] * 2 / 3, limits[1]);
+        Assert.Equal(2, Assert.Single(await NumbersAsync($"cat {Kubepods}/ns-forks/pids.current")));
+
+        (await cluster.KubectlAsync("delete pod idle -n forks --grace-period=1")).MustSucceed();
+        (await cluster.KubectlAsync("delete namespace forks --wait=false")).MustSucceed();
+        await Shell.UntilAsync("the cgroup is removed",
+            async () => ((await NumbersAsync($"cat {Kubepods}/ns-forks/pids.max")).Length == 0, ""));
     }
 
     /// <summary>Root in a container can mount its cgroups in a user namespace, and then kill every process in them.</summary>
@@ -69,4 +90,7 @@ public sealed class NodeTests(LocalClusterFixture cluster)
             .MustSucceed().Output.Split('/')[^1];
         (await cluster.ShellAsync($"grep -hs '^0::.*/{id}$' /proc/[0-9]*/cgroup")).MustSay(id);
     }
+
+    private async Task<long[]> NumbersAsync(string command) => [.. (await cluster.ShellAsync($"{command} 2>/dev/null")).Output
+        .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => long.Parse(line, CultureInfo.InvariantCulture))];
 }

@@ -40,7 +40,9 @@ public sealed class KubeletParts : IAsyncDisposable
         Channel = CriRuntime.Connect(settings.RuntimeEndpoint);
         Runtime = new CriRuntime(Channel, time);
         var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
-        Node = Describe(settings, Facts, pids);
+        Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
+        Cgroups = new PodCgroups(namespacePids: Pids.OneNamespace);
+        Node = Describe(settings, Facts, Pids);
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(settings.RootDir, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
     }
@@ -73,7 +75,9 @@ public sealed class KubeletParts : IAsyncDisposable
 
     public NodeEnvironment Node { get; }
 
-    public PodCgroups Cgroups { get; } = new();
+    public PidLimits Pids { get; }
+
+    public PodCgroups Cgroups { get; }
 
     public NodeRoomReader Room { get; }
 
@@ -85,7 +89,7 @@ public sealed class KubeletParts : IAsyncDisposable
     public HealthChecks Health { get; } = new();
 
     /// <summary>Limits all pods together, so that they cannot take what the node's own processes need.</summary>
-    public void LimitPods() => Cgroups.Ensure(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
+    public void LimitPods() => Cgroups.Limit(CgroupPath.Kubepods(Settings.CgroupRoot), _podLimits);
 
     public IImagePulls ImagePulls(ImageAccess access, ImageCollector unused) => Settings.RegistryConfigDir is { } folder
         ? new RegistryPulls(Channel, access, folder, new ImageShares(Channel, unused, HasRoomForImages), Time)
@@ -106,7 +110,7 @@ public sealed class KubeletParts : IAsyncDisposable
         Allocatable = NodeBuilder.Allocatable(settings, facts),
         MemoryBytes = Amount.Units(NodeBuilder.Capacity(settings, facts)["memory"]),
         AppArmor = facts.AppArmor,
-        MaxPids = settings.PodMaxPids ?? pids.OnePod,
+        MaxPids = pids.OnePod,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain,
             File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty)

@@ -100,7 +100,7 @@ public sealed class ContainerTests
         Assert.Equal("u-1", config.Labels[RuntimeLabels.PodUid]);
         Assert.Equal((8080, Cri.Protocol.Udp), (config.PortMappings[0].HostPort, config.PortMappings[0].Protocol));
         Assert.Equal("/logs/shop_web_u-1", config.LogDirectory);
-        Assert.Equal("/mk/node-1/kubepods/besteffort/podu-1", config.Linux.CgroupParent);
+        Assert.Equal("/mk/node-1/kubepods/ns-shop/podu-1", config.Linux.CgroupParent);
         Assert.Equal(Cri.NamespaceMode.Node, config.Linux.SecurityContext.NamespaceOptions.Pid);
     }
 

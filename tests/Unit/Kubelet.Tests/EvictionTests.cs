@@ -39,6 +39,16 @@ public sealed class EvictionTests
     }
 
     [Fact]
+    public void Without_process_ids_the_namespace_that_has_the_most_loses_a_pod()
+    {
+        PodUsage[] pods = [Forking("victim", "large", 300), Forking("greedy", "a", 200), Forking("greedy", "b", 250)];
+        Assert.Equal("b", EvictionPlan.First(pods, new NodePressures(false, false, Pids: true))!.Value.Pod.Name);
+
+        static PodUsage Forking(string ns, string name, long tasks) =>
+            Named(name, 0, 0) with { Tasks = tasks, Pod = new Pod { Metadata = new ObjectMeta { Namespace = ns, Name = name } } };
+    }
+
+    [Fact]
     public async Task The_id_of_a_session_is_in_use_after_its_leader_has_ended()
     {
         var start = new ProcessStartInfo("setsid", ["sh", "-c", "read line; exec 3<&0; cat <&3 &"]) { RedirectStandardInput = true };

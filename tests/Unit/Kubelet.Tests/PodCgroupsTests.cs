@@ -24,6 +24,42 @@ public sealed class PodCgroupsTests : IDisposable
         Assert.Equal(new NodeUsage(1.5, 300, 700), NodeUsage.Read(new PodCgroups(_cgroups), "/node", capacity: 1000));
     }
 
+    [Theory]
+    [InlineData("cpu/cgroup.procs", "cpu", "cpu.shares", "pids", "1536")]
+    [InlineData("cgroup.controllers", "", "cpu.weight", "", "59")]
+    public void A_namespace_has_the_weight_of_its_pods_and_a_limit_for_processes(string marker, string cpu, string file, string pids,
+        string weight)
+    {
+        const string Shop = "/kubepods/ns-shop";
+        string[] files = [marker, $"{cpu}{Shop}/{file}", $"{cpu}{Shop}/poda/{file}", $"{cpu}{Shop}/podb/{file}", $"{pids}{Shop}/pids.max"];
+        foreach (var path in files.Select(f => Path.Join(_cgroups, f)))
+        {
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, "");
+        }
+        var cgroups = new PodCgroups(_cgroups, namespacePids: 1820);
+
+        cgroups.Ensure(Shop + "/poda", new CgroupLimits(1024, null, null));
+        cgroups.Ensure(Shop + "/podb", new CgroupLimits(512, null, null));
+
+        Assert.Equal((weight, "1820"), (File.ReadAllText(Path.Join(_cgroups, files[1])), File.ReadAllText(Path.Join(_cgroups, files[4]))));
+    }
+
+    [Fact]
+    public void The_cgroup_of_a_namespace_is_removed_with_its_last_pod()
+    {
+        File.WriteAllText(Path.Combine(_cgroups, "cgroup.controllers"), "");
+        string[] pods = ["/kubepods/besteffort/podold", "/kubepods/ns-pods/poda", "/kubepods/ns-pods/podb"];
+        foreach (var pod in pods) Directory.CreateDirectory(_cgroups + pod + "/podcast");
+        var cgroups = new PodCgroups(_cgroups);
+        Assert.Equal([("a", pods[1]), ("b", pods[2]), ("old", pods[0])], cgroups.List("/").Order());
+
+        cgroups.Remove(pods[1]);
+        Assert.True(Directory.Exists(_cgroups + pods[2]));
+        cgroups.Remove(pods[2]);
+        Assert.False(Directory.Exists(_cgroups + "/kubepods/ns-pods"));
+    }
+
     [Fact]
     public void The_cgroup_of_a_pod_is_also_removed_from_the_tree_of_version_2_beside_those_of_version_1()
     {

@@ -63,10 +63,10 @@ public sealed class ResourcesTests
     }
 
     [Fact]
-    public void Cgroups_lie_by_quality_of_service()
+    public void Cgroups_are_grouped_by_namespace()
     {
-        Assert.Equal("/mk/node-1/kubepods/besteffort/podu-1", CgroupPath.ForPod("/mk/node-1", Pod()));
-        Assert.Equal("/kubepods/podu-1", CgroupPath.ForPod("/", Pod(Sized("a", "1", "1Gi", "1", "1Gi"))));
+        Assert.Equal("/mk/node-1/kubepods/ns-shop/podu-1", CgroupPath.ForPod("/mk/node-1", Pod()));
+        Assert.Equal("/kubepods/ns-shop/podu-1", CgroupPath.ForPod("/", Pod(Sized("a", "1", "1Gi", "1", "1Gi"))));
     }
 
     [Fact]

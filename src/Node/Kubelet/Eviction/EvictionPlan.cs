@@ -64,8 +64,10 @@ public static class EvictionPlan
         };
         if (lacking is not var (resource, used)) return null;
         long Excess(PodUsage usage) => used(usage) - Requested(usage, resource);
-        var first = pods.OrderByDescending(u => Excess(u) > 0)
-            .ThenBy(u => u.Pod.Spec?.Priority ?? 0).ThenByDescending(Excess).FirstOrDefault();
+        // Pods cannot request process IDs, so many small pods of one namespace would otherwise outlast the larger ones of another.
+        var namespaces = pods.ToLookup(u => u.Pod.Namespace, u => resource == "pids" ? u.Tasks : 0, StringComparer.Ordinal);
+        var first = pods.OrderByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0)
+            .ThenByDescending(u => namespaces[u.Pod.Namespace].Sum()).ThenByDescending(Excess).FirstOrDefault();
         return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. "));
     }
 

@@ -15,6 +15,11 @@ public static class CgroupRemoval
         return !Directory.Exists(directory);
     }
 
+    public static void RemoveIfEmpty(string directory) => Attempt(() =>
+    {
+        if (Directory.Exists(directory) && !Directory.EnumerateDirectories(directory).Any()) Directory.Delete(directory);
+    });
+
     // Only one folder is open at a time. Cgroups cannot be moved to another parent, so ".." leads back.
     private static void RemoveAll(string directory)
     {

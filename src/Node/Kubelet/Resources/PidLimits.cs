@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>How many processes and threads all pods of a node can have together, and a single pod by default.</summary>
+/// <summary>How many processes and threads all pods of a node can have together, and a single pod.</summary>
 public sealed record PidLimits(long AllPods, long OnePod)
 {
     /// <summary>A cgroup counts a process once, but it can hold three IDs: its own, and those of a group and a session whose leaders have
@@ -14,6 +14,9 @@ public sealed record PidLimits(long AllPods, long OnePod)
 
     /// <summary>The minimum for a node. With many nodes, the sum can exceed the machine's limit.</summary>
     private const int EnoughForANode = 2 * EnoughForOnePod;
+
+    /// <summary>Two thirds of the node's limit, so that one namespace can neither take all IDs nor cause evictions.</summary>
+    public long OneNamespace => Math.Max(AllPods * 2 / 3, OnePod);
 
     /// <param name="pidMax">The kernel's <c>pid_max</c>.</param>
     /// <param name="threadsMax">The kernel's <c>threads-max</c>.</param>

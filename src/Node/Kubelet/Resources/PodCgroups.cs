@@ -3,23 +3,6 @@ using MiniKube.Node.Kubelet.Files;
 
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>Where a pod's cgroup lies below the node's root: <c>kubepods[/burstable|/besteffort]/pod&lt;uid&gt;</c>.</summary>
-public static class CgroupPath
-{
-    public static string ForPod(string cgroupRoot, Pod pod)
-    {
-        var qos = QosClass.Of(pod) switch
-        {
-            QosClass.Burstable => "/burstable",
-            QosClass.BestEffort => "/besteffort",
-            _ => "",
-        };
-        return Kubepods(cgroupRoot) + qos + "/pod" + pod.Uid;
-    }
-
-    public static string Kubepods(string cgroupRoot) => "/" + (cgroupRoot.Trim('/') + "/kubepods").TrimStart('/');
-}
-
 /// <summary>What the processes of a pod use now.</summary>
 /// <param name="MemoryBytes">Includes files in memory, which remain when the container that wrote them has ended.</param>
 /// <param name="Tasks">Processes and their threads.</param>
@@ -44,17 +27,30 @@ public interface IPodCgroups
 }
 
 /// <summary>The cgroup file system, version 1 (one tree per controller) or 2 (one tree), whichever is mounted.</summary>
-public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgroups
+/// <param name="namespacePids">The limit for the processes and threads of each namespace.</param>
+public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup", long? namespacePids = null) : IPodCgroups
 {
     private const int Busy = 16; // EBUSY
 
-    private static readonly string[] QosLevels = ["", "/burstable", "/besteffort"];
+    /// <summary>The workers of a namespace's pods share its cgroup.</summary>
+    private readonly Lock _namespaces = new();
 
     private bool Unified => File.Exists(Path.Combine(mountPoint, "cgroup.controllers"));
 
     public bool Ensure(string path, CgroupLimits limits)
     {
-        foreach (var tree in Trees()) Directory.CreateDirectory(tree + path);
+        var fits = Limit(path, limits);
+        UpdateNamespace(path);
+        return fits;
+    }
+
+    /// <summary>Like <see cref="Ensure"/>, for a cgroup that belongs to no namespace.</summary>
+    public bool Limit(string path, CgroupLimits limits)
+    {
+        lock (_namespaces)
+        {
+            foreach (var tree in Trees()) Directory.CreateDirectory(tree + path);
+        }
         if (Unified) WriteUnified(path, limits);
         else WriteLegacy(path, limits);
         var (memory, file) = Unified ? (mountPoint, "memory.max") : (Controller("memory"), "memory.limit_in_bytes");
@@ -68,24 +64,17 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         {
             if (Directory.Exists(tree + path)) clean &= CgroupRemoval.Remove(tree + path);
         }
+        UpdateNamespace(path);
         return clean;
     }
 
     public IReadOnlyList<(string Uid, string Path)> List(string cgroupRoot)
     {
-        var found = new Dictionary<string, string>(StringComparer.Ordinal);
-        var kubepods = CgroupPath.Kubepods(cgroupRoot);
-        foreach (var tree in Trees())
-        {
-            foreach (var level in QosLevels)
-            {
-                var parent = tree + kubepods + level;
-                if (!Directory.Exists(parent)) continue;
-                foreach (var pod in Directory.EnumerateDirectories(parent, "pod*"))
-                    found[Path.GetFileName(pod)["pod".Length..]] = kubepods + level + "/" + Path.GetFileName(pod);
-            }
-        }
-        return [.. found.Select(p => (p.Key, p.Value))];
+        return [.. Trees().SelectMany(tree => PodsBelow(tree + CgroupPath.Kubepods(cgroupRoot)).Select(pod => pod[tree.Length..]))
+            .Distinct(StringComparer.Ordinal).Select(path => (Path.GetFileName(path)["pod".Length..], path))];
+
+        static IEnumerable<string> PodsBelow(string cgroup) => Children(cgroup)
+            .SelectMany(child => Path.GetFileName(child).StartsWith("pod", StringComparison.Ordinal) ? [child] : PodsBelow(child));
     }
 
     public CgroupUsage Measure(string path)
@@ -104,6 +93,32 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         ? Number(Lines(mountPoint + path + "/cpu.stat").FirstOrDefault(l => l.StartsWith("usage_usec ", StringComparison.Ordinal))
             ?.Split(' ')[1]) / 1e6
         : Number(Lines(Controller("cpuacct", "cpu,cpuacct") + path + "/cpuacct.usage").FirstOrDefault()) / 1e9;
+
+    /// <summary>A namespace has the CPU weight of all its pods together, and its cgroup is removed with the last one.</summary>
+    private void UpdateNamespace(string podPath)
+    {
+        if (CgroupPath.NamespaceOf(podPath) is not { } path) return;
+        var (cpu, file, most) = Unified ? (mountPoint, "cpu.weight", 10_000) : (Controller("cpu", "cpu,cpuacct"), "cpu.shares", 262_144);
+        lock (_namespaces)
+        {
+            var weight = Children(cpu + path).Sum(pod => Number(Lines(Path.Combine(pod, file)).FirstOrDefault()));
+            if (weight > 0) Write(cpu + path, file, Math.Min(weight, most));
+            if (namespacePids is { } pids) Write((Unified ? mountPoint : Controller("pids")) + path, "pids.max", pids);
+            foreach (var tree in Trees()) CgroupRemoval.RemoveIfEmpty(tree + path);
+        }
+    }
+
+    private static string[] Children(string cgroup)
+    {
+        try
+        {
+            return Directory.GetDirectories(cgroup);
+        }
+        catch (IOException)
+        {
+            return [];
+        }
+    }
 
     private static long Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
