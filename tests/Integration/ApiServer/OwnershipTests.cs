@@ -28,6 +28,40 @@ public sealed class OwnershipTests
     }
 
     [Fact]
+    public async Task AnApplyToTheScaleConflictsWithOtherManagersOfTheReplicas()
+    {
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        await server.SendAsync(HttpMethod.Patch, $"{Deployment}?fieldManager=one", JsonNode.Parse("""
+            {"apiVersion":"apps/v1","kind":"Deployment",
+             "metadata":{"name":"web","annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}},
+             "spec":{"replicas":2,"selector":{"matchLabels":{"a":"b"}},
+              "template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
+            """), Apply);
+
+        Answer refused = await ScaleAsync("""{"replicas":0}""");
+        Assert.Equal((409, "Apply failed with 1 conflict: conflict with \"one\": .spec.replicas"),
+            (refused.Code, (string?)refused.Body["message"]));
+        await ExpectAsync("""{"replicas":2}""", 2, "kubectl,one");
+        await ExpectAsync("""{"replicas":0}""", 0, "kubectl", "&force=true");
+        await ExpectAsync("{}", 0, "");
+
+        Task<Answer> ScaleAsync(string spec, string query = "") => server.SendAsync(HttpMethod.Patch,
+            $"{Deployment}/scale?fieldManager=kubectl{query}",
+            JsonNode.Parse($$"""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"web"},"spec":{{spec}}}"""), Apply);
+
+        async Task ExpectAsync(string spec, int replicas, string owners, string query = "")
+        {
+            Assert.Equal(200, (await ScaleAsync(spec, query)).Code);
+            JsonObject web = (await server.GetAsync(Deployment)).Body;
+            var managers = web["metadata"]!["managedFields"]!.AsArray().Where(m => m!["fieldsV1"]!["f:spec"]?["f:replicas"] is not null);
+            Assert.Equal(replicas, (int?)web["spec"]!["replicas"]);
+            Assert.Equal(owners, string.Join(',', managers.Select(m => $"{m!["manager"]}").Order(StringComparer.Ordinal)));
+            Assert.Equal("{}", (string?)web["metadata"]!["annotations"]!.AsObject().Single().Value);
+        }
+    }
+
+    [Fact]
     public async Task AWriterOwnsWhatItHasSentAndNotWhatTheServerHasAdded()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();

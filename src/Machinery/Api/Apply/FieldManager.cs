@@ -26,6 +26,9 @@ public sealed record FieldWrite
 
     /// <summary>Whether an update is known to leave the spec unchanged, so that it need not be compared again.</summary>
     public bool KeepsSpec { get; init; }
+
+    /// <summary>Whether an apply continues what <c>kubectl apply</c> has recorded in its annotation. A Scale has no annotations.</summary>
+    internal bool ContinuesClientSideApply => Manager == ClientSideApply.Manager && Subresource != "scale";
 }
 
 /// <summary>Keeps <c>metadata.managedFields</c>: who set which field, so that appliers can share an object, drop what they no
@@ -124,7 +127,7 @@ public static class FieldManager
     private static JsonObject Finish(JsonObject? live, JsonObject merged, JsonObject config, ManagedFields managed, FieldWrite write)
     {
         var (self, before) = (Applier(write), ManagedFields.TryRead(live?["metadata"]?["managedFields"]) ?? new ManagedFields());
-        if (write.Manager == ClientSideApply.Manager) ClientSideApply.Record(merged, config);
+        if (write.ContinuesClientSideApply) ClientSideApply.Record(merged, config);
         if (live is not null && managed.SameAs(before) && SameDocument(live, merged)) return (JsonObject)live.DeepClone();
         var time = live is not null && SameDocument(live, merged) ? before.TimeOf(self) : Stamp(write);
         managed.Put(self, managed[self] ?? new FieldSet(), time);
@@ -179,7 +182,7 @@ public static class FieldManager
     {
         var self = Applier(write);
         var changed = WithoutReset(DocumentComparison.Of(live, merged, write.Schema).Changed, write);
-        var disputed = force || write.Manager != ClientSideApply.Manager
+        var disputed = force || !write.ContinuesClientSideApply
             ? changed
             : changed.Except(ClientSideApply.UnchangedFields(live, write));
         var others = managed.Managers.Where(m => m != self).ToList();

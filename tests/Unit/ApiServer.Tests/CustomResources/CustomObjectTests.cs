@@ -151,12 +151,6 @@ public sealed partial class CustomObjectTests
         Assert.Throws<StatusException>(() => DocumentRules.Default(things, Thing($"\"spec\":{Nested(ApiLimits.ObjectDepth + 1)}"), old));
     }
 
-    [Theory]
-    [InlineData("{}", 2)]
-    [InlineData("""{"spec":{"replicas":0}}""", 0)]
-    public void An_apply_changes_the_scale_only_if_it_has_replicas(string config, int expected) => Assert.Equal(expected,
-        ScaleSubresource.Applied(new(Requests.Json("""{"spec":{"replicas":2}}""")), new(Requests.Json(config))).As<Scale>().Spec!.Replicas);
-
     [Fact]
     public void A_large_object_leaves_no_buffers_with_the_thread_that_reads_or_indents_it()
     {

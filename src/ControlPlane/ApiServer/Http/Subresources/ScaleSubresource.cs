@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -5,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Schema;
@@ -25,16 +27,18 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
             await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, ApiObject.Of(ScaleView.Of(found, paths)));
             return;
         }
-        Func<ApiObject, ApiObject> change = request.Context.Verb == "patch"
-            ? Patch(request, query.Value)
-            : Put(request, query.Value);
+        bool applies = request.Context.Verb == "patch" && ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml;
+        Func<ApiObject, ApiObject> change = applies ? Apply(request, paths, query.Value)
+            : request.Context.Verb == "patch" ? Patch(request, paths, query.Value)
+            : Put(request, paths, query.Value);
         var update = new UpdateRequest
         {
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
             KeepsVersion = true,
             Through = request.Context.Subresource,
-            Change = old => ValueTask.FromResult(Scaled(request, old!, paths, change)),
+            ManagesFields = applies,
+            Change = old => ValueTask.FromResult(change(old!)),
         };
         // For the strategy this is an update of the whole object in which only the replicas differ.
         RequestContext whole = request.Context.For(request.Context.Verb, request.Context.Namespace, request.Context.Name);
@@ -43,39 +47,53 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, ApiObject.Of(ScaleView.Of(result.Object, paths)));
     }
 
-    private static Func<ApiObject, ApiObject> Put(ApiRequest request, WriteQuery query)
+    private static Func<ApiObject, ApiObject> Put(ApiRequest request, ScalePaths paths, WriteQuery query)
     {
         ApiObject scale = ObjectBody.Read(request, Schema, query.Validation);
-        return _ => scale;
+        return obj => Scaled(request, obj, paths, scale);
     }
 
-    private static Func<ApiObject, ApiObject> Patch(ApiRequest request, WriteQuery query)
+    private static Func<ApiObject, ApiObject> Patch(ApiRequest request, ScalePaths paths, WriteQuery query)
     {
-        string type = ObjectBody.MediaType(request);
-        if (type == PatchMediaTypes.ApplyYaml)
+        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+        return obj => Scaled(request, obj, paths, new ApiObject(BodyDecoder.Decode(
+            patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning)));
+    }
+
+    /// <summary>The replicas are applied to the object itself, so that they conflict with its other managers. A configuration without
+    /// replicas gives up their ownership, and leaves them as they are.</summary>
+    private Func<ApiObject, ApiObject> Apply(ApiRequest request, ScalePaths paths, WriteQuery query)
+    {
+        var scale = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
+        bool hasReplicas = scale.As<Scale>().Spec?.Replicas is not null;
+        FieldWrite write = registry.Fields.Write(request.Context);
+        return obj =>
         {
-            var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
-            return scale => Applied(scale, config);
-        }
-        var patch = PatchBody.Parse(type, request.Body, query.Validation, request.Context.AddWarning);
-        return scale =>
-            new ApiObject(BodyDecoder.Decode(patch.Apply(scale.Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
+            CheckIdentity(request, obj, scale);
+            var config = new ApiObject(new JsonObject { ["metadata"] = new JsonObject { ["name"] = obj.Metadata.Name } });
+            if (hasReplicas)
+                ScaleView.Write(scale.As<Scale>(), config, paths);
+            JsonObject applied = FieldManager.Apply(obj.Document, config.Document, write, query.Force == true);
+            if (hasReplicas)
+                return new ApiObject(applied);
+            FieldManager.Store(obj.Edit(), applied["metadata"]!["managedFields"]?.DeepClone().AsArray() ?? []);
+            return obj;
+        };
     }
 
-    /// <summary>A configuration without replicas leaves them as they are. In a PUT their absence means none.</summary>
-    internal static ApiObject Applied(ApiObject scale, ApiObject config) => config.As<Scale>().Spec?.Replicas is not null
-        ? config
-        : ApiObject.Of(config.As<Scale>() with { Spec = scale.As<Scale>().Spec });
-
-    private static ApiObject Scaled(ApiRequest request, ApiObject obj, ScalePaths paths, Func<ApiObject, ApiObject> change)
+    private static ApiObject Scaled(ApiRequest request, ApiObject obj, ScalePaths paths, ApiObject scale)
     {
-        ApiObject scale = change(ApiObject.Of(ScaleView.Of(obj, paths)));
+        CheckIdentity(request, obj, scale);
+        ScaleView.Write(scale.As<Scale>(), obj, paths);
+        return obj;
+    }
+
+    private static void CheckIdentity(ApiRequest request, ApiObject obj, ApiObject scale)
+    {
         ObjectBody.RequireName(request, scale);
         ObjectBody.CheckIdentity(request, scale, named: true);
         var (version, uid) = (scale.Metadata.ResourceVersion, scale.Metadata.Uid);
         if ((version.Length > 0 && version != obj.Metadata.ResourceVersion) || (uid.Length > 0 && uid != obj.Metadata.Uid))
             throw ApiErrors.Conflict(request.ResourceName, request.Context.Name);
-        ScaleView.Write(scale.As<Scale>(), obj, paths);
-        return obj;
     }
 }
