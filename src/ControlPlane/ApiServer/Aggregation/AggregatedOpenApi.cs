@@ -17,6 +17,11 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
+    /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
+    public string? Problem { get; init; }
+
+    public bool IsEmpty => V3 is null && Definitions.Count == 0;
+
     /// <summary>Copies a definition, and removes the kinds of other groups from it. kubectl would use it to validate them.</summary>
     internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<string> groups)
     {
@@ -41,17 +46,17 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     internal static AggregatedOpenApi ReadV2(byte[]? document, string root)
     {
         if (Parse(document) is not { } v2 || v2["definitions"] is not JsonObject definitions)
-            return None;
+            return document is null ? None : None with { Problem = "it is not a JSON object with definitions" };
         try
         {
             OpenApiProtobuf.Definitions(definitions);
         }
         catch (Exception e) when (e is InvalidOperationException or FormatException or NullReferenceException or ArgumentNullException)
         {
-            return None; // a member has another type than OpenAPI says
+            return None with { Problem = "a member of a definition has the wrong type" };
         }
-        if (!definitions.All(d => IsReadable(d.Value, definitions)))
-            return None;
+        if (definitions.FirstOrDefault(d => !IsReadable(d.Value, definitions)).Key is { } name)
+            return None with { Problem = $"the definition {name[..Math.Min(name.Length, 200)]} has an invalid type or reference" };
         var paths = new JsonObject((v2["paths"] as JsonObject ?? [])
             .Where(p => p.Key.TrimEnd('/') == root || p.Key.StartsWith(root + "/", StringComparison.Ordinal))
             .Select(p => KeyValuePair.Create(p.Key, p.Value?.DeepClone())));

@@ -109,6 +109,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             : api;
         if (now.Availability.Reason != api.Availability.Reason)
             ApiLog.AvailabilityChanged(log, api.Name, now.Availability.Reason, now.Availability.Message);
+        if (now.OpenApi.Problem is { } refusal && refusal != api.OpenApi.Problem)
+            ApiLog.OpenApiLeftOut(log, api.Name, refusal);
         return now == before ? before : now;
     }
 

@@ -49,4 +49,7 @@ internal static partial class ApiLog
 
     [LoggerMessage(115, LogLevel.Information, "APIService {Name}: {Reason}: {Message}")]
     public static partial void AvailabilityChanged(ILogger log, string name, string reason, string message);
+
+    [LoggerMessage(116, LogLevel.Warning, "APIService {Name} is left out of /openapi/v2: {Problem}")]
+    public static partial void OpenApiLeftOut(ILogger log, string name, string problem);
 }

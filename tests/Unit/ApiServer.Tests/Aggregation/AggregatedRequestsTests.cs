@@ -153,7 +153,7 @@ public sealed class AggregatedRequestsTests : IDisposable
     [InlineData("""{"definitions":{"a":{"type":"object","additionalProperties":{"type":"array"}}}}""")]
     [InlineData("""{"definitions":{"a":{"type":"array","items":{"type":"text"}}}}""")]
     public void An_OpenAPI_document_that_kubectl_cannot_read_is_left_out(string document) =>
-        Assert.Same(AggregatedOpenApi.None, AggregatedOpenApi.ReadV2(Encoding.UTF8.GetBytes(document), Root));
+        Assert.True(AggregatedOpenApi.ReadV2(Encoding.UTF8.GetBytes(document), Root) is { IsEmpty: true, Problem: not null });
 
     [Fact]
     public void An_OpenAPI_document_cannot_describe_the_kinds_of_other_groups()
