@@ -2,12 +2,14 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class ConfigBudgetTests : IAsyncDisposable
+public sealed class ConfigBudgetTests : IAsyncLifetime
 {
     private static readonly Cri.ContainerConfig Large = new() { Metadata = new() { Name = "main" }, Args = { new string('x', 8_000_000) } };
     private readonly WorkerWorld _world = new();
 
-    public ValueTask DisposeAsync() => _world.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public void A_full_namespace_leaves_room_for_small_pods_restarts_and_other_namespaces()

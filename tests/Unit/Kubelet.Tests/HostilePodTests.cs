@@ -4,11 +4,13 @@ using static MiniKube.Kubelet.Tests.Samples;
 namespace MiniKube.Kubelet.Tests;
 
 /// <summary>What a pod's spec may say to harm the node.</summary>
-public sealed class HostilePodTests : IAsyncDisposable
+public sealed class HostilePodTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
 
-    public ValueTask DisposeAsync() => _world.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Theory]
     [InlineData(1)]

@@ -2,11 +2,13 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class OverduePodTests : IAsyncDisposable
+public sealed class OverduePodTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
 
-    public ValueTask DisposeAsync() => _world.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task A_pod_that_blocks_the_runtime_is_killed_without_waiting_for_it()

@@ -5,7 +5,7 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class PodManagerTests : IAsyncDisposable
+public sealed class PodManagerTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
     private readonly CancellationTokenSource _stop = new();
@@ -25,7 +25,9 @@ public sealed class PodManagerTests : IAsyncDisposable
     private static Pod Chosen { get; } =
         Pod().With(s => s with { NodeSelector = new Dictionary<string, string> { ["disk"] = "ssd" } });
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         await _stop.CancelAsync();
         await _pods.DrainAsync();

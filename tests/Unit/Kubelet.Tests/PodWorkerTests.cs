@@ -3,11 +3,13 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class PodWorkerTests : IAsyncDisposable
+public sealed class PodWorkerTests : IAsyncLifetime
 {
     private readonly WorkerWorld _world = new();
 
-    public ValueTask DisposeAsync() => _world.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task A_pod_is_brought_up_in_order()

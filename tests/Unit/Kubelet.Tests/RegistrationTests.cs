@@ -6,12 +6,14 @@ using MiniKube.Node.Kubelet.Registration;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class RegistrationTests : IAsyncDisposable
+public sealed class RegistrationTests : IAsyncLifetime
 {
     private readonly InMemoryApi _api = new();
     private readonly WorkerWorld _world = new();
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         _api.Dispose();
         await _world.DisposeAsync();

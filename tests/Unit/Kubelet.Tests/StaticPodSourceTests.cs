@@ -3,7 +3,7 @@ using MiniKube.Node.Kubelet.StaticPods;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class StaticPodSourceTests : IAsyncDisposable
+public sealed class StaticPodSourceTests : IAsyncLifetime
 {
     private const string Manifest =
         """
@@ -19,7 +19,9 @@ public sealed class StaticPodSourceTests : IAsyncDisposable
     private readonly WorkerWorld _world = new();
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         await _world.DisposeAsync();
         Directory.Delete(_folder, recursive: true);

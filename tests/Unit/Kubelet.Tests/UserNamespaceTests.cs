@@ -5,7 +5,7 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class UserNamespaceTests : IAsyncDisposable
+public sealed class UserNamespaceTests : IAsyncLifetime
 {
     private const string Unsupported = "can't set `spec.hostUsers: false`, runtime does not support user namespaces";
     private const string Refused = "Warning FailedCreatePodSandBox: Failed to create pod sandbox: " + Unsupported;
@@ -18,7 +18,9 @@ public sealed class UserNamespaceTests : IAsyncDisposable
         _world.Runtime.Handlers = [Handler("", true), Handler("kata", false)];
     }
 
-    public ValueTask DisposeAsync() => _world.DisposeAsync();
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
 
     [Fact]
     public async Task The_sandbox_the_containers_and_all_mounts_have_the_same_mapping()

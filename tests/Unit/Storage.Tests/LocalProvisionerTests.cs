@@ -15,7 +15,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Storage.Tests;
 
-public sealed class LocalProvisionerTests : IAsyncDisposable
+public sealed class LocalProvisionerTests : IAsyncLifetime
 {
     private const string Provisioner = "mk.dev/local";
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-volumes-");
@@ -26,7 +26,9 @@ public sealed class LocalProvisionerTests : IAsyncDisposable
 
     public LocalProvisionerTests() => _client = _api.Client("test");
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         await _stop.CancelAsync();
         await Task.WhenAll(_running);

@@ -8,7 +8,7 @@ using MiniKube.ControlPlane.Store.Watch;
 namespace MiniKube.Store.Tests.Watches;
 
 /// <summary>A client that does not read delays nobody, uses a limited amount of memory, and receives all events once it reads.</summary>
-public sealed class SlowWatcherTests : IAsyncDisposable
+public sealed class SlowWatcherTests : IAsyncLifetime
 {
     private const int ValueBytes = 64 * 1024;
     private const int Puts = 400;
@@ -25,7 +25,9 @@ public sealed class SlowWatcherTests : IAsyncDisposable
         _hub.Publish(_keys.View, []);
     }
 
-    public async ValueTask DisposeAsync()
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync()
     {
         await _stop.CancelAsync();
         foreach (var session in _sessions) await session.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
