@@ -46,6 +46,11 @@ public sealed class OwnershipTests
         await ExpectAsync("""{"replicas":0}""", 0, "kubectl", "&force=true");
         await ExpectAsync("{}", 0, "");
 
+        using var request = new HttpRequestMessage(HttpMethod.Get, $"{Deployment}/scale");
+        request.Headers.TryAddWithoutValidation("Accept", "application/json;as=Table;v=v1;g=meta.k8s.io");
+        using HttpResponseMessage table = await server.Http.SendAsync(request);
+        Assert.Contains("\"cells\":[\"web\",0,0,", await table.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+
         Task<Answer> ScaleAsync(string spec, string query = "") => server.SendAsync(HttpMethod.Patch,
             $"{Deployment}/scale?fieldManager=kubectl{query}",
             JsonNode.Parse($$"""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"web"},"spec":{{spec}}}"""), Apply);

@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
@@ -14,7 +15,7 @@ public static class ObjectResponse
     public static ValueTask WriteAsync(ApiRequest request, int status, ApiObject obj) =>
         WriteAsync(request, status, obj.Json, request.Format(obj.Kind == request.Resource.Kind));
 
-    public static ValueTask WriteAsync(ApiRequest request, int status, byte[] json, ResponseFormat format)
+    public static ValueTask WriteAsync(ApiRequest request, int status, byte[] json, ResponseFormat format, TablePrinter? printer = null)
     {
         AddWarnings(request.Http, request.Context);
         if (format.Protobuf)
@@ -25,7 +26,7 @@ public static class ObjectResponse
         if (format.Form == ObjectForm.Full)
             return BodyWriter.WriteAsync(request.Http, status, format, json);
         var buffer = new ArrayBufferWriter<byte>(json.Length);
-        new ObjectWriter(request.Resource, format.Form, Include(request.Http), request.Context.Time).WriteObject(buffer, json);
+        new ObjectWriter(request.Resource, format.Form, Include(request.Http), request.Context.Time, printer).WriteObject(buffer, json);
         return BodyWriter.WriteAsync(request.Http, status, format, buffer.WrittenMemory);
     }
 

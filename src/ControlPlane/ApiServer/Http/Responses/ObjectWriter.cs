@@ -17,9 +17,13 @@ public enum IncludeObject
 }
 
 /// <summary>Writes objects into a buffer, in the negotiated form. One per request; not thread-safe.</summary>
-public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, IncludeObject include, TimeProvider time)
+/// <param name="printer">For a subresource that has a kind of its own.</param>
+public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, IncludeObject include, TimeProvider time,
+    TablePrinter? printer = null)
 {
     private const int LargeBytes = 64 * 1024;
+
+    private TablePrinter Printer => printer ?? resource.Printer;
 
     public static ReadOnlySpan<byte> ListEnd => "]}"u8;
 
@@ -114,7 +118,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
     private void WriteColumns(Utf8JsonWriter writer, bool withColumns)
     {
         writer.WriteStartArray("columnDefinitions"u8);
-        foreach (TableColumn column in withColumns ? resource.Printer.Columns : [])
+        foreach (TableColumn column in withColumns ? Printer.Columns : [])
         {
             writer.WriteStartObject();
             writer.WriteString("name"u8, column.Name);
@@ -151,13 +155,13 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
         var cells = new TableCells(writer, time.GetUtcNow());
         try
         {
-            resource.Printer.Print(json, cells);
+            Printer.Print(json, cells);
         }
         catch (JsonException)
         {
             // Printers read the whole object before they write a cell.
             cells.Add(JsonMember.Text(JsonMember.Metadata(json), "name"u8));
-            for (int i = 1; i < resource.Printer.Columns.Count; i++)
+            for (int i = 1; i < Printer.Columns.Count; i++)
                 cells.Add("<unreadable>");
         }
     }

@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Http.Writing;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Autoscaling;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
@@ -18,19 +19,21 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Subresources;
 public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmissionGate admission)
 {
     private static readonly SchemaNode Schema = SchemaRegistry.For<Scale>();
+    private static readonly ScaleTable Table = new();
 
     public async Task HandleAsync(ApiRequest request, ScalePaths paths, WriteQuery? query)
     {
-        if (query is null)
-        {
-            ApiObject found = (await get.FindAsync(request)).ToObject();
-            await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, ApiObject.Of(ScaleView.Of(found, paths)));
-            return;
-        }
+        ResponseFormat format = request.Format(forms: true);
+        ApiObject obj = query is null ? (await get.FindAsync(request)).ToObject() : await UpdateAsync(request, paths, query.Value);
+        await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, ApiObject.Of(ScaleView.Of(obj, paths)).Json, format, Table);
+    }
+
+    private async Task<ApiObject> UpdateAsync(ApiRequest request, ScalePaths paths, WriteQuery query)
+    {
         bool applies = request.Context.Verb == "patch" && ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml;
-        Func<ApiObject, ApiObject> change = applies ? Apply(request, paths, query.Value)
-            : request.Context.Verb == "patch" ? Patch(request, paths, query.Value)
-            : Put(request, paths, query.Value);
+        Func<ApiObject, ApiObject> change = applies ? Apply(request, paths, query)
+            : request.Context.Verb == "patch" ? Patch(request, paths, query)
+            : Put(request, paths, query);
         var update = new UpdateRequest
         {
             Namespace = request.Context.Namespace,
@@ -43,8 +46,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         // For the strategy this is an update of the whole object in which only the replicas differ.
         RequestContext whole = request.Context.For(request.Context.Verb, request.Context.Namespace, request.Context.Name);
         var gate = new ScaleAdmission(admission, request.Context, paths);
-        UpdateResult result = await registry.UpdateAsync(whole, update, gate, request.Aborted);
-        await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, ApiObject.Of(ScaleView.Of(result.Object, paths)));
+        return (await registry.UpdateAsync(whole, update, gate, request.Aborted)).Object;
     }
 
     private static Func<ApiObject, ApiObject> Put(ApiRequest request, ScalePaths paths, WriteQuery query)
