@@ -7,7 +7,6 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
-using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.Autoscaling;
@@ -38,25 +37,32 @@ internal static class CustomResourceDescriptors
         ResourceDescriptor Describe(CustomResourceDefinitionVersion version, IReadOnlyList<ResourceDescriptor> others)
         {
             ResourceType type = types[$"{spec.Group}/{version.Name}"];
-            return Of(definition.Metadata!, type, version, FormOf(type, types, storedVersion, converter), others);
+            return Of(definition, type, version, FormOf(type, types, storedVersion, converter), others);
         }
     }
 
     private static ResourceDescriptor Of(
-        ObjectMeta definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
+        CustomResourceDefinition definition, ResourceType type, CustomResourceDefinitionVersion version, StoredForm form,
         IReadOnlyList<ResourceDescriptor> unserved)
     {
         return new ResourceDescriptor
         {
             Type = type,
-            Strategy = new CustomResourceStrategy(definition, type, SelectableFields(version)),
+            Strategy = new CustomResourceStrategy(definition.Metadata!, type, SelectableFields(version)),
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
-            Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale) : new ScalePaths(),
+            Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale, definition.Spec!) : new ScalePaths(),
             StatusKeepsMetadata = true,
             UnservedVersions = unserved,
-            Warning = version.Deprecated != true ? null : version.DeprecationWarning ?? $"{type.ApiVersion} {type.Kind} is deprecated",
+            Warning = version.Deprecated != true ? null : version.DeprecationWarning ?? Deprecation(type, definition.Spec!),
             StoredAs = form,
         };
+    }
+
+    private static string Deprecation(ResourceType type, CustomResourceDefinitionSpec spec)
+    {
+        string? best = spec.Versions.Where(v => v.Served && v.Deprecated != true).Select(v => v.Name).Min(ApiVersionOrder.Comparer);
+        bool isNewer = best is not null && ApiVersionOrder.Comparer.Compare(best, type.Version) < 0;
+        return $"{type.ApiVersion} {type.Kind} is deprecated{(isNewer ? $"; use {type.Group}/{best} {type.Kind}" : "")}";
     }
 
     /// <summary>An object gets the defaults of the version in which it is stored before it is converted.</summary>
@@ -117,11 +123,13 @@ internal static class CustomResourceDescriptors
     private static IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields(CustomResourceDefinitionVersion version) =>
         Selectable.Of([.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])]);
 
-    private static ScalePaths PathsOf(CustomResourceSubresourceScale scale) => new()
+    private static ScalePaths PathsOf(CustomResourceSubresourceScale scale, CustomResourceDefinitionSpec spec) => new()
     {
         SpecReplicas = Steps(scale.SpecReplicasPath),
         StatusReplicas = Steps(scale.StatusReplicasPath),
         Selector = Steps(scale.LabelSelectorPath ?? ""),
+        Versions = spec.Versions.Where(v => v.Subresources?.Scale is not null)
+            .ToDictionary(v => $"{spec.Group}/{v.Name}", v => Steps(v.Subresources!.Scale!.SpecReplicasPath), StringComparer.Ordinal),
     };
 
     private static string[] Steps(string path) => path.Split('.', StringSplitOptions.RemoveEmptyEntries);

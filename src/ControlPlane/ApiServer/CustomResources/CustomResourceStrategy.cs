@@ -46,7 +46,8 @@ public sealed class CustomResourceStrategy(
         StoredObject? found =
             await c.Objects.FindAsync(CustomResourceDefinitionResource.Descriptor, "", definition.Name!, cancellationToken);
         if (found is null || KnownDefinition.Of(found)?.Object.Metadata is not { DeletionTimestamp: null } now || now.Uid != definition.Uid)
-            throw ApiErrors.MethodNotAllowed("create not allowed while custom resource definition is terminating");
+            throw ApiErrors.Forbidden(new GroupResource(type.Group, type.Plural), c.Name,
+                "create not allowed while custom resource definition is terminating");
     }
 
     public override void PrepareForCreate(RequestContext c, ApiObject obj)
@@ -79,12 +80,27 @@ public sealed class CustomResourceStrategy(
             yield break;
         foreach (string[] path in (string[][])[paths.SpecReplicas, paths.StatusReplicas])
         {
-            if (FieldPath.Of(path[0], path.AsSpan(1)).Find(obj.Document) is not JsonValue value || !value.TryGetValue(out long count))
-                continue;
-            if (count is < 0 or > int.MaxValue)
-                yield return FieldError.Invalid(FieldPath.Of($".{string.Join('.', path)}"), count,
-                    count < 0 ? "should be a non-negative integer" : $"should be less than or equal to {int.MaxValue}");
+            if (CheckReplicas(obj.Document, path) is { } error)
+                yield return error;
         }
+    }
+
+    private static FieldError? CheckReplicas(JsonNode? node, string[] path)
+    {
+        var field = FieldPath.Of($".{string.Join('.', path)}");
+        foreach (string step in path)
+        {
+            if (node is not JsonObject parent)
+                return FieldError.Invalid(field, 0, $"the parent of {step} should be an object");
+            if ((node = parent[step]) is null)
+                return null;
+        }
+        bool isNumber = node!.GetValueKind() == JsonValueKind.Number;
+        return !isNumber || !long.TryParse(node.ToJsonString(), provider: null, out long count)
+            ? FieldError.Invalid(field, 0, "should be an integer")
+            : count < 0 ? FieldError.Invalid(field, count, "should be a non-negative integer")
+            : count > int.MaxValue ? FieldError.Invalid(field, count, $"should be less than or equal to {int.MaxValue}")
+            : null;
     }
 
     private IReadOnlyList<FieldError> CheckRules(ApiObject obj, ApiObject? old)

@@ -34,6 +34,11 @@ public sealed record ScalePaths
     public string[] StatusReplicas { get; init; } = ["status", "replicas"];
 
     public string[] Selector { get; init; } = ["spec", "selector"];
+
+    /// <summary>The <see cref="SpecReplicas"/> of each API version; null if all versions have the same.</summary>
+    public IReadOnlyDictionary<string, string[]>? Versions { get; init; }
+
+    public string[]? SpecReplicasIn(string apiVersion) => Versions is null ? SpecReplicas : Versions.GetValueOrDefault(apiVersion);
 }
 
 /// <summary>Serves a subresource that is not a plain view of its parent. Called after authentication, authorization, decoding and

@@ -26,9 +26,6 @@ public sealed record FieldWrite
 
     /// <summary>Whether an update is known to leave the spec unchanged, so that it need not be compared again.</summary>
     public bool KeepsSpec { get; init; }
-
-    /// <summary>Whether an apply continues what <c>kubectl apply</c> has recorded in its annotation. A Scale has no annotations.</summary>
-    internal bool ContinuesClientSideApply => Manager == ClientSideApply.Manager && Subresource != "scale";
 }
 
 /// <summary>Keeps <c>metadata.managedFields</c>: who set which field, so that appliers can share an object, drop what they no
@@ -55,8 +52,7 @@ public static class FieldManager
         var (changed, removed) = (WithoutReset(comparison.Changed, write), WithoutReset(comparison.Removed, write));
         managed.ForOthers(self, set => set.Except(changed).Except(removed));
         var own = (managed[self] ?? new FieldSet()).Except(removed).Union(changed);
-        // As in Kubernetes, a change of the scale has no time.
-        managed.Put(self, own, changed.IsEmpty || write.Subresource == "scale" ? null : Stamp(write));
+        managed.Put(self, own, changed.IsEmpty ? null : Stamp(write));
         return managed.ToJson();
     }
 
@@ -127,7 +123,7 @@ public static class FieldManager
     private static JsonObject Finish(JsonObject? live, JsonObject merged, JsonObject config, ManagedFields managed, FieldWrite write)
     {
         var (self, before) = (Applier(write), ManagedFields.TryRead(live?["metadata"]?["managedFields"]) ?? new ManagedFields());
-        if (write.ContinuesClientSideApply) ClientSideApply.Record(merged, config);
+        if (write.Manager == ClientSideApply.Manager) ClientSideApply.Record(merged, config);
         if (live is not null && managed.SameAs(before) && SameDocument(live, merged)) return (JsonObject)live.DeepClone();
         var time = live is not null && SameDocument(live, merged) ? before.TimeOf(self) : Stamp(write);
         managed.Put(self, managed[self] ?? new FieldSet(), time);
@@ -159,7 +155,7 @@ public static class FieldManager
     }
 
     // An object nobody's fields were tracked for: what it has now belongs to its past, so that apply can conflict with it.
-    private static void ClaimExisting(JsonObject live, ManagedFields managed, FieldWrite write)
+    internal static void ClaimExisting(JsonObject live, ManagedFields managed, FieldWrite write)
     {
         var existing = WithoutReset(DocumentComparison.Of([], live, write.Schema).Changed, write);
         managed.Put(new Manager(BeforeFirstApply, Manager.UpdateOperation, write.ApiVersion, ""), existing, Stamp(write));
@@ -182,7 +178,7 @@ public static class FieldManager
     {
         var self = Applier(write);
         var changed = WithoutReset(DocumentComparison.Of(live, merged, write.Schema).Changed, write);
-        var disputed = force || !write.ContinuesClientSideApply
+        var disputed = force || write.Manager != ClientSideApply.Manager
             ? changed
             : changed.Except(ClientSideApply.UnchangedFields(live, write));
         var others = managed.Managers.Where(m => m != self).ToList();

@@ -30,18 +30,14 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
 
     private async Task<ApiObject> UpdateAsync(ApiRequest request, ScalePaths paths, WriteQuery query)
     {
-        bool applies = request.Context.Verb == "patch" && ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml;
-        Func<ApiObject, ApiObject> change = applies ? Apply(request, paths, query)
-            : request.Context.Verb == "patch" ? Patch(request, paths, query)
-            : Put(request, paths, query);
+        Func<ApiObject, ApiObject> scaleOf = ReadBody(request, paths, query);
         var update = new UpdateRequest
         {
             Namespace = request.Context.Namespace,
             Name = request.Context.Name,
             KeepsVersion = true,
-            Through = request.Context.Subresource,
-            ManagesFields = applies,
-            Change = old => ValueTask.FromResult(change(old!)),
+            ManagesFields = true,
+            Change = old => ValueTask.FromResult(Scaled(request, old!, scaleOf(old!), paths, query)),
         };
         // For the strategy this is an update of the whole object in which only the replicas differ.
         RequestContext whole = request.Context.For(request.Context.Verb, request.Context.Namespace, request.Context.Name);
@@ -49,44 +45,38 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         return (await registry.UpdateAsync(whole, update, gate, request.Aborted)).Object;
     }
 
-    private static Func<ApiObject, ApiObject> Put(ApiRequest request, ScalePaths paths, WriteQuery query)
-    {
-        ApiObject scale = ObjectBody.Read(request, Schema, query.Validation);
-        return obj => Scaled(request, obj, paths, scale);
-    }
+    private static bool IsApply(ApiRequest request) =>
+        request.Context.Verb == "patch" && ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml;
 
-    private static Func<ApiObject, ApiObject> Patch(ApiRequest request, ScalePaths paths, WriteQuery query)
+    /// <returns>A function from the stored object to the Scale that the client wants.</returns>
+    private static Func<ApiObject, ApiObject> ReadBody(ApiRequest request, ScalePaths paths, WriteQuery query)
     {
-        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
-        return obj => Scaled(request, obj, paths, new ApiObject(BodyDecoder.Decode(
-            patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning)));
-    }
-
-    /// <summary>The replicas are applied to the object itself, so that they conflict with its other managers. A configuration without
-    /// replicas gives up their ownership, and leaves them as they are.</summary>
-    private Func<ApiObject, ApiObject> Apply(ApiRequest request, ScalePaths paths, WriteQuery query)
-    {
-        var scale = new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning));
-        bool hasReplicas = scale.As<Scale>().Spec?.Replicas is not null;
-        FieldWrite write = registry.Fields.Write(request.Context);
-        return obj =>
+        if (request.Context.Verb != "patch" || IsApply(request))
         {
-            CheckIdentity(request, obj, scale);
-            var config = new ApiObject(new JsonObject { ["metadata"] = new JsonObject { ["name"] = obj.Metadata.Name } });
-            if (hasReplicas)
-                ScaleView.Write(scale.As<Scale>(), config, paths);
-            JsonObject applied = FieldManager.Apply(obj.Document, config.Document, write, query.Force == true);
-            if (hasReplicas)
-                return new ApiObject(applied);
-            FieldManager.Store(obj.Edit(), applied["metadata"]!["managedFields"]?.DeepClone().AsArray() ?? []);
-            return obj;
-        };
+            ApiObject scale = IsApply(request)
+                ? new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning))
+                : ObjectBody.Read(request, Schema, query.Validation);
+            return _ => scale;
+        }
+        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+        return obj => new ApiObject(BodyDecoder.Decode(
+            patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }
 
-    private static ApiObject Scaled(ApiRequest request, ApiObject obj, ScalePaths paths, ApiObject scale)
+    /// <summary>An apply without replicas leaves them as they are. In other writes, their absence means none.</summary>
+    private ApiObject Scaled(ApiRequest request, ApiObject obj, ApiObject scale, ScalePaths paths, WriteQuery query)
     {
         CheckIdentity(request, obj, scale);
-        ScaleView.Write(scale.As<Scale>(), obj, paths);
+        int? wanted = scale.As<Scale>().Spec?.Replicas;
+        bool keepsReplicas = IsApply(request) && wanted is null;
+        bool isChanged = !keepsReplicas && (wanted ?? 0) != (ScaleView.Of(obj, paths).Spec!.Replicas ?? 0);
+        var ownership = new ScaleOwnership(registry.Fields.Write(request.Context), paths.SpecReplicasIn);
+        JsonArray owners = IsApply(request)
+            ? ownership.AfterApply(obj.Document, hasReplicas: !keepsReplicas, isChanged, query.Force == true)
+            : ownership.AfterUpdate(obj.Document, isChanged);
+        if (!keepsReplicas)
+            ScaleView.Write(scale.As<Scale>(), obj, paths);
+        FieldManager.Store(obj.Edit(), owners);
         return obj;
     }
 

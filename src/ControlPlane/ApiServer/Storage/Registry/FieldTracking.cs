@@ -15,10 +15,9 @@ public sealed class FieldTracking(TimeProvider time)
 
     /// <summary>The managedFields of an object that a write other than apply has made.</summary>
     /// <param name="old">Null on create.</param>
-    /// <param name="through">The subresource to record instead of that of the request.</param>
-    public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old, string? through = null) =>
+    public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old) =>
         FieldManager.AfterUpdate(old?.Document ?? ZeroValues.Empty(c.Resource.Schema), obj.Document,
-            Write(c) with { Subresource = through ?? c.Subresource, KeepsSpec = old is not null && obj.HasSameBody(old) });
+            Write(c) with { KeepsSpec = old is not null && obj.HasSameBody(old) });
 
     /// <summary>Describes the write of a request for field ownership.</summary>
     public FieldWrite Write(RequestContext c) => new()

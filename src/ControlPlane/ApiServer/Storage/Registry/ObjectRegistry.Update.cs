@@ -34,7 +34,7 @@ public sealed partial class ObjectRegistry
         bool ownsAsSent = c.Subresource.Length == 0 || (c.Subresource == "status" && !c.Resource.StatusKeepsMetadata
             && !c.Resource.Schema.IsStructural);
         await c.NextStepAsync();
-        obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old, request.Through) : null;
+        obj.PendingOwners = tracks && ownsAsSent ? Fields.Owners(c, obj, old) : null;
         bool mutated = await MutateAsync(c, AdmissionOperation.Update, obj, old, admission, cancellationToken);
         ResourceStrategy strategy = c.Resource.Strategy;
         IAllocation? allocation = c.Subresource.Length == 0 ? await strategy.BeginUpdateAsync(c, obj, old, cancellationToken) : null;

@@ -24,11 +24,8 @@ public sealed record UpdateRequest
     /// </summary>
     public bool KeepsVersion { get; init; }
 
-    /// <summary>The change maintains managedFields itself (apply).</summary>
+    /// <summary>The change maintains managedFields itself (apply, scale).</summary>
     public bool ManagesFields { get; init; }
-
-    /// <summary>The subresource that managedFields names for an update of the whole object (<c>scale</c>); null for none.</summary>
-    public string? Through { get; init; }
 
     /// <summary>Writes the change as it is, without the strategy's preparation. For the server's own writes.</summary>
     public bool Raw { get; init; }
