@@ -48,7 +48,9 @@ public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authoriz
         }
 
         reinvocation.Leave(a.Object);
-        if (refusal is not null) throw new StatusException(new PolicyViolation(refusal).ResponseTo(a) with { Message = refusal });
+        // Kubernetes answers with this combination of code and reason.
+        if (refusal is not null)
+            throw new StatusException(new PolicyViolation(refusal).ResponseTo(a) with { Code = 403, Message = refusal });
     }
 
     private static string Identify(JsonObject? parameters) =>

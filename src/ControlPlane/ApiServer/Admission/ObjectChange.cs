@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
@@ -39,6 +40,22 @@ internal static class ObjectChange
         if (a.Withheld is null) return;
         foreach (var member in SetOnCreation) a.Object!.Metadata.CopyFrom(a.Withheld, member);
     }
+
+    /// <summary>Decodes what a webhook or a policy has made of the object. A custom resource is pruned with the schema of the version
+    /// whose fields it has.</summary>
+    /// <param name="version">The version in which the webhook or the policy has seen it.</param>
+    public static ApiObject Decode(AdmissionAttributes a, ResourceDescriptor version, JsonObject changed, FieldValidation validation)
+    {
+        if (!a.HasWholeObject || !VersionConversion.OnlyRenames(a.Resource, version))
+            return new(BodyDecoder.Decode(changed, SchemaOf(a, version), validation));
+        changed["apiVersion"] = a.Resource.GroupVersion;
+        var decoded = BodyDecoder.Decode(changed, a.Resource.Schema, validation);
+        decoded["apiVersion"] = version.GroupVersion;
+        return new(decoded);
+    }
+
+    public static SchemaNode SchemaOf(AdmissionAttributes a, ResourceDescriptor version) =>
+        a.Resource.Subresource(a.Subresource)?.Type.Schema ?? version.Schema;
 
     /// <param name="version">The version of the objects, if it is not that of the request.</param>
     /// <returns>Whether the object has changed.</returns>

@@ -33,6 +33,7 @@ public sealed class MutatingPolicyTests
     [InlineData("[JSONPatch{op: 'test', path: '/spec/replicas', value: 9}, JSONPatch{op: 'remove', path: '/spec/replicas'}]", "spec.replicas", "3")]
     [InlineData("[JSONPatch{op: 'add', path: '/spec/strategy', value: Object.spec.strategy{type: 'Recreate'}}]", "spec.strategy.type", "Recreate")]
     [InlineData("[JSONPatch{op: 'test', path: '/spec/paused', value: true}, JSONPatch{op: 'remove', path: '/spec'}]", "spec.replicas", "3")]
+    [InlineData("[JSONPatch{op: 'add', path: '/metadata/ownerReferences', value: [Object.metadata.ownerReferences{name: 'o'}]}]", "spec.replicas", "3")]
     public Task Patches_are_applied(string expression, string path, string expected) => ExpectAsync(Patch(expression), path, expected);
 
     [Fact]
@@ -52,7 +53,7 @@ public sealed class MutatingPolicyTests
         var error = await Assert.ThrowsAsync<StatusException>(async () => await AdmitAsync());
         Assert.StartsWith("policy 'p' with binding 'b' denied request: ", error.Message, StringComparison.Ordinal);
         Assert.Contains(why, error.Message, StringComparison.Ordinal);
-        Assert.Equal((422, "Invalid"), (error.Code, error.Reason));
+        Assert.Equal((403, "Invalid"), (error.Code, error.Reason));
         Policy(Apply(expression), failurePolicy: "Ignore");
         Assert.Equal("3", Read(await AdmitAsync(), "spec.replicas"));
     }

@@ -79,9 +79,12 @@ internal sealed class BoundPolicies(
         {
             return (await _params.FindAsync(policy.ParamKind, binding.ParamRef, a, cancellationToken), null);
         }
-        catch (PolicyConfigurationException e)
+        catch (Exception e) when (e is PolicyConfigurationException || IsFailedConversion(e))
         {
             return ([], $"failed to configure binding: {e.Message}");
         }
     }
+
+    private static bool IsFailedConversion(Exception e) =>
+        e is StatusException { Code: 500 } failure && !VersionConversion.ExceededLimit(failure);
 }

@@ -15,7 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 /// <summary>Changes the object of a request as a mutating policy says. The policy sees it in the version that its rules name.</summary>
 internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, PolicyAuthorizer authorizer)
 {
-    private readonly SchemaNode _schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? policy.Resource.Schema;
+    private readonly SchemaNode _schema = ObjectChange.SchemaOf(a, policy.Resource);
     private readonly JsonObject _request = AdmissionRequest.Of(a, policy.Resource);
     private readonly PolicyBudget _budget = new();
     private bool _mustRefuse;
@@ -92,7 +92,7 @@ internal sealed class PolicyMutation(AdmissionAttributes a, BoundPolicy policy, 
         try
         {
             var validation = _schema.IsStructural ? FieldValidation.Ignore : FieldValidation.Strict;
-            return new ApiObject(BodyDecoder.Decode(changed, _schema, validation));
+            return ObjectChange.Decode(a, policy.Resource, changed, validation);
         }
         catch (StatusException)
         {

@@ -45,8 +45,16 @@ internal static class RequestMatch
             OldObject = await ConvertAsync(a.OldObject),
         };
 
-        async ValueTask<ApiObject?> ConvertAsync(ApiObject? obj) =>
-            obj is null ? null : await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
+        async ValueTask<ApiObject?> ConvertAsync(ApiObject? obj)
+        {
+            if (obj is null) return null;
+            if (!VersionConversion.OnlyRenames(a.Resource, resource))
+                return await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
+            // As in Kubernetes, it is not pruned. A mutation would lose the fields that this version lacks.
+            var renamed = obj.Copy();
+            renamed.Edit()["apiVersion"] = resource.GroupVersion;
+            return renamed;
+        }
     }
 
     /// <summary>Whether the object matches, before or after the change.</summary>

@@ -29,9 +29,10 @@ internal static class WebhookPatch
         if (a.Object is null || call.Request.Object is null || a.Operation == AdmissionOperation.Connect)
             throw ApiErrors.InternalError(
                 $"admission webhook \"{call.Webhook.Name}\" attempted to modify the object, which is not supported for this operation");
-        var schema = a.Resource.Subresource(a.Subresource)?.Type.Schema ?? call.Resource.Schema;
+        var schema = ObjectChange.SchemaOf(a, call.Resource);
         var obj = call.Request.Object;
-        var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => Apply(patch, obj, schema), a.Namespace);
+        var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => ObjectChange.Decode(a, call.Resource,
+            PatchBody.Parse(PatchMediaTypes.Json, patch).Apply(obj.Document, schema), FieldValidation.Ignore), a.Namespace);
         if (!ReferenceEquals(call.Request, a))
             patched = await VersionConversion.ConvertAsync(patched, call.Resource, a.Resource, cancellationToken, a.Context.Hold);
         return ObjectChange.Set(a, patched, schema);
@@ -55,7 +56,4 @@ internal static class WebhookPatch
             return true; // assume the worst; applying the patch reports the error
         }
     }
-
-    private static ApiObject Apply(byte[] patch, ApiObject obj, SchemaNode schema) =>
-        new(BodyDecoder.Decode(PatchBody.Parse(PatchMediaTypes.Json, patch).Apply(obj.Document, schema), schema, FieldValidation.Ignore));
 }

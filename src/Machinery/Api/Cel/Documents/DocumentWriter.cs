@@ -15,10 +15,10 @@ public sealed class DocumentWriter
     public static JsonNode? Write(in CelValue value) => new DocumentWriter().Add(value);
 
     /// <summary>Writes one of several values, which share the limits.</summary>
-    public JsonNode? Add(in CelValue value) => Write(value, (value.AsObject as CreatedObject)?.Type ?? "", 1);
+    public JsonNode? Add(in CelValue value) => Write(value, null, 1);
 
-    /// <param name="path">The type that an object has at this place.</param>
-    private JsonNode? Write(in CelValue value, string path, int depth)
+    /// <param name="path">The type that an object has at this place; null outside of created objects.</param>
+    private JsonNode? Write(in CelValue value, string? path, int depth)
     {
         if (++_values > ApiLimits.ObjectValues || depth > ApiLimits.ObjectDepth) throw TooLarge();
         return value.Kind switch
@@ -36,17 +36,17 @@ public sealed class DocumentWriter
         };
     }
 
-    private JsonArray List(CelList list, string path, int depth)
+    private JsonArray List(CelList list, string? path, int depth)
     {
         var result = new JsonArray();
         for (var i = 0; i < list.Count; i++) result.Add(Write(list[i], path, depth + 1));
         return result;
     }
 
-    private JsonObject Map(CelMap map, string path, int depth)
+    private JsonObject Map(CelMap map, string? path, int depth)
     {
         var created = map as CreatedObject;
-        if (created is not null && created.Type != path)
+        if (created is not null && path is not null && created.Type != path)
             throw new FormatException(
                 $"type mismatch: unexpected type name \"{created.Type}\", expected \"{path}\", which matches field name path from root Object type");
         var result = new JsonObject();
@@ -55,7 +55,7 @@ public sealed class DocumentWriter
             if (key.Kind != CelKind.String) throw new FormatException($"map key \"{key}\" is not a string");
             if (!map.TryGet(key, out var value)) continue;
             if (value.IsError) throw new FormatException(value.Error);
-            result[Text(key.AsString)] = Write(value, created is null ? path : $"{path}.{key}", depth + 1);
+            result[Text(key.AsString)] = Write(value, created is null ? path : $"{created.Type}.{key}", depth + 1);
         }
 
         return result;

@@ -1,0 +1,136 @@
+using System.Text.Json.Nodes;
+using MiniKube.Integration.Tests.Parts;
+
+namespace MiniKube.Integration.Tests.ApiServer;
+
+/// <summary>A custom resource whose versions have different fields: <c>replicas</c> and <c>image</c> in v1, <c>size</c> in v2.</summary>
+public sealed class OtherVersionTests : IAsyncLifetime
+{
+    private const string Apply = "application/apply-patch+yaml", Merge = "application/merge-patch+json";
+    private const string Admission = "/apis/admissionregistration.k8s.io/v1";
+    private const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private const string App = "/apis/example.com/v1/namespaces/default/apps/a";
+    private const string AppV2 = "/apis/example.com/v2/namespaces/default/apps/a";
+    private const string Spec = """{"replicas":1,"image":"i"}""";
+
+    private EtcdProcess _etcd = null!;
+    private RunningApiServer _server = null!;
+
+    public async Task InitializeAsync()
+    {
+        _etcd = await EtcdProcess.StartAsync();
+        _server = await RunningApiServer.StartAsync(_etcd.Address);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        await _etcd.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData("atomic")]
+    [InlineData("granular")]
+    public async Task An_apply_to_the_scale_changes_nothing_but_the_replicas(string mapType)
+    {
+        await DefineAndCreateAsync(mapType);
+        await SendAsync(HttpMethod.Patch, App, """
+            {"metadata":{"managedFields":[{"manager":"forged","operation":"Apply","subresource":"scale","apiVersion":"example.com/v1",
+             "fieldsType":"FieldsV1","fieldsV1":{"f:spec":{"f:image":{}}}}]}}
+            """, Merge);
+
+        await SendAsync(HttpMethod.Patch, $"{App}/scale?fieldManager=forged&force=true", Scale(2), Apply);
+
+        Assert.Equal((2, "i"), await ReadAsync());
+    }
+
+    [Fact]
+    public async Task The_scale_conflicts_with_the_owner_of_the_replicas_in_another_version()
+    {
+        await DefineAndCreateAsync();
+
+        Answer refused = await _server.SendAsync(HttpMethod.Patch, $"{AppV2}/scale?fieldManager=hpa", JsonNode.Parse(Scale(2)), Apply);
+
+        Assert.Equal("Apply failed with 1 conflict: conflict with \"owner\": .spec.replicas", (string?)refused.Body["message"]);
+    }
+
+    [Fact]
+    public async Task A_policy_for_another_version_keeps_the_fields_that_it_does_not_know()
+    {
+        await DefineAndCreateAsync();
+        await LabelByPolicyAsync("v2");
+
+        Answer patched = await SendAsync(HttpMethod.Patch, App, """{"metadata":{"annotations":{"a":"b"}}}""", Merge);
+
+        Assert.Equal("policy", (string?)patched.Body["metadata"]!["labels"]?["by"]);
+        Assert.Equal((1, "i"), await ReadAsync());
+    }
+
+    [Fact]
+    public async Task A_parameter_that_cannot_be_converted_is_subject_to_the_failure_policy()
+    {
+        await DefineAndCreateAsync(conversion: """
+            {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}}}}
+            """);
+        await LabelByPolicyAsync("v1", """ "failurePolicy":"Ignore","paramKind":{"apiVersion":"example.com/v2","kind":"App"}, """,
+            """ ,"paramRef":{"name":"a","parameterNotFoundAction":"Deny"} """);
+
+        Answer patched = await SendAsync(HttpMethod.Patch, App, """{"metadata":{"annotations":{"a":"b"}}}""", Merge);
+
+        Assert.Null(patched.Body["metadata"]!["labels"]);
+    }
+
+    private static string Scale(int replicas) =>
+        $$$"""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"a"},"spec":{"replicas":{{{replicas}}}}}""";
+
+    private async Task<(int? Replicas, string? Image)> ReadAsync()
+    {
+        JsonNode spec = (await _server.GetAsync(App)).Body["spec"]!;
+        return ((int?)spec["replicas"], (string?)spec["image"]);
+    }
+
+    private async Task LabelByPolicyAsync(string version, string policy = "", string binding = "")
+    {
+        await SendAsync(HttpMethod.Post, $"{Admission}/mutatingadmissionpolicies", $$$"""
+            {"metadata":{"name":"p"},"spec":{ {{{policy}}} "reinvocationPolicy":"Never",
+             "matchConstraints":{"resourceRules":[
+              {"apiGroups":["example.com"],"apiVersions":["{{{version}}}"],"operations":["UPDATE"],"resources":["apps"]}]},
+             "mutations":[{"patchType":"ApplyConfiguration",
+              "applyConfiguration":{"expression":"Object{metadata: Object.metadata{labels: {'by': 'policy'} } }"}}]}}
+            """);
+        await SendAsync(HttpMethod.Post, $"{Admission}/mutatingadmissionpolicybindings",
+            $$$"""{"metadata":{"name":"b"},"spec":{"policyName":"p" {{{binding}}} }}""");
+        await _server.GetAsync($"{Admission}/mutatingadmissionpolicybindings"); // waits for the cache that admission reads
+    }
+
+    private async Task DefineAndCreateAsync(string mapType = "granular", string conversion = "null")
+    {
+        await SendAsync(HttpMethod.Post, Definitions, $$$"""
+            {"metadata":{"name":"apps.example.com"},"spec":{"group":"example.com","scope":"Namespaced",
+             "names":{"plural":"apps","kind":"App"},"conversion":{{{conversion}}},
+             "versions":[{{{Version("v1", "replicas", ""","image":{"type":"string"}""")}}},{{{Version("v2", "size", "")}}}]}}
+            """);
+        await foreach (var (_, definition) in _server.WatchAsync($"{Definitions}?watch=true&timeoutSeconds=60"))
+        {
+            if (definition["status"]?["conditions"] is JsonArray conditions
+                && conditions.Any(c => (string?)c!["type"] == "Established" && (string?)c["status"] == "True"))
+                break;
+        }
+        await SendAsync(HttpMethod.Patch, $"{App}?fieldManager=owner",
+            $$$"""{"apiVersion":"example.com/v1","kind":"App","metadata":{"name":"a"},"spec":{{{Spec}}}}""", Apply);
+
+        string Version(string name, string replicas, string others) => $$$"""
+            {"name":"{{{name}}}","served":true,"storage":{{{(name == "v1" ? "true" : "false")}}},
+             "subresources":{"scale":{"specReplicasPath":".spec.{{{replicas}}}","statusReplicasPath":".status.replicas"}},
+             "schema":{"openAPIV3Schema":{"type":"object","properties":{"spec":{"type":"object","x-kubernetes-map-type":"{{{mapType}}}",
+              "properties":{"{{{replicas}}}":{"type":"integer"} {{{others}}} } } } } } }
+            """;
+    }
+
+    private async Task<Answer> SendAsync(HttpMethod method, string path, string body, string type = "application/json")
+    {
+        Answer answer = await _server.SendAsync(method, path, JsonNode.Parse(body), type);
+        Assert.True(answer.Code is 200 or 201, answer.Body.ToJsonString());
+        return answer;
+    }
+}
