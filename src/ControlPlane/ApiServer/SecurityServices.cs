@@ -75,12 +75,12 @@ public static class SecurityServices
         var time = services.GetRequiredService<TimeProvider>();
         var objects = services.GetRequiredService<IObjectReader>();
         var chain = new List<ITokenAuthenticator>();
-        if (options.TokenAuthFile.Length > 0) chain.Add(new StaticTokens(File.ReadAllText(options.TokenAuthFile)));
+        if (options.TokenAuthFile.Length > 0) chain.Add(new StaticTokens(File.ReadAllText(options.TokenAuthFile), options.Audiences));
         string[] keyFiles = options.ServiceAccountKeyFiles.Length > 0 ? options.ServiceAccountKeyFiles
             : options.ServiceAccountSigningKeyFile.Length > 0 ? [options.ServiceAccountSigningKeyFile] : [];
         if (keyFiles.Length > 0)
             chain.Add(new ServiceAccountTokens([.. keyFiles.SelectMany(TokenKey.FromFile)], options.ServiceAccountIssuers, objects, time));
-        if (options.EnableBootstrapTokens) chain.Add(new BootstrapTokens(objects, time));
+        if (options.EnableBootstrapTokens) chain.Add(new BootstrapTokens(objects, options.Audiences, time));
         if (services.GetRequiredService<AuthenticationFile>().Tokens is { } issuers) chain.Add(issuers);
         if (options.WebhookConfigFile.Length > 0)
         {

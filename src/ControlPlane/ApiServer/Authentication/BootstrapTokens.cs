@@ -7,7 +7,8 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ApiServer.Authentication;
 
 /// <summary>Authenticates nodes that join with a bootstrap token.</summary>
-public sealed class BootstrapTokens(IObjectReader objects, TimeProvider time) : ITokenAuthenticator
+/// <param name="own">The audiences of the API server. The tokens are valid for no others.</param>
+public sealed class BootstrapTokens(IObjectReader objects, IReadOnlyList<string> own, TimeProvider time) : ITokenAuthenticator
 {
     private const string Group = "system:bootstrappers";
 
@@ -23,7 +24,8 @@ public sealed class BootstrapTokens(IObjectReader objects, TimeProvider time) : 
             return TokenResult.Failure("bootstrap token is not valid");
         if (known.IsExpired(time.GetUtcNow())) return TokenResult.Failure("bootstrap token has expired");
         if (!known.IsFor(BootstrapToken.Authentication)) return TokenResult.Failure("bootstrap token is not for authentication");
-        return TokenResult.Success(new UserInfo { Name = $"system:bootstrap:{id}", Groups = [Group, .. known.ExtraGroups] }, audiences);
+        var user = new UserInfo { Name = $"system:bootstrap:{id}", Groups = [Group, .. known.ExtraGroups] };
+        return TokenResult.Success(user, own).For(audiences);
     }
 
     private static bool IsShaped(string token) =>

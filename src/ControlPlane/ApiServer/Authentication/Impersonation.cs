@@ -46,7 +46,7 @@ public sealed class Impersonation(IAuthorizer authorizer)
         if (groups.Count == 0 && Account(name) is { } account)
             groups = ["system:serviceaccounts", $"system:serviceaccounts:{account.Namespace}"];
         var standard = name == UserInfo.AnonymousName ? UserInfo.Unauthenticated : UserInfo.Authenticated;
-        return groups.Contains(standard) ? groups : [.. groups, standard];
+        return groups.Contains(standard) || groups.Contains(UserInfo.Unauthenticated) ? groups : [.. groups, standard];
     }
 
     private static (string Namespace, string Name)? Account(string name)

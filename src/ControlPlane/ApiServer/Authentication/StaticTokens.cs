@@ -9,11 +9,14 @@ namespace MiniKube.ControlPlane.ApiServer.Authentication;
 public sealed class StaticTokens : ITokenAuthenticator
 {
     private readonly Dictionary<string, UserInfo> _users = new(StringComparer.Ordinal);
+    private readonly IReadOnlyList<string> _audiences;
 
+    /// <param name="audiences">Those of the API server. The tokens are valid for no others.</param>
     /// <exception cref="FormatException">A line has fewer than three columns, or an empty token or user. The message contains only its
     /// number.</exception>
-    public StaticTokens(string csv)
+    public StaticTokens(string csv, IReadOnlyList<string> audiences)
     {
+        _audiences = audiences;
         var number = 0;
         foreach (var line in csv.Split('\n'))
         {
@@ -31,7 +34,7 @@ public sealed class StaticTokens : ITokenAuthenticator
 
     public ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
         CancellationToken cancellationToken) =>
-            ValueTask.FromResult(_users.TryGetValue(Digest(token), out var user) ? TokenResult.Success(user, audiences) : TokenResult.None);
+            new(_users.TryGetValue(Digest(token), out var user) ? TokenResult.Success(user, _audiences).For(audiences) : TokenResult.None);
 
     private static string Digest(string token) => Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
 

@@ -26,7 +26,7 @@ public sealed class TokenReviews : VirtualResource
                 {
                     Authenticated = true,
                     User = Wire(user),
-                    Audiences = review.Spec.Audiences is { Count: > 0 } ? result.Audiences : null,
+                    Audiences = result.Audiences.Count > 0 ? result.Audiences : null,
                 }
                 : new TokenReviewStatus
                 {

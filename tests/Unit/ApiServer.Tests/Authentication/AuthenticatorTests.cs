@@ -62,12 +62,13 @@ public class AuthenticatorTests
     [Fact]
     public async Task Static_tokens_come_from_the_file()
     {
-        var tokens = new StaticTokens("# people\ns3cret,carol,42,\"dev, ops\"\n");
+        var tokens = new StaticTokens("# people\ns3cret,carol,42,\"dev, ops\"\n", ["api"]);
+        Assert.Null((await tokens.AuthenticateTokenAsync("s3cret", ["vault"], default)).User);
         var user = (await tokens.AuthenticateTokenAsync("s3cret", [], default)).User!;
         Assert.Equal(("carol", "42"), (user.Name, user.Uid));
         Assert.Equal(["dev", "ops"], user.Groups);
         Assert.Null((await tokens.AuthenticateTokenAsync("other", [], default)).User);
-        Assert.DoesNotContain("x1", Assert.Throws<FormatException>(() => new StaticTokens("x1,y")).Message, StringComparison.Ordinal);
+        Assert.DoesNotContain("x1", Assert.Throws<FormatException>(() => new StaticTokens("x1,y", [])).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -84,7 +85,7 @@ public class AuthenticatorTests
         var expiration = expires is null ? "" : $",\"expiration\":\"{B(expires)}\"";
         var objects = new InMemoryObjects().With("", "secrets",
             $$$"""{"metadata":{"name":"bootstrap-token-abcdef","namespace":"kube-system"},"type":"bootstrap.kubernetes.io/token","data":{"token-id":"{{{B("abcdef")}}}","token-secret":"{{{B("0123456789abcdef")}}}","usage-bootstrap-authentication":"{{{B(usage)}}}","auth-extra-groups":"{{{B("system:bootstrappers:x,evil")}}}"{{{expiration}}}}}""");
-        var result = await new BootstrapTokens(objects, new FixedTime(Requests.Now)).AuthenticateTokenAsync(token, [], default);
+        var result = await new BootstrapTokens(objects, [], new FixedTime(Requests.Now)).AuthenticateTokenAsync(token, [], default);
         Assert.Equal((user, error), (result.User?.Name, result.Error));
         if (user is not null) Assert.Equal(["system:bootstrappers", "system:bootstrappers:x"], result.User!.Groups);
     }
@@ -92,7 +93,7 @@ public class AuthenticatorTests
     [Fact]
     public async Task Without_credentials_only_health_and_version_are_open()
     {
-        var authenticator = new AnonymousFallback(new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1"), [])]),
+        var authenticator = new AnonymousFallback(new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1", []), [])]),
             AnonymousFallback.IsOpenByDefault);
         Assert.Equal("system:anonymous", (await authenticator.AuthenticateAsync(Http("/readyz"), default)).User!.Name);
         Assert.Equal("system:anonymous", (await authenticator.AuthenticateAsync(Http("/livez/ping"), default)).User!.Name);
@@ -110,7 +111,7 @@ public class AuthenticatorTests
     {
         var http = Http("/api");
         http.Request.Headers.Authorization = "Bearer t";
-        var user = (await new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1"), [])]).AuthenticateAsync(http,
+        var user = (await new AuthenticatorChain([new BearerTokenAuthenticator(new StaticTokens("t,u,1", []), [])]).AuthenticateAsync(http,
             default)).User!;
         Assert.Equal(["system:authenticated"], user.Groups);
     }

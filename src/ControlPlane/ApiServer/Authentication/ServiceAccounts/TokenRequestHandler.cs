@@ -31,6 +31,9 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         Validate(context, seconds);
 
         var account = await LoadAsync<ServiceAccount>(context, context.Namespace, context.Name, cancellationToken);
+        if (asked.Uid.Length > 0 && asked.Uid != account.Uid)
+            throw ApiErrors.Conflict(new GroupResource("authentication.k8s.io", "TokenRequest"), context.Name,
+                $"the UID in the token request ({asked.Uid}) does not match the UID of the service account ({account.Uid})");
         var bind = asked.Spec?.BoundObjectRef is { } reference ? await BindAsync(context, reference, cancellationToken) : null;
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
