@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Authorization;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization;
@@ -55,7 +56,7 @@ internal static class AccessReviews
             Subresource = resource.Subresource ?? "",
             Namespace = resource.Namespace ?? "",
             Name = resource.Name ?? "",
-            FieldSelector = resource.FieldSelector?.RawSelector,
+            FieldSelector = resource.FieldSelector is { Requirements: [_, ..] terms } ? Text(terms) : resource.FieldSelector?.RawSelector,
             LabelSelector = resource.LabelSelector?.RawSelector,
         };
     }
@@ -74,6 +75,11 @@ internal static class AccessReviews
         Denied = decision.Verdict == AuthorizationVerdict.Deny ? true : null,
         Reason = string.IsNullOrEmpty(decision.Reason) ? null : decision.Reason,
     };
+
+    /// <summary>Terms that a request could not have are left out. That can only widen the question.</summary>
+    private static string Text(IEnumerable<FieldSelectorRequirement> terms) => string.Join(',', terms
+        .Where(t => t is { Operator: "In" or "NotIn", Values: [_] } && t.Key.AsSpan().IndexOfAny(",=!\\") < 0)
+        .Select(t => new FieldRequirement(t.Key, t.Values![0], Negated: t.Operator == "NotIn")));
 
     private static void CheckSelector(string? raw, int? requirements, FieldPath path, FieldErrors errors)
     {

@@ -61,6 +61,19 @@ public sealed class FieldSelector
         return null;
     }
 
+    /// <summary>The same for a selector that has not been parsed; null if it is malformed.</summary>
+    public static string? RequiredValue(string? text, string field)
+    {
+        try
+        {
+            return Parse(text).RequiredValue(field);
+        }
+        catch (FormatException)
+        {
+            return null;
+        }
+    }
+
     public override string ToString() => string.Join(",", Requirements);
 
     internal static string Escape(string value) =>

@@ -64,7 +64,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
     private static AuthorizationDecision OwnNode(AuthorizationAttributes a, string node)
     {
         if (a.Subresource.Length > 0) return AuthorizationDecision.NoOpinion("nodes may not read subresources of nodes");
-        var named = a.Verb == "get" ? a.Name : Required(a.FieldSelector, "metadata.name") ?? a.Name;
+        var named = a.Verb == "get" ? a.Name : FieldSelector.RequiredValue(a.FieldSelector, "metadata.name") ?? a.Name;
         return named == node
             ? AuthorizationDecision.Allow()
             : AuthorizationDecision.NoOpinion($"node '{node}' cannot read '{named}', only its own Node object");
@@ -82,22 +82,10 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             : AuthorizationDecision.NoOpinion($"can only access {what} with the same name as the requesting node");
     }
 
-    private static string? Required(string? fieldSelector, string field)
-    {
-        try
-        {
-            return FieldSelector.Parse(fieldSelector).RequiredValue(field);
-        }
-        catch (FormatException)
-        {
-            return null;
-        }
-    }
-
     private async ValueTask<AuthorizationDecision> PodsAsync(AuthorizationAttributes a, string node, CancellationToken cancellationToken)
     {
         if (a.Subresource.Length > 0) return AuthorizationDecision.NoOpinion("nodes may not read subresources of pods");
-        if (a.Verb != "get" && Required(a.FieldSelector, "spec.nodeName") == node) return AuthorizationDecision.Allow();
+        if (a.Verb != "get" && FieldSelector.RequiredValue(a.FieldSelector, "spec.nodeName") == node) return AuthorizationDecision.Allow();
         return a.Name.Length > 0
             ? await RelatedAsync(a, node, ["get", "list", "watch"], "", cancellationToken)
             : AuthorizationDecision.NoOpinion($"can only list/watch pods with spec.nodeName field selector of '{node}'");
@@ -108,7 +96,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
     {
         if (!verbs.Contains(a.Verb) || a.Subresource != subresource)
             return AuthorizationDecision.NoOpinion($"can only {string.Join(", ", verbs)} individual resources of this type");
-        var name = a.Name.Length > 0 ? a.Name : Required(a.FieldSelector, "metadata.name") ?? "";
+        var name = a.Name.Length > 0 ? a.Name : FieldSelector.RequiredValue(a.FieldSelector, "metadata.name") ?? "";
         if (name.Length == 0) return AuthorizationDecision.NoOpinion("No Object name found");
         return Related((await GraphAsync(node, cancellationToken)).Reaches(a.Resource, a.Namespace, name), node);
     }

@@ -26,6 +26,10 @@ public sealed class Policy(ClusterRoles clusterRoles, ObjectSnapshot clusterBind
     /// <summary>Whether the role of a binding exists.</summary>
     public bool Knows(RoleRef role, string ns) => Find(role, ns) is not null;
 
+    /// <summary>The roles that are bound to a user but do not exist. A misspelled role is a common cause of a refusal.</summary>
+    public IEnumerable<RoleRef> MissingRoles(UserInfo user, string ns) =>
+        GrantsTo(user, ns).Where(grant => !Knows(grant.Role, grant.Namespace)).Select(grant => grant.Role);
+
     private IReadOnlyList<PolicyRule>? Find(RoleRef role, string ns) => role.Kind switch
     {
         "ClusterRole" => clusterRoles.Find(role.Name),

@@ -8,17 +8,26 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 public sealed class RbacAuthorizer(IObjectReader objects) : IAuthorizer
 {
     private const string Group = "rbac.authorization.k8s.io";
+    private const int MissingRolesShown = 10;
     private ClusterRoles? _clusterRoles;
 
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken)
     {
         var policy = await PolicyAsync(cancellationToken);
-        foreach (var (rule, source) in policy.RulesFor(attributes.User, attributes.IsResourceRequest ? attributes.Namespace : ""))
+        var ns = attributes.IsResourceRequest ? attributes.Namespace : "";
+        foreach (var (rule, source) in policy.RulesFor(attributes.User, ns))
         {
             if (RuleMatching.Allows(rule, attributes)) return AuthorizationDecision.Allow($"RBAC: allowed by {source}");
         }
 
-        return AuthorizationDecision.NoOpinion();
+        string[] missing = [.. policy.MissingRoles(attributes.User, ns).Take(MissingRolesShown)
+            .Select(role => $"{role.Kind.ToLowerInvariant()}.{Group} \"{role.Name}\" not found")];
+        return AuthorizationDecision.NoOpinion(missing switch
+        {
+            [] => "",
+            [var one] => $"RBAC: {one}",
+            _ => $"RBAC: [{string.Join(", ", missing)}]",
+        });
     }
 
     /// <summary>All rules for the user, in one namespace or, if that is empty, at the cluster scope.</summary>

@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
@@ -161,7 +162,7 @@ public sealed class ResourceRequests(
             Resource = info.ResourceName,
             Subresource = info.Subresource,
             Namespace = info is { Group: "", ResourceName: "namespaces" } ? info.Name : info.Namespace,
-            Name = info.Name.Length > 0 ? info.Name : collection ? SelectedName(request) : "",
+            Name = info.Name.Length > 0 ? info.Name : verb is "list" or "watch" ? SelectedName(request) : "",
             Path = request.Path.Value ?? "",
             FieldSelector = collection ? ListQuery.Text(request.Query, "fieldSelector") : null,
             LabelSelector = collection ? ListQuery.Text(request.Query, "labelSelector") : null,
@@ -201,15 +202,9 @@ public sealed class ResourceRequests(
         };
     }
 
-    /// <summary>A request for a collection that selects one name is authorized like a request for that name.</summary>
-    private static string SelectedName(HttpRequest request)
-    {
-        const string Term = "metadata.name=";
-        string fields = ListQuery.Text(request.Query, "fieldSelector");
-        return fields.StartsWith(Term, StringComparison.Ordinal) && !fields.Contains(',', StringComparison.Ordinal)
-            ? fields[Term.Length..].TrimStart('=')
-            : "";
-    }
+    /// <summary>A list or watch that selects one name is authorized like a request for that name.</summary>
+    private static string SelectedName(HttpRequest request) =>
+        FieldSelector.RequiredValue(ListQuery.Text(request.Query, "fieldSelector"), "metadata.name") ?? "";
 
     private static bool IsApply(HttpRequest request) =>
         request.ContentType?.StartsWith("application/apply-patch+yaml", StringComparison.OrdinalIgnoreCase) == true;
