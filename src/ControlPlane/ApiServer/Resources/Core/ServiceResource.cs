@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -68,10 +69,19 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
     public override JsonObject CreateStatus(RequestContext c) =>
         ApiJson.ToDocument(new ServiceStatus { LoadBalancer = new LoadBalancerStatus() });
 
-    protected override Service Default(Service obj) =>
+    public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
+    {
+        base.PrepareForUpdate(c, obj, old);
+        obj.Set(ServiceStatusRules.WithoutUnusedAddresses(obj.As<Service>()));
+    }
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
+        ServiceStatusRules.Check(obj.As<Service>(), old.As<Service>());
+
+    protected override Service Default(Service obj) => ServiceStatusRules.WithIpModes(
         obj.Spec is { } spec && ServiceDefaults.Of(spec) is var defaulted && !ReferenceEquals(spec, defaulted)
             ? obj with { Spec = defaulted }
-            : obj;
+            : obj);
 
     protected override void Validate(RequestContext c, Service obj, FieldErrors errors)
     {

@@ -13,11 +13,12 @@ internal static class ServiceCarryOver
     {
         if (ServiceTypes.NeedsClusterIp(spec) && ServiceTypes.NeedsClusterIp(old))
         {
-            if (spec is { ClusterIP: null or "", ClusterIPs: null or { Count: 0 } })
+            bool hasSameIps = (spec.ClusterIPs ?? []).SequenceEqual(old.ClusterIPs ?? [], StringComparer.Ordinal);
+            if (spec.ClusterIP is null or "" && (hasSameIps || spec.ClusterIPs is null or []))
                 spec = spec with { ClusterIP = old.ClusterIP };
             if (spec.ClusterIP == old.ClusterIP && (spec.ClusterIPs?.Count ?? 0) == 0)
                 spec = spec with { ClusterIPs = old.ClusterIPs };
-            else if (spec.ClusterIP != old.ClusterIP && (spec.ClusterIPs ?? []).SequenceEqual(old.ClusterIPs ?? [], StringComparer.Ordinal))
+            else if (spec.ClusterIP != old.ClusterIP && hasSameIps)
                 spec = spec with { ClusterIPs = [spec.ClusterIP ?? ""] };
             spec = spec with { IpFamilies = spec.IpFamilies ?? old.IpFamilies, IpFamilyPolicy = spec.IpFamilyPolicy ?? old.IpFamilyPolicy };
         }
@@ -32,9 +33,13 @@ internal static class ServiceCarryOver
     {
         if (port.NodePort > 0)
             return port;
-        int? before = old.Ports?.FirstOrDefault(o => o.Protocol == port.Protocol && o.Port == port.Port)?.NodePort;
+        // Kubernetes matches by name. A renamed port keeps its node port too, unless another one has the old name.
+        int? before = (old.Ports?.FirstOrDefault(o => SameName(o, port)) ?? old.Ports?.FirstOrDefault(
+            o => o.Protocol == port.Protocol && o.Port == port.Port && !spec.Ports!.Any(p => SameName(o, p))))?.NodePort;
         bool usedElsewhere = spec.Ports!.Any(p => p.NodePort == before && p.Protocol == port.Protocol);
         return before > 0 && !usedElsewhere ? port with { NodePort = before } : port;
+
+        static bool SameName(ServicePort a, ServicePort b) => (a.Name ?? "") == (b.Name ?? "");
     }
 
     /// <summary>
