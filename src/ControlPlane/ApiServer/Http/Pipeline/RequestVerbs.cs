@@ -13,7 +13,7 @@ public static class RequestVerbs
     public static string? Find(HttpRequest request, RequestInfo info)
     {
         bool named = info.Name.Length > 0;
-        bool watches = info.WatchPrefix || (info.Subresource.Length == 0 && ListQuery.Flag(request.Query, "watch"));
+        bool watches = info.WatchPrefix || (!named && ListQuery.Flag(request.Query, "watch"));
         return request.Method switch
         {
             "GET" or "HEAD" => watches ? "watch" : named ? "get" : "list",

@@ -5,12 +5,13 @@ using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Loops;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>
-/// GET with <c>watch=true</c>: a stream of events, in JSON one per line, until the client disconnects, the timeout expires or the
-/// server stops.
+/// GET with <c>watch=true</c>: a stream of events, in JSON one per line or WebSocket message, until the client disconnects, the
+/// timeout expires or the server stops.
 /// </summary>
 public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime lifetime, SlowReaders readers)
 {
@@ -28,23 +29,27 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
-        if (format.Yaml)
+        bool isSocket = WebSocketUpgrade.IsWanted(request.Http);
+        if (format.Yaml || (isSocket && format.Protobuf))
             throw ApiErrors.NotAcceptable("application/json");
         Selection.Check(query);
         ObjectFilter filter = Selection.Filter(request, query);
         KindCache cache = caches.For(request.Resource);
-        long? since = query.Revision;
-        await FreshenAsync(request, cache, query, since);
+        await FreshenAsync(request, cache, query, query.Revision);
+        ObjectResponse.AddWarnings(request.Http, request.Context);
+        await using WatchSocket? socket = isSocket ? await WatchSocket.AcceptAsync(request.Http, time) : null;
         var timeout =
             TimeSpan.FromSeconds(query.TimeoutSeconds is > 0 and var s ? s : MinTimeoutSeconds + Random.Shared.Next(MinTimeoutSeconds));
         using var expiry = new CancellationTokenSource(timeout, time);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token,
+            socket?.Closed ?? CancellationToken.None);
         var output = new WatchStream(request, format, filter);
-        output.Begin();
+        if (!isSocket)
+            output.Begin();
         try
         {
-            if (since > 0 && query.SendInitialEvents != true)
-                await caches.BackfillAsync(cache, since.Value, stop.Token);
+            if (query is { Revision: > 0 and var since, SendInitialEvents: not true })
+                await caches.BackfillAsync(cache, since, stop.Token);
             using CacheWatcher watcher = await BeginAsync(request, query, filter, output, stop.Token);
             request.Admitted?.Dispose();
             using IDisposable? tracked = readers.Track(request, () => watcher.HeldBytes);
