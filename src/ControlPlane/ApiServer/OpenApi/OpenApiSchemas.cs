@@ -83,6 +83,8 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
         if (name is UntypedValues.Json or UntypedValues.SchemaOrArray or UntypedValues.SchemaOrBool or UntypedValues.SchemaOrStringArray)
             return new JsonObject { ["description"] = "A value that can have more than one type." };
         if (Find(name) is not { } node) return new JsonObject { ["type"] = "object" };
+        if (v3 && node.Type == SchemaType.Quantity) return OneOf("string", "number");
+        if (v3 && node.Type == SchemaType.IntOrString) return OneOf("integer", "string", format: "int-or-string");
         if (node.Type != SchemaType.Object) return Primitive(node);
         // Version 2 cannot allow unknown members beside known ones.
         var definition = node.PreservesUnknown && !v3 ? new JsonObject { ["type"] = "object" } : ObjectOf(node);
@@ -168,6 +170,13 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
             _ => ("string", (string?)null),
         };
         var shape = new JsonObject { ["type"] = type };
+        if (format is not null) shape["format"] = format;
+        return shape;
+    }
+
+    private static JsonObject OneOf(string first, string second, string? format = null)
+    {
+        var shape = new JsonObject { ["oneOf"] = new JsonArray(new JsonObject { ["type"] = first }, new JsonObject { ["type"] = second }) };
         if (format is not null) shape["format"] = format;
         return shape;
     }

@@ -14,13 +14,13 @@ internal static class FieldSetBuilder
     /// <exception cref="FormatException">An element of a keyed list lacks its keys or repeats those of another.</exception>
     public static FieldSet Of(JsonObject document, SchemaNode schema)
     {
-        var root = new FieldSet();
+        var (root, shape) = (new FieldSet(), new Shape(schema));
         foreach (var (name, value) in document)
         {
             if (IsUnownedRoot(name)) continue;
             var below = new FieldSet();
             if (name == "metadata" && value is JsonObject meta) Metadata(meta, schema, below);
-            else Walk(value, new Shape(schema).Member(name), below, isNamed: true, FieldPath.Of(name));
+            else Walk(value, shape.Member(name), below, shape.Declares(name), FieldPath.Of(name));
             root.Put(PathSteps.Field(name), below);
         }
 
@@ -48,7 +48,7 @@ internal static class FieldSetBuilder
         {
             case JsonObject { Count: > 0 } obj when shape.IsMapping:
                 foreach (var (name, member) in obj)
-                    Walk(member, shape.Member(name), set.Below(PathSteps.Field(name)), shape.IsRecord, path.Child(name));
+                    Walk(member, shape.Member(name), set.Below(PathSteps.Field(name)), shape.Declares(name), path.Child(name));
                 break;
             case JsonArray list when shape.MergesElements:
                 Elements(list, shape, set, path);

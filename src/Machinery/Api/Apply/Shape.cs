@@ -17,8 +17,8 @@ internal readonly record struct Shape(SchemaNode? Node, bool IsRequired = false)
     /// <summary>A list whose elements have owners of their own. Every other list has one owner, and is replaced as a whole.</summary>
     public bool MergesElements => Node?.ListType is ListType.Set or ListType.Map;
 
-    /// <summary>Members are named by the schema, not by the user.</summary>
-    public bool IsRecord => Node?.Type == SchemaType.Object;
+    /// <summary>Whether a member is named by the schema, not by the user.</summary>
+    public bool Declares(string name) => Node?.Type == SchemaType.Object && Node.Find(name) is not null;
 
     public Shape Member(string name)
     {

@@ -112,7 +112,9 @@ public static class BodyDecoder
     internal static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
     {
         var expected = kind.ApiVersion;
-        var isOther = dataVersion.Length > 0 && dataVersion != expected;
+        // Kubernetes still accepts this beta version, because Evict() of client-go sends it.
+        var isOther = dataVersion.Length > 0 && dataVersion != expected && (dataVersion, expected, kind.Kind) is not
+            ("policy/v1beta1", "policy/v1", "Eviction");
         if (isOther && !schema.IsStructural && BuiltInResources.ForKind(dataVersion, kind.Kind) is null)
             throw ApiErrors.BadRequest(CannotHandle(kind.Kind, dataVersion[(dataVersion.IndexOf('/') + 1)..], kind.Kind,
                 $"no kind \"{kind.Kind}\" is registered for version \"{dataVersion}\" in scheme \"pkg/api/legacyscheme/scheme.go:30\""));

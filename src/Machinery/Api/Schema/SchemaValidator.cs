@@ -32,8 +32,11 @@ public static class SchemaValidator
         if (!schema.IsStructural || errors.Count == 0) return errors;
         var unchanged = new UnchangedValues(document, old, schema);
 
-        // An element that repeats another one is an error of its list.
-        return [.. errors.Where(e => !unchanged.Contains(e.Type == FieldErrorType.Duplicate ? e.Path.Parent ?? e.Path : e.Path))];
+        // As in Kubernetes, the uniqueness of list elements is not checked if the old object already violates it.
+        var hadDuplicates = errors.Any(IsDuplicate) && Validate(old, schema, budget).Any(IsDuplicate);
+        return [.. errors.Where(e => IsDuplicate(e) ? !hadDuplicates : !unchanged.Contains(e.Path))];
+
+        static bool IsDuplicate(FieldError error) => error.Type == FieldErrorType.Duplicate;
     }
 
     /// <summary>Checks the status of a built-in kind, for kinds whose status is as strict as their spec.</summary>

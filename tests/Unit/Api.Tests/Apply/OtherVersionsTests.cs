@@ -16,6 +16,13 @@ public sealed class OtherVersionsTests
     private JsonObject _live = Object("v1", "{}");
 
     [Fact]
+    public async Task Replacing_an_unknown_object_conflicts_with_the_owner_of_its_members()
+    {
+        await ApplyAsync("a", "v1", """{"any":{"member":1}}""");
+        Assert.Equal(409, (await Assert.ThrowsAsync<StatusException>(() => ApplyAsync("b", "v1", """{"any":5}"""))).Code);
+    }
+
+    [Fact]
     public async Task A_field_that_is_owned_under_another_name_conflicts()
     {
         await ApplyAsync("a", "v1", """{"v1":1}""");

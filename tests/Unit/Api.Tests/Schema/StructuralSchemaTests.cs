@@ -98,7 +98,8 @@ public class StructuralSchemaTests
     [InlineData("""{"tags":["a","b"]}""", """{"tags":["b","b"]}""", 1)]
     [InlineData("""{"steps":[{"name":"a"},{"name":"b"}]}""", """{"steps":[{"name":"b","command":"x"},{"name":"b"}]}""", 1)]
     [InlineData("""{"tags":["b","b"]}""", """{"tags":["b","b"],"replicas":2}""", 0)]
-    public void An_update_keeps_duplicates_only_in_a_list_that_it_does_not_change(string before, string now, int duplicates)
+    [InlineData("""{"tags":["b","b"]}""", """{"tags":["b","b","c"]}""", 0)]
+    public void An_update_may_have_duplicates_only_if_the_old_object_has_some(string before, string now, int duplicates)
     {
         static JsonObject Tab(string spec) => new() { ["spec"] = JsonNode.Parse(spec) };
         var errors = SchemaValidator.ValidateUpdate(Tab(now), Tab(before), Tabs);

@@ -84,6 +84,18 @@ public sealed partial class ObjectRegistry
     private static StatusException NameIsTaken(RequestContext c, string name) =>
         ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), name);
 
+    /// <summary>Adds that the object with this name is being deleted, if the cache shows that.</summary>
+    private async ValueTask<StatusException> ExplainTakenNameAsync(RequestContext c, ObjectMetadata metadata)
+    {
+        StatusException exists = NameIsTaken(c, metadata.Name);
+        if (caches.For(c.Resource).Peek(metadata.Namespace, metadata.Name) is not { } other)
+            return exists;
+        await other.LoadAsync();
+        return JsonMember.Text(JsonMember.Metadata(other.Json), "deletionTimestamp"u8).Length == 0
+            ? exists
+            : new StatusException(exists.Status with { Message = $"object is being deleted: {exists.Message}" });
+    }
+
     private async Task WriteNewAsync(RequestContext c, ApiObject obj, bool generated, CancellationToken cancellationToken)
     {
         ObjectMetadata metadata = obj.Metadata;
@@ -99,7 +111,7 @@ public sealed partial class ObjectRegistry
                 return;
             }
             if (!generated)
-                throw NameIsTaken(c, metadata.Name);
+                throw c.Verb == "create" ? await ExplainTakenNameAsync(c, metadata) : NameIsTaken(c, metadata.Name);
             if (attempt == GenerateAttempts)
                 throw ApiErrors.GenerateNameConflict(DocumentRules.Name(c.Resource), metadata.GenerateName);
             metadata.Name = GeneratedNames.From(metadata.GenerateName);

@@ -44,10 +44,10 @@ public sealed partial class ObjectRegistry
     {
         ObjectMetadata was = old.Metadata;
         var kind = new GroupResource(c.Resource.Group, c.Resource.Kind);
-        if (wanted?.Uid is { Length: > 0 } uid && uid != was.Uid)
+        if (wanted?.Uid is { } uid && uid != was.Uid)
             throw ApiErrors.Conflict(kind, name, $"the UID in the precondition ({uid}) does not match the UID in record ({was.Uid}). "
                 + "The object might have been deleted and then recreated");
-        if (wanted?.ResourceVersion is { Length: > 0 } version && version != was.ResourceVersion)
+        if (wanted?.ResourceVersion is { } version && version != was.ResourceVersion)
             throw ApiErrors.Conflict(kind, name, $"the ResourceVersion in the precondition ({version}) does not match the "
                 + $"ResourceVersion in record ({was.ResourceVersion}). The object might have been modified");
     }

@@ -1,0 +1,142 @@
+using System.Net.WebSockets;
+using System.Text.Json.Nodes;
+using MiniKube.Integration.Tests.Parts;
+
+namespace MiniKube.Integration.Tests.ApiServer;
+
+/// <summary>Sequences of requests, which the recorded answers do not cover. The expected results are those of kube-apiserver.</summary>
+public sealed class RequestSequenceTests : IAsyncLifetime
+{
+    private const string Merge = "application/merge-patch+json";
+    private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
+    private const string Services = "/api/v1/namespaces/default/services";
+    private const string Pods = "/api/v1/namespaces/default/pods";
+    private const string Rbac = "/apis/rbac.authorization.k8s.io/v1/namespaces/default";
+
+    private EtcdProcess _etcd = null!;
+    private RunningApiServer _server = null!;
+
+    public async Task InitializeAsync()
+    {
+        _etcd = await EtcdProcess.StartAsync();
+        _server = await RunningApiServer.StartAsync(_etcd.Address);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        await _etcd.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task A_Service_keeps_what_was_allocated_and_loses_its_load_balancer_with_its_type()
+    {
+        const string Web = Services + "/web";
+        JsonObject created = await PostAsync(Services,
+            """{"metadata":{"name":"web"},"spec":{"type":"LoadBalancer","ports":[{"name":"a","port":80}]}}""");
+
+        JsonObject changed = await PatchAsync(Web, """{"spec":{"clusterIP":"","ports":[{"name":"a","port":81}]}}""");
+        Assert.Equal(Allocated(created), Allocated(changed));
+
+        await PatchAsync(Web + "/status", """{"status":{"loadBalancer":{"ingress":[{"ip":"x"}]}}}""", 422);
+        const string Address = """{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}""";
+        Assert.Equal("VIP", (string?)Ingress(await PatchAsync(Web + "/status", Address))![0]!["ipMode"]);
+        Assert.Null(Ingress(await PatchAsync(Web, """{"spec":{"type":"NodePort"}}""")));
+        await PatchAsync(Web + "/status", Address, 422);
+
+        static (string?, int?) Allocated(JsonObject s) => ((string?)s["spec"]!["clusterIP"], (int?)s["spec"]!["ports"]![0]!["nodePort"]);
+        static JsonNode? Ingress(JsonObject service) => service["status"]!["loadBalancer"]!["ingress"];
+    }
+
+    [Fact]
+    public async Task A_watch_over_a_WebSocket_has_one_message_for_each_event()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await PostAsync(ConfigMaps, $$$"""{"metadata":{"name":"a"},"data":{"x":"{{{new string('x', 300_000)}}}"}}""");
+        await _server.CreateConfigMapAsync("b");
+        using var socket = new ClientWebSocket { Options = { HttpVersionPolicy = HttpVersionPolicy.RequestVersionExact } };
+        socket.Options.AddSubProtocol("base64.binary.k8s.io");
+
+        await socket.ConnectAsync(new UriBuilder(_server.Http.BaseAddress!) { Scheme = "wss", Path = ConfigMaps, Query = "watch=1" }.Uri,
+            _server.Http, patience.Token);
+        await _server.CreateConfigMapAsync("c");
+
+        foreach (string name in (string[])["a", "b", "c"]) Assert.Equal(name, (string?)(await ReceiveAsync())["object"]!["metadata"]!["name"]);
+        await socket.CloseAsync(WebSocketCloseStatus.NormalClosure, "", patience.Token);
+
+        async Task<JsonNode> ReceiveAsync()
+        {
+            var (buffer, length) = (new byte[400_000], 0);
+            for (bool isComplete = false; !isComplete;)
+            {
+                ValueWebSocketReceiveResult part = await socket.ReceiveAsync(buffer.AsMemory(length), patience.Token);
+                (length, isComplete) = (length + part.Count, part.EndOfMessage);
+            }
+            return JsonNode.Parse(buffer.AsSpan(0, length))!;
+        }
+    }
+
+    [Fact]
+    public async Task A_selected_name_authorizes_a_list_but_no_deletion()
+    {
+        await PostAsync(Rbac + "/roles",
+            """{"metadata":{"name":"r"},"rules":[{"apiGroups":[""],"resources":["configmaps"],"resourceNames":["a"],"verbs":["*"]}]}""");
+        foreach (string role in (string[])["r", "typo"])
+            await PostAsync(Rbac + "/rolebindings", $$$"""
+                {"metadata":{"name":"{{{role}}}"},"roleRef":{"kind":"Role","name":"{{{role}}}"},"subjects":[{"kind":"User","name":"bob"}]}
+                """);
+        await _server.GetAsync(Rbac + "/rolebindings"); // waits for the cache that the authorizer reads
+
+        Assert.Contains("ConfigMapList", await AsBobAsync(HttpMethod.Get, "metadata.namespace=default,metadata.name=a"), StringComparison.Ordinal);
+        Assert.EndsWith("RBAC: role.rbac.authorization.k8s.io \"typo\" not found",
+            (string?)JsonNode.Parse(await AsBobAsync(HttpMethod.Delete, "metadata.name=a"))!["message"], StringComparison.Ordinal);
+
+        async Task<string> AsBobAsync(HttpMethod method, string selector)
+        {
+            using var request = new HttpRequestMessage(method, $"{ConfigMaps}?fieldSelector={selector}");
+            request.Headers.Add("Impersonate-User", "bob");
+            using HttpResponseMessage response = await _server.Http.SendAsync(request);
+            return await response.Content.ReadAsStringAsync();
+        }
+    }
+
+    [Fact]
+    public async Task An_object_that_is_being_deleted_is_named_as_the_reason_why_its_name_is_taken()
+    {
+        const string Kept = """{"metadata":{"name":"a","finalizers":["example.com/keep"]}}""";
+        await PostAsync(ConfigMaps, Kept);
+        await SendAsync(HttpMethod.Delete, ConfigMaps + "/a", """{"preconditions":{"uid":""}}""", 409);
+        await SendAsync(HttpMethod.Delete, ConfigMaps + "/a", "{}", 200);
+        await _server.GetAsync(ConfigMaps); // waits for the cache
+
+        Assert.Equal("object is being deleted: configmaps \"a\" already exists", (string?)(await PostAsync(ConfigMaps, Kept, 409))["message"]);
+    }
+
+    [Fact]
+    public async Task Subresources_of_a_pod_check_their_bodies()
+    {
+        await PostAsync("/api/v1/namespaces/default/serviceaccounts", """{"metadata":{"name":"default"}}""");
+        await PostAsync(Pods, """{"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}""");
+
+        await PatchAsync(Pods + "/p/resize", """{"spec":{"containers":[{"name":"typo","image":"i"}]}}""", 422);
+        await PostAsync(Pods + "/p/binding", """{"metadata":{"name":"p","resourceVersion":"1"},"target":{"name":"n"}}""", 409);
+        await PostAsync(Pods + "/p/eviction", """{"apiVersion":"policy/v1beta1","kind":"Eviction","metadata":{"name":"p"}}""");
+    }
+
+    [Theory]
+    [InlineData("util.intstr.IntOrString", """[{"type":"integer"},{"type":"string"}]""")]
+    [InlineData("api.resource.Quantity", """[{"type":"string"},{"type":"number"}]""")]
+    public async Task OpenApi_v3_allows_numbers_where_the_server_does(string name, string types) => Assert.Equal(types,
+        (await _server.GetAsync("/openapi/v3/api/v1")).Body["components"]!["schemas"]![$"io.k8s.apimachinery.pkg.{name}"]!["oneOf"]!.ToJsonString());
+
+    private Task<JsonObject> PostAsync(string path, string body, int code = 201) => SendAsync(HttpMethod.Post, path, body, code);
+
+    private Task<JsonObject> PatchAsync(string path, string body, int code = 200) => SendAsync(HttpMethod.Patch, path, body, code);
+
+    private async Task<JsonObject> SendAsync(HttpMethod method, string path, string body, int code)
+    {
+        Answer answer = await _server.SendAsync(method, path, JsonNode.Parse(body), method == HttpMethod.Patch ? Merge : "application/json");
+        Assert.True(answer.Code == code, answer.Body.ToJsonString());
+        return answer.Body;
+    }
+}
