@@ -46,6 +46,9 @@ public class ResourceStrategy
     /// </summary>
     public virtual string? CheckName(string name, bool prefix) => Names.DnsSubdomain(name, prefix);
 
+    /// <summary>The key in <see cref="SelectableFields"/> that a name in a field selector stands for.</summary>
+    public virtual string SelectableField(string name) => name;
+
     /// <summary>The status that a new object is given in place of what the client sent; null keeps that.</summary>
     public virtual JsonObject? CreateStatus(RequestContext c) => c.Resource.Subresource("status") is null ? null : [];
 
@@ -89,6 +92,10 @@ public class ResourceStrategy
 
     /// <summary>Advice for the client, sent as Warning headers.</summary>
     public virtual IEnumerable<string> Warn(RequestContext c, ApiObject obj) => [];
+
+    /// <summary>Advice that is given only once, by the write that adds its cause, even if the generation stays the same.</summary>
+    /// <param name="old">Null for a new object.</param>
+    public virtual IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => [];
 
     /// <summary>Advice for the client of a delete, whether or not that succeeds.</summary>
     public virtual string? WarnOnDelete(DeleteOptions options) => null;

@@ -29,7 +29,7 @@ public sealed class ObjectFilter
                 terms.Add((NameField, r.Value, r.Negated));
             else if (r.Field is "metadata.namespace")
                 terms.Add((NamespaceField, r.Value, r.Negated));
-            else if (Array.IndexOf(names, r.Field) is var at and >= 0)
+            else if (Array.IndexOf(names, resource.Strategy.SelectableField(r.Field)) is var at and >= 0)
                 terms.Add((at, r.Value, r.Negated));
             else
                 throw new FormatException($"field label not supported: {r.Field}");

@@ -11,6 +11,10 @@ public sealed class FieldErrors : List<FieldError>
 
     public void Invalid(FieldPath path, object? value, string detail) => Add(FieldError.Invalid(path, value, detail));
 
+    /// <summary>For a value that a stored object may keep.</summary>
+    public void InvalidIfNew(FieldPath path, object? value, string detail) =>
+        Add(FieldError.Invalid(path, value, detail) with { OnlyIfNew = true });
+
     public void Forbidden(FieldPath path, string detail) => Add(FieldError.Forbidden(path, detail));
 
     public void Duplicate(FieldPath path, object? value) => Add(FieldError.Duplicate(path, value));

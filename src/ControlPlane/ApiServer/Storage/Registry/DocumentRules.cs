@@ -117,7 +117,8 @@ public static class DocumentRules
         List<FieldError> errors = Common(c, obj, name => c.Resource.Strategy.CheckName(name, prefix: false));
         errors.AddRange(Join(c, ExpensiveSchemas.Validate(obj.Document, null, c.Resource.Schema), c.Resource.Strategy.Validate(c, obj)));
         Throw(c, obj, errors);
-        Warn(c, obj);
+        Warn(c, c.Resource.Strategy.WarnOfAdditions(obj, null));
+        Warn(c, c.Resource.Strategy.Warn(c, obj));
     }
 
     /// <summary>A stored object may break a rule that is newer than it. Its metadata and status can still be changed, so that it can lose
@@ -127,14 +128,18 @@ public static class DocumentRules
     public static void ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
         List<FieldError> errors = UpdateErrors(c, obj, old);
-        if (errors.Count > 0 && HasSameContent(obj.Document, old.Document, withStatus: c.Resource.Schema.IsStructural))
+        bool isSame = errors.Count > 0 && HasSameContent(obj.Document, old.Document, withStatus: c.Resource.Schema.IsStructural);
+        if (isSame || errors.Exists(e => e.OnlyIfNew))
         {
             HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(e => e.ToString())];
-            errors.RemoveAll(e => stored.Contains(e.ToString()));
+            errors.RemoveAll(e => (isSame || e.OnlyIfNew) && stored.Contains(e.ToString()));
         }
         Throw(c, obj, errors);
+        if (c.Subresource == "status")
+            return;
+        Warn(c, c.Resource.Strategy.WarnOfAdditions(obj, old));
         if (!c.Resource.Strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
-            Warn(c, obj);
+            Warn(c, c.Resource.Strategy.Warn(c, obj));
     }
 
     private static bool HasSameContent(JsonObject now, JsonObject before, bool withStatus) => now.Concat(before).All(member =>
@@ -190,9 +195,9 @@ public static class DocumentRules
         throw ApiErrors.Invalid(new GroupKind(group, c.Resource.Kind), obj.Metadata.Name, errors);
     }
 
-    private static void Warn(RequestContext c, ApiObject obj)
+    private static void Warn(RequestContext c, IEnumerable<string> warnings)
     {
-        foreach (string warning in c.Resource.Strategy.Warn(c, obj))
+        foreach (string warning in warnings)
             c.AddWarning(warning);
     }
 }
