@@ -113,6 +113,8 @@ public sealed class DaemonSetPlanTests
             new HashSet<string>());
         Assert.Equal((first.Current.Metadata!.Name, 3), (undone.Update!.Metadata!.Name, undone.Update.Revision));
         Assert.Equal(second.Current.Metadata!.Name, Assert.Single(undone.Delete).Metadata!.Name);
+        Assert.Empty(RevisionPlan.For(Set, "DaemonSet", Template("v2"), DaemonPods.HashLabel, [first.Current, second.Current], -1, null,
+            new HashSet<string>()).Delete);
         Assert.Equal("v1", RevisionPlan.TemplateOf(undone.Current)!.Spec!.Containers[0].Image);
     }
 }

@@ -28,6 +28,15 @@ public sealed class MirrorPlanTests
         Subsets = [new EndpointSubset { Addresses = [new EndpointAddress { Ip = ip }], Ports = [new EndpointPort { Port = port }] }],
     };
 
+    [Theory]
+    [InlineData("2001:DB8:0::1", "IPv6", "2001:db8::1")]
+    [InlineData("::ffff:10.1.2.3", "IPv4", "10.1.2.3")]
+    public void AddressesAreMirroredInTheirCanonicalForm(string ip, string type, string expected)
+    {
+        var slice = Assert.Single(MirrorPlan.For(Endpoints(ip), Service, []).Create);
+        Assert.Equal((type, expected), (slice.AddressType, slice.Endpoints![0].Addresses[0]));
+    }
+
     [Fact]
     public void AnObjectOfAUserIsMirroredAndItsSliceFollowsIt()
     {

@@ -7,6 +7,18 @@ namespace MiniKube.Machinery.Api.Rules;
 /// endpoints with others, so whoever makes endpoints leaves them out.</summary>
 public static class EndpointRules
 {
+    /// <summary>The spelling that an EndpointSlice requires: that of RFC 5952, or the IPv4 address that an IPv6 address is mapped from.
+    /// An invalid address is returned unchanged.</summary>
+    public static string Canonical(string text)
+    {
+        if (!text.Contains(':') || NameRules.IpAddress(text) is not null) return text;
+        var address = IPAddress.Parse(text);
+        if (address.IsIPv4MappedToIPv6) return address.MapToIPv4().ToString();
+
+        // Unlike Go, .NET ends the addresses of some tunnels in dotted notation.
+        return address.ToString() is var canonical && canonical.Contains('.') ? text.ToLowerInvariant() : canonical;
+    }
+
     /// <summary>What is wrong with an address; null if nothing is.</summary>
     public static string? Address(string text)
     {

@@ -1,12 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Controllers.Ownership;
-using EndpointPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSliceMirroring;
 
@@ -71,7 +71,7 @@ public static class MirrorPlan
 
     private static Endpoint ToEndpoint(EndpointAddress address, bool ready) => new()
     {
-        Addresses = [address.Ip],
+        Addresses = [EndpointRules.Canonical(address.Ip)],
         Conditions = new EndpointConditions { Ready = ready },
         Hostname = string.IsNullOrEmpty(address.Hostname) ? null : address.Hostname,
         NodeName = address.NodeName,

@@ -12,7 +12,10 @@ public static class ServicePods
     /// <summary>The address at which a pod serves the primary family of a Service. Null if it has ended, or has no address that is valid
     /// for endpoints: one invalid address would prevent the other endpoints from being written.</summary>
     public static string? Address(Pod pod, Service service) =>
-        !pod.IsTerminal && Family(service).AddressOf(pod) is { } address && EndpointRules.Address(address) is null ? address : null;
+        !pod.IsTerminal && Family(service).AddressOf(pod) is { } address && EndpointRules.Address(address) is null
+            && EndpointRules.Canonical(address) is var canonical && canonical.Contains(':') == address.Contains(':')
+            ? canonical
+            : null;
 
     /// <summary>The primary family of a Service.</summary>
     public static IpFamily Family(Service service) => service.Spec?.IpFamilies is ["IPv6", ..] ? IpFamily.V6 : IpFamily.V4;

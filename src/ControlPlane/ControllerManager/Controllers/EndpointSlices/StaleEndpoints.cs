@@ -67,5 +67,5 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
 
     private bool IsCurrent(ObjectReference? target, string ip) => target is not { Kind: "Pod", Name: { } name, Uid: not null }
         || (pods.Get(target.Namespace, name) is { IsTerminal: false } pod && pod.Metadata?.Uid == target.Uid
-            && IpFamily.All.Any(f => f.AddressOf(pod) == ip));
+            && IpFamily.All.Any(f => f.AddressOf(pod) is { } own && EndpointRules.Canonical(own) == EndpointRules.Canonical(ip)));
 }

@@ -85,7 +85,8 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
 
     /// <summary>A claim that was created when there was no default class gets the one that there is now.</summary>
     private BindingPlan WithoutClass(PersistentVolumeClaim claim) =>
-        claim.Spec is { StorageClassName: null } spec && StorageClasses.Default(classes.List()) is { } chosen
+        claim.Spec is { StorageClassName: null } spec && !claim.Annotations.ContainsKey(VolumeAnnotations.StorageClassBeta)
+            && StorageClasses.Default(classes.List()) is { } chosen
             ? new BindingPlan { Claim = claim with { Spec = spec with { StorageClassName = chosen.Name } } }
             : Explain(BindingEvent.Normal("FailedBinding", "no persistent volumes available for this claim and no storage class is set"));
 

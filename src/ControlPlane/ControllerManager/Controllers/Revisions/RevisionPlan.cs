@@ -19,6 +19,7 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     IReadOnlyList<ControllerRevision> Delete)
 {
     /// <param name="hashLabel">The label that contains the revision of a pod.</param>
+    /// <param name="limit">How many unused revisions are kept. All are kept if it is negative.</param>
     /// <param name="inUse">The names of revisions that pods still have.</param>
     public static RevisionPlan For(IKubeObject owner, string kind, PodTemplateSpec template, string hashLabel,
         IReadOnlyCollection<ControllerRevision> known, int limit, int? collisions, IReadOnlySet<string> inUse)
@@ -29,7 +30,7 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
         var current = same is null
             ? New(owner, kind, template, hashLabel, highest + 1, collisions)
             : same.Revision == highest ? same : same with { Revision = highest + 1 };
-        var idle = ordered.Where(r => r.Name != current.Name && !inUse.Contains(r.Name)).ToList();
+        var idle = ordered.Where(r => limit >= 0 && r.Name != current.Name && !inUse.Contains(r.Name)).ToList();
         return new RevisionPlan(current, same is null ? current : null,
             same is not null && !ReferenceEquals(same, current) ? current : null, [.. idle.Take(Math.Max(0, idle.Count - limit))]);
     }
