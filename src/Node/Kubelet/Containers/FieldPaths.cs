@@ -32,7 +32,7 @@ public static class FieldPaths
             "metadata.uid" => pod.Uid,
             "metadata.labels" => Maps.GetValue(pod.Labels, Map),
             "metadata.annotations" => Maps.GetValue(pod.Annotations, Map),
-            "spec.nodeName" => pod.Spec?.NodeName ?? "",
+            "spec.nodeName" or "spec.host" => pod.Spec?.NodeName ?? "",
             "spec.serviceAccountName" => pod.Spec?.ServiceAccountName ?? "",
             "status.hostIP" => hostAddresses.FirstOrDefault() ?? "",
             "status.hostIPs" => string.Join(',', hostAddresses),

@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -40,6 +41,22 @@ public static class ClaimRules
             Source(source.ApiGroup, source.Kind, source.Name, path.Child("dataSource"), errors);
         if (spec.DataSourceRef is { } reference)
             Source(reference.ApiGroup, reference.Kind, reference.Name, path.Child("dataSourceRef"), errors);
+    }
+
+    public static IEnumerable<string> Warnings(PersistentVolumeClaimSpec? spec, string path)
+    {
+        foreach (var (member, amounts) in new[] { ("requests", spec?.Resources?.Requests), ("limits", spec?.Resources?.Limits) })
+            if (amounts?.TryGetValue("storage", out Quantity size) == true && size.MilliValue % 1000 != 0)
+                yield return $"{path}.resources.{member}[storage]: fractional byte value \"{size}\" is invalid, must be an integer";
+    }
+
+    /// <summary>For claims and volumes.</summary>
+    public static IEnumerable<string> Warnings(IReadOnlyDictionary<string, string> annotations)
+    {
+        const string Key = VolumeAnnotations.StorageClassBeta;
+        return annotations.ContainsKey(Key)
+            ? [$"metadata.annotations[{Key}]: deprecated since v1.8; use \"storageClassName\" attribute instead"]
+            : [];
     }
 
     public static FieldErrors CheckStatus(PersistentVolumeClaimStatus? status, FieldPath path)

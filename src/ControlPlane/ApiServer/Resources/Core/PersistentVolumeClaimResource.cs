@@ -24,11 +24,21 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
 {
     public override bool ValidatesUpdateAsNew => true;
 
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
+    {
+        PersistentVolumeClaim claim = obj.As<PersistentVolumeClaim>();
+        return ClaimRules.Warnings(claim.Annotations).Concat(ClaimRules.Warnings(claim.Spec, "spec"));
+    }
+
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         ClaimRules.CheckStatus(obj.As<PersistentVolumeClaim>().Status, FieldPath.Of("status"));
 
     protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
     {
+        // Kubernetes has always ignored such a source.
+        { DataSource: { ApiGroup: null or "", Kind: not "PersistentVolumeClaim" }, DataSourceRef: null } spec =>
+            obj with { Spec = spec with { DataSource = null } },
+
         // dataSource is the older form of dataSourceRef, for sources in the same namespace.
         { DataSource: { } source, DataSourceRef: null } spec => obj with
         {
@@ -55,7 +65,7 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         PersistentVolumeClaimSpec allowed = was;
         if (string.IsNullOrEmpty(was.VolumeName))
             allowed = allowed with { VolumeName = now.VolumeName };
-        if (was.StorageClassName is null)
+        if (was.StorageClassName is null && (!HasAnnotation(old) || now.StorageClassName == old.StorageClass))
             allowed = allowed with { StorageClassName = now.StorageClassName };
         if (old.Status?.Phase == "Bound")
             allowed = allowed with
@@ -76,6 +86,11 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
             && old.Status?.Capacity?.TryGetValue("storage", out Quantity capacity) == true && obj.RequestedStorage <= capacity)
             errors.Forbidden(Spec.Child("resources").Child("requests").Child("storage"), "field can not be less than status.capacity");
         errors.Same(FieldPath.Of("volumeMode"), now.VolumeMode, was.VolumeMode);
+        if (old.Status?.CurrentVolumeAttributesClassName is not null && now.VolumeAttributesClassName is null or ""
+            && now.VolumeAttributesClassName != was.VolumeAttributesClassName)
+            errors.Forbidden(Spec.Child("volumeAttributesClassName"),
+                $"update to {(now.VolumeAttributesClassName is null ? "nil" : "empty string")} is forbidden "
+                + "when status.currentVolumeAttributesClassName is not nil");
     }
 
     private static bool HasAnnotation(PersistentVolumeClaim claim) => claim.Annotations.ContainsKey(VolumeAnnotations.StorageClassBeta);

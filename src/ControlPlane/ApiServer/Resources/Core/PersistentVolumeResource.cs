@@ -30,6 +30,19 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
     public override JsonObject CreateStatus(RequestContext c) =>
         ApiJson.ToDocument(new PersistentVolumeStatus { Phase = "Pending", LastPhaseTransitionTime = new Time(c.Time.GetUtcNow()) });
 
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
+    {
+        PersistentVolume volume = obj.As<PersistentVolume>();
+        PersistentVolumeSpec spec = volume.Spec ?? new PersistentVolumeSpec();
+        List<string> warnings = [.. ClaimRules.Warnings(volume.Annotations)];
+        if (spec.PersistentVolumeReclaimPolicy == "Recycle")
+            warnings.Add("spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. "
+                + "Instead, the recommended approach is to use dynamic provisioning.");
+        warnings.AddRange(DeprecatedLabels.Warnings(spec.NodeAffinity?.Required, "spec.nodeAffinity.required"));
+        VolumeWarnings.AddSource(VolumeSourceNames.Of(spec), Spec, warnings);
+        return warnings;
+    }
+
     public override void PrepareForSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         base.PrepareForSubresourceUpdate(c, subresource, obj, old);
@@ -61,7 +74,11 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
             ClaimRules.Size(size, Spec.Child("capacity").Key(name), errors);
         }
         Source(spec, errors);
+        if (spec is { PersistentVolumeReclaimPolicy: "Recycle", HostPath.Path: ['/', ..] path } && path.Split('/').All(p => p is "" or "."))
+            errors.Forbidden(Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
         errors.IfSet(Spec.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
+        if (spec is { VolumeAttributesClassName.Length: > 0, Csi: null })
+            errors.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
         if (!string.IsNullOrEmpty(spec.StorageClassName))
             errors.Rule(Spec.Child("storageClassName"), spec.StorageClassName, NameRules.Dns1123Subdomain(spec.StorageClassName));
     }
@@ -69,13 +86,29 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
     protected override void ValidateUpdate(RequestContext c, PersistentVolume obj, PersistentVolume old, FieldErrors errors)
     {
         Validate(c, obj, errors);
-        if (!JsonEquality.Same(VolumeSourceNames.Only(obj.Spec), VolumeSourceNames.Only(old.Spec)))
+        (PersistentVolumeSpec now, PersistentVolumeSpec was) = (obj.Spec ?? new(), old.Spec ?? new());
+        if (was.Csi is { ControllerExpandSecretRef: null } && now.Csi is { } csi) // this secret can be added later
+            now = now with { Csi = csi with { ControllerExpandSecretRef = null } };
+        if (!JsonEquality.Same(VolumeSourceNames.Only(now), VolumeSourceNames.Only(was)))
             errors.Forbidden(Spec.Child("persistentvolumesource"), "spec.persistentvolumesource is immutable after creation"
-                + InternalValue.Difference(old.Spec ?? new(), obj.Spec ?? new(), VolumeSourceNames.Others));
-        errors.Same(Spec.Child("volumeMode"), obj.Spec?.VolumeMode, old.Spec?.VolumeMode);
-        if (old.Spec?.NodeAffinity is { } affinity)
-            errors.SameJson(FieldPath.Of("nodeAffinity"), obj.Spec?.NodeAffinity, affinity);
+                + InternalValue.Difference(was, now, VolumeSourceNames.Others));
+        errors.Same(Spec.Child("volumeMode"), now.VolumeMode, was.VolumeMode);
+        if (was.NodeAffinity is not null && !IsSameAffinity(now.NodeAffinity?.Required, was.NodeAffinity.Required))
+            errors.Invalid(FieldPath.Of("nodeAffinity"), InternalValue.Of(now.NodeAffinity),
+                $"{FieldErrors.Immutable}, except for updating from beta label to GA");
+        if (was.VolumeAttributesClassName is not null && now.VolumeAttributesClassName is null)
+            errors.Forbidden(Spec.Child("volumeAttributesClassName"), "update from non-nil value to nil is forbidden");
     }
+
+    /// <summary>A beta label may be replaced by its stable form, but not the other way around.</summary>
+    private static bool IsSameAffinity(NodeSelector? now, NodeSelector? was) =>
+        Pairwise(now?.NodeSelectorTerms, was?.NodeSelectorTerms, (term, oldTerm) =>
+            Pairwise(term.MatchFields, oldTerm.MatchFields, JsonEquality.Same)
+            && Pairwise(term.MatchExpressions, oldTerm.MatchExpressions, (e, old) =>
+                JsonEquality.Same(e, DeprecatedLabels.StableForm(old.Key) == e.Key ? old with { Key = e.Key } : old)));
+
+    private static bool Pairwise<T>(IReadOnlyList<T>? now, IReadOnlyList<T>? was, Func<T, T, bool> same) =>
+        (now?.Count ?? 0) == (was?.Count ?? 0) && (now ?? []).Zip(was ?? [], same).All(isSame => isSame);
 
     private static void Source(PersistentVolumeSpec spec, FieldErrors errors)
     {
@@ -87,6 +120,8 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         if (spec.Nfs is { } nfs)
             VolumeRules.Nfs(nfs, Spec.Child("nfs"), errors);
         VendorVolumeRules.Check(spec, Spec, errors);
+        if (spec.Local is { } local)
+            PathRules.NoBackSteps(local.Path, Spec.Child("local").Child("path"), errors);
         if (spec is { Local: not null, NodeAffinity: null })
             errors.Required(Spec.Child("nodeAffinity"), "Local volume requires node affinity");
         foreach (string extra in sources.Skip(1))
@@ -111,7 +146,9 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
         foreach ((string name, SecretReference? secret) in secrets.Where(s => s.Secret is not null))
         {
             errors.RequireText(path.Child(name).Child("name"), secret!.Name);
+            errors.IfSet(path.Child(name).Child("name"), secret.Name, NameRules.Dns1123Subdomain);
             errors.RequireText(path.Child(name).Child("namespace"), secret.Namespace);
+            errors.IfSet(path.Child(name).Child("namespace"), secret.Namespace, NameRules.Dns1123Label);
         }
     }
 }

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -19,6 +20,9 @@ public static class PodTemplateResource
 public sealed class PodTemplateStrategy : DefaultingStrategy<PodTemplate>
 {
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        PodWarnings.Of(obj.As<PodTemplate>().Template, FieldPath.Root);
 
     protected override PodTemplate Default(PodTemplate obj)
     {

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -24,6 +25,9 @@ public sealed class RuntimeClassStrategy : TypedStrategy<RuntimeClass>
     public override bool AllowCreateOnUpdate => true;
 
     public override bool AllowUnconditionalUpdate => false;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        DeprecatedLabels.In(obj.As<RuntimeClass>().Scheduling?.NodeSelector).Select(label => $"scheduling.nodeSelector: {label.Advice}");
 
     protected override void Validate(RequestContext c, RuntimeClass obj, FieldErrors errors)
     {

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -21,6 +22,9 @@ public static class CSIStorageCapacityResource
 public sealed class CSIStorageCapacityStrategy : TypedStrategy<CSIStorageCapacity>
 {
     public override bool AllowUnconditionalUpdate => false;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        DeprecatedLabels.Warnings(obj.As<CSIStorageCapacity>().NodeTopology, "nodeTopology");
 
     protected override void Validate(RequestContext c, CSIStorageCapacity obj, FieldErrors errors)
     {

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -19,6 +20,13 @@ public static class StorageClassResource
 /// <summary>Only metadata, allowVolumeExpansion, mountOptions and allowedTopologies of a storage class can be changed.</summary>
 public sealed class StorageClassStrategy : TypedStrategy<StorageClass>
 {
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        from term in (obj.As<StorageClass>().AllowedTopologies ?? []).Index()
+        from expression in (term.Item.MatchLabelExpressions ?? []).Index()
+        let advice = DeprecatedLabels.Advice(expression.Item.Key)
+        where advice is not null
+        select $"allowedTopologies[{term.Index}].matchLabelExpressions[{expression.Index}].key: {advice}";
+
     protected override void Validate(RequestContext c, StorageClass obj, FieldErrors errors)
     {
         if (obj.Provisioner.Length > 0)
