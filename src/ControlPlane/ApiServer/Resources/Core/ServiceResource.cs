@@ -37,10 +37,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
 
     public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
 
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        obj.As<Service>().Spec is { Type: not "ExternalName", ExternalName.Length: > 0 }
-            ? ["spec.externalName is ignored when spec.type is not \"ExternalName\""]
-            : [];
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => ServiceWarnings.Of(obj.As<Service>());
 
     public override async ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken)
     {
@@ -85,6 +82,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
 
     protected override void Validate(RequestContext c, Service obj, FieldErrors errors)
     {
+        ServiceAnnotations.Check(obj, errors);
         if (obj.Spec is null)
             errors.Required(Spec.Child("ports"));
         else

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Discovery;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Discovery;
@@ -26,6 +27,9 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
     private const int MaxPorts = 20_000;
 
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        obj.As<EndpointSlice>().AddressType == "FQDN" ? ["spec.addressType: FQDN endpoints are deprecated"] : [];
 
     /// <summary>Labels say which Service the slice belongs to, so a change of them is a new generation too.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
@@ -64,13 +68,27 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             string address = endpoint.Addresses[i];
             if (addressType == "FQDN")
                 errors.Rule(addresses.Index(i), address, NameRules.Dns1123Subdomain(address));
+            else if (addressType == "IPv6" && EndpointRules.Canonical(address) is var canonical && canonical != address)
+                errors.InvalidIfNew(addresses.Index(i), address,
+                    canonical.Contains(':') ? $"must be in canonical form (\"{canonical}\")" : "must not be an IPv4-mapped IPv6 address");
             else
                 AddressRules.Endpoint(address, addresses.Index(i), errors);
         }
         errors.IfPresent(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
         errors.IfPresent(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);
-        errors.Each(path.Child("hints").Child("forZones"), endpoint.Hints?.ForZones,
-            (at, zone) => errors.IfSet(at.Child("name"), zone.Name, NameRules.LabelValue));
+        if (endpoint.Hints?.ForZones is { } zones)
+            Zones(zones, path.Child("hints").Child("forZones"), errors);
+    }
+
+    private static void Zones(IReadOnlyList<ForZone> zones, FieldPath path, FieldErrors errors)
+    {
+        var names = new HashSet<string>(StringComparer.Ordinal);
+        errors.Each(path, zones, (at, zone) =>
+        {
+            if (!names.Add(zone.Name))
+                errors.Duplicate(at.Child("name"), zone.Name);
+            errors.IfSet(at.Child("name"), zone.Name, NameRules.LabelValue);
+        });
     }
 
     private static void Ports(IReadOnlyList<EndpointPort> ports, FieldPath path, FieldErrors errors)

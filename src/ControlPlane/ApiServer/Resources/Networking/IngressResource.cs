@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Networking;
 
@@ -22,7 +23,15 @@ public static class IngressResource
 
 public sealed class IngressStrategy : TypedStrategy<Ingress>
 {
+    private const string ClassAnnotation = "kubernetes.io/ingress.class";
+    private const string NotAnAddress = "must be a DNS name, not an IP address";
+
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
+        old is null && obj.As<Ingress>() is { Spec.IngressClassName: null } ingress && ingress.Annotations.ContainsKey(ClassAnnotation)
+            ? [$"annotation \"{ClassAnnotation}\" is deprecated, please use 'spec.ingressClassName' instead"]
+            : [];
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
@@ -31,13 +40,24 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         {
             errors.IfSet(at.Child("ip"), ingress.Ip, NameRules.IpAddress);
             errors.IfSet(at.Child("hostname"), ingress.Hostname, NameRules.Dns1123Subdomain);
+            errors.IfSet(at.Child("hostname"), ingress.Hostname, name => NameRules.IpAddress(name) is null ? NotAnAddress : null);
         });
         return errors;
     }
 
     protected override void Validate(RequestContext c, Ingress obj, FieldErrors errors)
     {
-        IngressSpec spec = obj.Spec ?? new IngressSpec();
+        CheckSpec(obj.Spec ?? new IngressSpec(), errors);
+        if (obj.Spec?.IngressClassName is { } name && obj.Annotations.TryGetValue(ClassAnnotation, out string? other) && other != name)
+            errors.Invalid(FieldPath.Of("annotations", ClassAnnotation), other, "must match `ingressClassName` when both are specified");
+    }
+
+    /// <summary>The class and its annotation may differ while an ingress is moved to another class.</summary>
+    protected override void ValidateUpdate(RequestContext c, Ingress obj, Ingress old, FieldErrors errors) =>
+        CheckSpec(obj.Spec ?? new IngressSpec(), errors);
+
+    private static void CheckSpec(IngressSpec spec, FieldErrors errors)
+    {
         if (spec.Rules is null or { Count: 0 } && spec.DefaultBackend is null)
             errors.Invalid(Spec, null, "either `defaultBackend` or `rules` must be specified");
         if (spec.DefaultBackend is { } fallback)
@@ -57,7 +77,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         if (!string.IsNullOrEmpty(rule.Host))
         {
             if (System.Net.IPAddress.TryParse(rule.Host, out _))
-                errors.Invalid(path.Child("host"), rule.Host, "must be a DNS name, not an IP address");
+                errors.Invalid(path.Child("host"), rule.Host, NotAnAddress);
             else
                 Host(rule.Host, path.Child("host"), errors);
         }
@@ -80,6 +100,9 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
             foreach (string bad in new[] { "//", "/./", "/../", "%2f", "%2F" })
                 if (text.Contains(bad, StringComparison.Ordinal))
                     errors.Invalid(path.Child("path"), text, $"must not contain '{bad}'");
+            foreach (string bad in new[] { "/..", "/." })
+                if (text.EndsWith(bad, StringComparison.Ordinal))
+                    errors.Invalid(path.Child("path"), text, $"cannot end with '{bad}'");
         }
         else if (text.Length > 0 && !text.StartsWith('/'))
             errors.Invalid(path.Child("path"), text, "must be an absolute path");

@@ -1,3 +1,4 @@
+using System.Net;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -90,9 +91,15 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         FieldPath at = path.Child("ipBlock");
         Cidr(block.Cidr, at.Child("cidr"), errors);
         Limit(block.Except?.Count, MaxExceptions, at.Child("except"), errors);
-        for (int i = 0; i < (block.Except?.Count ?? 0); i++)
-            errors.Rule(at.Child("except").Index(i), block.Except![i], NameRules.Cidr(block.Except[i]));
+        IPNetwork? whole = NameRules.Cidr(block.Cidr) is null ? IPNetwork.Parse(block.Cidr) : null;
+        errors.Each(at.Child("except"), block.Except,
+            (place, except) => errors.Rule(place, except, NameRules.Cidr(except) ?? StrictSubset(IPNetwork.Parse(except), whole)));
     }
+
+    private static string? StrictSubset(IPNetwork part, IPNetwork? whole) =>
+        whole is not { } cidr || (cidr.Contains(part.BaseAddress) && part.PrefixLength > cidr.PrefixLength)
+            ? null
+            : "must be a strict subset of `cidr`";
 
     private static void Limit(int? count, int limit, FieldPath path, FieldErrors errors)
     {

@@ -1,0 +1,31 @@
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
+
+/// <summary>Validation of the annotations that preceded fields of a Service.</summary>
+internal static class ServiceAnnotations
+{
+    public const string TopologyHints = "service.kubernetes.io/topology-aware-hints";
+    public const string TopologyMode = "service.kubernetes.io/topology-mode";
+    private const string SourceRanges = "service.beta.kubernetes.io/load-balancer-source-ranges";
+
+    private static readonly FieldPath Annotations = FieldPath.Of("metadata", "annotations");
+
+    public static void Check(Service service, FieldErrors errors)
+    {
+        if (service.Annotations.TryGetValue(TopologyMode, out string? mode)
+            && service.Annotations.TryGetValue(TopologyHints, out string? hints) && mode != hints)
+            errors.Invalid(Annotations.Key(TopologyMode), mode, $"must match annotations[{TopologyHints}] when both are specified");
+        if (service.Spec?.LoadBalancerSourceRanges is { Count: > 0 } || !service.Annotations.TryGetValue(SourceRanges, out string? ranges))
+            return;
+        if (service.Spec?.Type != "LoadBalancer")
+            errors.Forbidden(Annotations.Key(SourceRanges), "may only be used when `type` is 'LoadBalancer'");
+        if (!string.IsNullOrWhiteSpace(ranges)
+            && ranges.Split(',', StringSplitOptions.TrimEntries).FirstOrDefault(range => NameRules.Cidr(range) is not null) is { } bad)
+            errors.InvalidIfNew(Annotations.Key(SourceRanges), bad, NameRules.Cidr(bad)!);
+    }
+}

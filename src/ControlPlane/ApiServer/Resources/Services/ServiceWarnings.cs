@@ -1,0 +1,26 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
+
+/// <summary>Warnings about settings that a Service ignores.</summary>
+internal static class ServiceWarnings
+{
+    public static IEnumerable<string> Of(Service service)
+    {
+        if (service.Annotations.ContainsKey(ServiceAnnotations.TopologyHints))
+            yield return $"annotation {ServiceAnnotations.TopologyHints} is deprecated, "
+                + $"please use {ServiceAnnotations.TopologyMode} instead";
+        if (service.Spec is { ClusterIP: ServiceTypes.Headless, LoadBalancerIP.Length: > 0 })
+            yield return "spec.loadBalancerIP is ignored for headless services";
+        if (service.Spec is { ClusterIP: ServiceTypes.Headless, ExternalIPs.Count: > 0 })
+            yield return "spec.externalIPs is ignored for headless services";
+        if (service.Spec is { ClusterIP: ServiceTypes.Headless, SessionAffinity: "ClientIP" })
+            yield return "spec.SessionAffinity is ignored for headless services";
+        if (service.Spec is { Type: "ExternalName", ExternalIPs.Count: > 0 })
+            yield return "spec.externalIPs is ignored when spec.type is \"ExternalName\"";
+        if (service.Spec is { Type: not "ExternalName", ExternalName.Length: > 0 })
+            yield return "spec.externalName is ignored when spec.type is not \"ExternalName\"";
+    }
+}
