@@ -33,7 +33,10 @@ public sealed class DaemonSetStrategy : DefaultingStrategy<DaemonSet>
         PodWarnings.Of(obj.As<DaemonSet>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.StatusCounts(obj);
+    [
+        .. WorkloadRules.StatusCounts(obj),
+        .. WorkloadRules.CollisionCount(obj.As<DaemonSet>().Status?.CollisionCount, old.As<DaemonSet>().Status?.CollisionCount),
+    ];
 
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {

@@ -31,7 +31,10 @@ public sealed class DeploymentStrategyRules : DefaultingStrategy<Deployment>
         PodWarnings.Of(obj.Metadata.Name, obj.As<Deployment>().Spec?.Template, Spec);
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.ReplicaCounts(obj, "updatedReplicas", "readyReplicas", "availableReplicas");
+    [
+        .. WorkloadRules.ReplicaCounts(obj, "updatedReplicas", "readyReplicas", "availableReplicas"),
+        .. WorkloadRules.CollisionCount(obj.As<Deployment>().Status?.CollisionCount, old.As<Deployment>().Status?.CollisionCount),
+    ];
 
     /// <summary>Annotations are copied to the replica set, so a change of them is a new generation too.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)

@@ -36,11 +36,22 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
 
     public override bool TracksGeneration => true;
 
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        PodWarnings.Of(obj.As<StatefulSet>().Spec?.Template, Spec);
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
+    {
+        StatefulSetSpec? spec = obj.As<StatefulSet>().Spec;
+        List<string> warnings = [.. PodWarnings.Of(spec?.Template, Spec)];
+        foreach ((int i, PersistentVolumeClaim claim) in (spec?.VolumeClaimTemplates ?? []).Index())
+            warnings.AddRange(ClaimRules.Warnings(claim.Spec, $"spec.volumeClaimTemplates[{i}]"));
+        if (spec?.RevisionHistoryLimit < 0)
+            warnings.Add("spec.revisionHistoryLimit: a negative value retains all historical revisions; a value >= 0 is recommended");
+        return warnings;
+    }
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        WorkloadRules.ReplicaCounts(obj, "readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas");
+    [
+        .. WorkloadRules.ReplicaCounts(obj, "readyReplicas", "currentReplicas", "updatedReplicas", "availableReplicas"),
+        .. WorkloadRules.CollisionCount(obj.As<StatefulSet>().Status?.CollisionCount, old.As<StatefulSet>().Status?.CollisionCount),
+    ];
 
     /// <summary>The name becomes part of host names.</summary>
     public override string? CheckName(string name, bool prefix) => Names.DnsLabel(name, prefix);
@@ -92,7 +103,7 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
             errors.Required(Spec.Child("selector"));
             return;
         }
-        WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, spec.RevisionHistoryLimit, errors);
+        WorkloadRules.Counts(spec.Replicas, spec.MinReadySeconds, revisionHistoryLimit: null, errors);
         WorkloadRules.SelectorAndTemplate(spec.Selector, AsInPods(spec), "statefulset", errors);
         WorkloadRules.RunsForever(spec.Template, "StatefulSet", errors);
         errors.IfSet(Spec.Child("serviceName"), spec.ServiceName, NameRules.Dns1123Label);

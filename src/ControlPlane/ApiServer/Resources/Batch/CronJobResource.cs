@@ -70,7 +70,7 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
             errors.Invalid(at, zone, "timeZone must be nil or non-empty string");
         else if (zone.Equals("Local", StringComparison.OrdinalIgnoreCase))
             errors.Invalid(at, zone, "timeZone must be an explicit time zone as defined in https://www.iana.org/time-zones");
-        else if (TimeZones.Find(zone) is null)
-            errors.Invalid(at, zone, $"unknown time zone {zone}");
+        else if (!TimeZones.IsExactName(zone))
+            errors.InvalidIfNew(at, zone, $"unknown time zone {zone}");
     }
 }

@@ -19,28 +19,43 @@ internal static class JobStatusRules
         if (now.CompletionTime is not null && !Has(now, "Complete"))
             errors.Invalid(Status.Child("completionTime"), now.CompletionTime,
                 "cannot set completionTime when there is no Complete=True condition");
-        Indexes("completedIndexes", now.CompletedIndexes, errors);
+        if (now.CompletionTime is null && Has(now, "Complete"))
+            errors.Required(Status.Child("completionTime"), "completionTime is required for Complete jobs");
+        if (Has(now, "Complete") && !Has(now, "SuccessCriteriaMet"))
+            errors.Invalid(Status.Child("conditions"), FieldError.NoValue,
+                "cannot set Complete=True condition without the SuccessCriteriaMet=true condition");
+        Indexes("completedIndexes", now.CompletedIndexes, job.Spec?.Completions, errors);
         if (now.FailedIndexes is not null && job.Spec?.BackoffLimitPerIndex is null)
             errors.Invalid(Status.Child("failedIndexes"), now.FailedIndexes,
                 "cannot set non-null failedIndexes when backoffLimitPerIndex is null");
         else
-            Indexes("failedIndexes", now.FailedIndexes, errors);
+            Indexes("failedIndexes", now.FailedIndexes, null, errors); // after scaling down, the controller may report a higher index
+        if (now.Ready > (now.Active ?? 0))
+            errors.Invalid(Status.Child("ready"), now.Ready, "cannot set more ready pods than active");
         foreach (string type in ((string[])["Failed", "Complete", "FailureTarget"]).Where(type => Has(was, type) && !Has(now, type)))
             errors.Invalid(Status.Child("conditions"), FieldError.NoValue, $"cannot disable the terminal {type}=True condition");
         if ((now.Failed ?? 0) < (was.Failed ?? 0))
             errors.Invalid(Status.Child("failed"), now.Failed ?? 0, "cannot decrease the failed counter");
-        if (was.StartTime is not null && now.StartTime is null && job.Spec?.Suspend != true)
+        bool isResumed = Has(was, "Suspended") && now.StartTime is not null;
+        if (was.StartTime is { } start && now.StartTime?.Value.ToUnixTimeSeconds() != start.Value.ToUnixTimeSeconds()
+            && job.Spec?.Suspend != true && !isResumed)
             errors.Required(Status.Child("startTime"), "startTime cannot be removed for unsuspended job");
         return errors;
     }
 
     private static bool Has(JobStatus status, string type) => status.Conditions?.Any(c => c.Type == type && c.Status == "True") == true;
 
-    private static bool IsNumber(string text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
-
-    private static void Indexes(string member, string? text, FieldErrors errors)
+    /// <param name="completions">All indexes must be lower, unless it is null.</param>
+    private static void Indexes(string member, string? text, int? completions, FieldErrors errors)
     {
-        if (text is { Length: > 0 } && text.Split(',', '-').FirstOrDefault(index => !IsNumber(index)) is { } bad)
-            errors.Invalid(Status.Child(member), text, $"error parsing {member}: cannot convert string to integer for index: \"{bad}\"");
+        foreach (string index in text is { Length: > 0 } ? text.Split(',', '-') : [])
+        {
+            bool isNumber = int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out int number);
+            if (isNumber && (completions is null || number < completions))
+                continue;
+            string problem = isNumber ? "too large index" : "cannot convert string to integer for index";
+            errors.Invalid(Status.Child(member), text, $"error parsing {member}: {problem}: \"{index}\"");
+            return;
+        }
     }
 }

@@ -77,6 +77,11 @@ public static class WorkloadRules
         int Count(string name) => (int?)obj.StatusMembers.FirstOrDefault(member => member.Key == name).Value ?? 0;
     }
 
+    /// <summary>The count is part of the hash of a template, so a lower one would lead to a name that is taken.</summary>
+    public static IEnumerable<FieldError> CollisionCount(int? now, int? before) => (now ?? 0) < before
+        ? [FieldError.Invalid(FieldPath.Of("status", "collisionCount"), now ?? 0, "cannot be decremented")]
+        : [];
+
     /// <summary>A number of pods or a percentage of them, neither negative.</summary>
     public static void NumberOrPercent(IntOrString? value, FieldPath path, FieldErrors errors)
     {
