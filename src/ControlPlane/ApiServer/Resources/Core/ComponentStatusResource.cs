@@ -16,6 +16,7 @@ public static class ComponentStatusResource
         Type = BuiltInResources.Of<ComponentStatus>(),
         Virtual = new ComponentHealth(),
         Printer = new ComponentStatusTable(),
+        Warning = "v1 ComponentStatus is deprecated in v1.19+",
     };
 }
 

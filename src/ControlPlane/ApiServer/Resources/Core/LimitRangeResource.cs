@@ -44,6 +44,9 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
                 errors.Forbidden(at.Child("default"), "may not be specified when `type` is 'Pod'");
             if (item.Type == "Pod" && item.DefaultRequest is { Count: > 0 })
                 errors.Forbidden(at.Child("defaultRequest"), "may not be specified when `type` is 'Pod'");
+            if (item.Type == "PersistentVolumeClaim" && !(item.Min ?? None).ContainsKey("storage")
+                && !(item.Max ?? None).ContainsKey("storage"))
+                errors.Required(at.Child("limits"), "either minimum or maximum storage value is required, but neither was provided");
             foreach (string name in Names(item))
                 Bounds(item, name, at, errors);
         }
@@ -92,6 +95,9 @@ public sealed class LimitRangeStrategy : DefaultingStrategy<LimitRange>
             && (double)high.MilliValue / low.MilliValue is var widest && most.MilliValue / 1000.0 > widest)
             errors.Invalid(path.Child("maxLimitRequestRatio").Key(name), most,
                 FormattableString.Invariant($"ratio {most} is greater than max/min = {widest:F6}"));
+        if (!ResourceRules.MayOvercommit(name) && limit is { } fixedLimit && request is { } asked && fixedLimit.CompareTo(asked) != 0)
+            errors.Invalid(path.Child("defaultRequest").Key(name), asked,
+                $"default value {fixedLimit} must equal to defaultRequest value {asked} in {name}");
     }
 
     private static Quantity? Amount(IReadOnlyDictionary<string, Quantity>? amounts, string name, bool isOfContainer, FieldPath path,

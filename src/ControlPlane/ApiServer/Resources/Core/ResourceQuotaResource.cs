@@ -39,6 +39,12 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
         Amounts(obj.Spec?.Hard, Spec.Child("hard"), errors);
         if (obj.Spec?.Scopes?.Except(Scopes, StringComparer.Ordinal).Any() == true)
             errors.Invalid(Spec.Child("scopes"), obj.Spec.Scopes, "unsupported scope");
+        if (obj.Spec is not { } spec)
+            return;
+        CheckScopes(spec, spec.Scopes, Spec.Child("scopes"), spec.Scopes, errors);
+        if (spec.ScopeSelector is { } selector)
+            CheckScopes(spec, selector.MatchExpressions?.Select(e => e.ScopeName), Spec.Child("scopeSelector").Child("matchExpressions"),
+                InternalValue.Of(selector), errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, ResourceQuota obj, ResourceQuota old, FieldErrors errors)
@@ -48,6 +54,24 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
             StringComparer.Ordinal))
             errors.Invalid(Spec.Child("scopes"), obj.Spec?.Scopes, FieldErrors.Immutable);
     }
+
+    /// <param name="shown">The value in the errors.</param>
+    private static void CheckScopes(ResourceQuotaSpec spec, IEnumerable<string>? names, FieldPath path, object? shown, FieldErrors errors)
+    {
+        string[] scopes = [.. Scopes.Intersect(names ?? [], StringComparer.Ordinal)];
+        IEnumerable<string> standard = (spec.Hard?.Keys ?? []).Where(name => !name.Contains('/') && (IsCount(name) || IsCompute(name)));
+        if (standard.Any(name => !scopes.All(scope => Applies(scope, name))))
+            errors.Invalid(path, shown, "unsupported scope applied to resource");
+        if (scopes.Any(scope => scopes.Contains($"Not{scope}")))
+            errors.Invalid(path, shown, "conflicting scopes");
+    }
+
+    private static bool Applies(string scope, string resource) => scope switch
+    {
+        "BestEffort" => resource is "pods",
+        "VolumeAttributesClass" => resource is "persistentvolumeclaims" or "requests.storage",
+        _ => resource is "pods" or "cpu" or "memory" or "limits.cpu" or "limits.memory" or "requests.cpu" or "requests.memory",
+    };
 
     private static void Amounts(IReadOnlyDictionary<string, Quantity>? amounts, FieldPath path, FieldErrors errors)
     {

@@ -150,6 +150,8 @@ public static class ObjectMetaValidator
                 if (Text(owner, field).Length > OwnerFieldMax) yield return FieldError.TooLong(path.Child(field), OwnerFieldMax);
             }
 
+            if (Text(owner, "kind") == "Event" && Text(owner, "apiVersion") == "v1")
+                yield return FieldError.Invalid(path, owner.DeepClone(), "/v1, Kind=Event is disallowed from being an owner");
             if (owner["controller"] is not JsonValue c || !c.TryGetValue<bool>(out var isController) || !isController) continue;
             if (++controllers == 2)
                 yield return FieldError.Invalid(path, owners.DeepClone(),
