@@ -73,6 +73,12 @@ public sealed class CustomResourceStrategy(
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
         [.. ExpensiveSchemas.Validate(obj.Document, old.Document, type.Schema!), .. CheckScale(c, obj), .. CheckRules(obj, old)];
 
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => obj.Metadata.Finalizers
+        .Where(name => !name.Contains('/') && name is not ("orphan" or "foregroundDeletion" or "kubernetes"))
+        .Except(old?.Metadata.Finalizers ?? [], StringComparer.Ordinal)
+        .Select(name => $"metadata.finalizers: \"{name}\": prefer a domain-qualified finalizer name "
+            + $"{(name.Contains('.') ? "including a path (/) " : "")}to avoid accidental conflicts with other finalizer writers");
+
     /// <summary>The members that the scale shows must fit into it.</summary>
     private static IEnumerable<FieldError> CheckScale(RequestContext c, ApiObject obj)
     {

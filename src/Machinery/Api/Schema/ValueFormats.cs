@@ -11,7 +11,7 @@ namespace MiniKube.Machinery.Api.Schema;
 /// <summary>
 /// The formats of strings that schemas of custom resources can demand. Formats that are not known here are not checked, as in Kubernetes.
 /// </summary>
-internal static partial class ValueFormats
+public static partial class ValueFormats
 {
     private const string Atom = @"[^\s\x00-\x1f\x7f""(),.:;<>@\[\\\]]+";
 
@@ -23,8 +23,13 @@ internal static partial class ValueFormats
         new(@"^A(\.A)*@A(\.A)*\z".Replace("A", Atom, StringComparison.Ordinal), RegexOptions.NonBacktracking);
     private static readonly Regex Color = new(@"^#?([0-9A-Fa-f]{3}|[0-9A-Fa-f]{6})\z", RegexOptions.NonBacktracking);
 
+    public static bool IsKnown(string format) => Check("", format) is not null;
+
+    public static bool Fits(string text, string format) => Check(text, format) ?? true;
+
     /// <summary>The parsers of .NET accept more than those of clients do, so the form of the text is checked as well.</summary>
-    public static bool Fits(string text, string format) => format switch
+    /// <returns>Null if the format is unknown.</returns>
+    private static bool? Check(string text, string format) => format switch
     {
         "date-time" or "datetime" => Rfc3339().IsMatch(text) && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, out _),
         "date" => DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _),
@@ -47,7 +52,8 @@ internal static partial class ValueFormats
         "creditcard" => IsCardNumber(text.Where(char.IsAsciiDigit).Reverse().ToArray()),
         "k8s-short-name" => NameRules.Dns1123Label(text) is null,
         "k8s-long-name" => NameRules.Dns1123Subdomain(text) is null,
-        _ => true,
+        "password" => true,
+        _ => null,
     };
 
     [GeneratedRegex(@"^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt][0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})\z")]

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patterns;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
@@ -19,7 +20,7 @@ internal sealed record CompiledRule(ValidationRule Rule, CelProgram Program, Cel
 }
 
 /// <summary>Compiles the rules that stand at one value.</summary>
-internal sealed class RuleCompiler(CelType self, PatternSet patterns)
+internal sealed class RuleCompiler(SchemaNode schema, CelType self, PatternSet patterns)
 {
     private static readonly string[] Reasons = ["FieldValueDuplicate", "FieldValueForbidden", "FieldValueInvalid", "FieldValueRequired"];
 
@@ -65,7 +66,7 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
     private CompiledRule Broken(ValidationRule rule, CelCompilation compilation) => new(
         rule with { Message = $"rule compile error: {compilation.Message}" }, _plain.Compile("false", patterns).Program!, null, false);
 
-    private static void CheckTexts(ValidationRule rule, FieldPath path, List<FieldError> errors)
+    private void CheckTexts(ValidationRule rule, FieldPath path, List<FieldError> errors)
     {
         if (string.IsNullOrWhiteSpace(rule.Rule))
             errors.Add(FieldError.Required(path.Child("rule"), "rule is not specified"));
@@ -77,8 +78,7 @@ internal sealed class RuleCompiler(CelType self, PatternSet patterns)
             errors.Add(FieldError.Required(path.Child("message"), "message must be specified if rule contains line breaks"));
         if (rule.Reason is { } reason && !Reasons.Contains(reason))
             errors.Add(FieldError.NotSupported(path.Child("reason"), reason, Reasons));
-        if (rule.FieldPath is { } field
-            && !(field.Length > 1 && field[0] is '.' or '[' && RulePath.Parse(FieldPath.Root, field) is not null))
+        if (rule.FieldPath is { } field && !RulePath.Exists(schema, field))
             errors.Add(FieldError.Invalid(path.Child("fieldPath"), field, "must be a valid path"));
     }
 

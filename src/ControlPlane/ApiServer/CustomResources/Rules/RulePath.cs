@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 
@@ -6,8 +7,25 @@ namespace MiniKube.ControlPlane.ApiServer.CustomResources.Rules;
 internal static class RulePath
 {
     /// <returns>Null if the path is malformed.</returns>
-    public static FieldPath? Parse(FieldPath from, string path)
+    public static FieldPath? Parse(FieldPath from, string path) => Steps(path)?.Aggregate(from, (parent, step) => parent.Child(step));
+
+    /// <summary>Whether the path is well-formed and leads through the properties and maps of the schema.</summary>
+    public static bool Exists(SchemaNode schema, string path)
     {
+        if (Steps(path) is not { Count: > 0 } steps)
+            return false;
+        SchemaNode? at = schema;
+        foreach (string step in steps)
+        {
+            string name = step.Replace(@"\'", "'", StringComparison.Ordinal).Replace(@"\\", @"\", StringComparison.Ordinal);
+            at = (at?.Find(name) ?? at?.Restrictions?.Find(name))?.Node ?? (at?.Type == SchemaType.Map ? at.Element : null);
+        }
+        return at is not null;
+    }
+
+    private static List<string>? Steps(string path)
+    {
+        List<string> steps = [];
         for (int i = 0; i < path.Length;)
         {
             bool isKey = path[i] == '[';
@@ -21,9 +39,9 @@ internal static class RulePath
             end = end < 0 ? path.Length : end;
             if (end == start)
                 return null;
-            from = from.Child(path[start..end]);
+            steps.Add(path[start..end]);
             i = isKey ? end + 2 : end;
         }
-        return from;
+        return steps;
     }
 }

@@ -73,7 +73,7 @@ internal sealed record RuleTree(SchemaNode Schema, IReadOnlyList<CompiledRule> R
             errors.Add(FieldError.Forbidden(path, "rules need a value with a type"));
             return [];
         }
-        var compiler = new RuleCompiler(self, patterns);
+        var compiler = new RuleCompiler(schema, self, patterns);
         var rules = new List<CompiledRule>();
         foreach (var (i, element) in list.EnumerateArray().Index())
         {

@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
@@ -25,6 +26,11 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
     public override bool AllowUnconditionalUpdate => false;
 
     public override bool HasPendingFinalizers(ApiObject obj) => !obj.Metadata.IsBeingDeleted || base.HasPendingFinalizers(obj);
+
+    public override IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) =>
+        UnknownFormats(obj) is { Count: > 0 } formats
+            ? formats.Except(UnknownFormats(old), StringComparer.Ordinal).Select(format => $"unrecognized format \"{format}\"")
+            : [];
 
     public override void OnMarkedForDeletion(ApiObject obj)
     {
@@ -72,6 +78,26 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
 
     protected override void ValidateUpdate(RequestContext c, CustomResourceDefinition obj, CustomResourceDefinition old,
         FieldErrors errors) => DefinitionRules.Check(obj, old, errors);
+
+    private static List<string> UnknownFormats(ApiObject? obj)
+    {
+        List<string> formats = [];
+        foreach (CustomResourceDefinitionVersion version in obj?.As<CustomResourceDefinition>().Spec?.Versions ?? [])
+            Visit(version.Schema?.OpenAPIV3Schema);
+        return formats;
+
+        void Visit(JSONSchemaProps? schema)
+        {
+            if (schema is null)
+                return;
+            if (schema is { Type: "string", Format: { Length: > 0 } format } && !ValueFormats.IsKnown(format))
+                formats.Add(format);
+            foreach (JSONSchemaProps property in schema.Properties?.Values ?? [])
+                Visit(property);
+            Visit(schema.Items?.Schema);
+            Visit(schema.AdditionalProperties?.Schema);
+        }
+    }
 
     /// <summary>Objects may be stored in every version that was the storage version once.</summary>
     private static CustomResourceDefinition WithStorageVersion(CustomResourceDefinition obj)
