@@ -3,9 +3,11 @@ using MiniKube.ApiServer.Tests.Scenarios;
 using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ApiServer.Tests.Resources;
 
@@ -122,6 +124,13 @@ public sealed class ValidationTests
         string errors = await Strategies.CreateErrorsAsync(Strategies.Context(StoredObjects.Pods), pod);
         Assert.Contains("together may have at most 2000", errors, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("spec.host=a", true)]
+    [InlineData("spec.host=b", false)]
+    [InlineData("status.podIPs=", true)]
+    public void Pods_can_be_selected_by_the_fields_that_Kubernetes_accepts(string selector, bool matches) => Assert.Equal(matches,
+        new ObjectFilter(StoredObjects.Pods, "", Selector.Everything, FieldSelector.Parse(selector)).Matches(StoredObjects.Pod("p", "a")));
 
     [Fact]
     public void A_repeated_owner_is_removed_with_a_warning()
