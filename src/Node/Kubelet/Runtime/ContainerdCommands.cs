@@ -42,10 +42,13 @@ public sealed class ContainerdCommands(
         CancellationToken cancellationToken)
     {
         var process = new ProcessRequest { ContainerId = containerId, ExecId = Guid.NewGuid().ToString("N") };
+        // A caller that cancels does not wait for the removal of the process, because the pod can delay that. The run may then fail,
+        // because its pod is gone.
+        var run = RunAsync(pod, process, command, timeout, cancellationToken);
+        _ = run.ContinueWith(static t => t.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         try
         {
-            // A caller that cancels does not wait for the removal of the process, because the pod can delay that.
-            return await RunAsync(pod, process, command, timeout, cancellationToken).WaitAsync(cancellationToken);
+            return await run.WaitAsync(cancellationToken);
         }
         catch (RuntimeException e) when (e.Code == "Unimplemented")
         {
