@@ -37,6 +37,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public List<string> Cgroups { get; } = [];
 
+    /// <summary>The processes and threads in each cgroup.</summary>
+    public Dictionary<string, long> Tasks { get; } = [];
+
     public long MemoryInUse { get; set; }
 
     public bool ObjectsAway { get; set; }
@@ -157,7 +160,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     IReadOnlyList<(string Uid, string Path)> IPodCgroups.List(string cgroupRoot) => [];
 
-    CgroupUsage IPodCgroups.Measure(string path) => new(0, 0, []);
+    CgroupUsage IPodCgroups.Measure(string path) => new(0, Tasks.GetValueOrDefault(path), []);
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
         Task.FromResult(new ProbeOutcome(Verdict, "said the test"));

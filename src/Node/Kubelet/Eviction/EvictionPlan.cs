@@ -50,7 +50,8 @@ public static class EvictionPlan
         (pressures.Disk && usage.Disk - Requested(usage, Disk) >= ManyBytes) || (pressures.Files && usage.Files >= ManyFiles);
 
     /// <summary>The pod to end first when the node runs out of memory, disk space, files or process ids: one that uses more than it has
-    /// requested, then the one with the lowest priority, then the one that exceeds its request most.</summary>
+    /// requested, then the one with the lowest priority, then the one that exceeds its request most. For process IDs, the usage of
+    /// its namespace counts before its own.</summary>
     /// <returns>Null if the node has enough of everything.</returns>
     public static (Pod Pod, PodFailure Failure)? First(IReadOnlyCollection<PodUsage> pods, NodePressures pressures)
     {

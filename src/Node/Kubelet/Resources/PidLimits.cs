@@ -15,7 +15,7 @@ public sealed record PidLimits(long AllPods, long OnePod)
     /// <summary>The minimum for a node. With many nodes, the sum can exceed the machine's limit.</summary>
     private const int EnoughForANode = 2 * EnoughForOnePod;
 
-    /// <summary>Two thirds of the node's limit, so that one namespace can neither take all IDs nor cause evictions.</summary>
+    /// <summary>Two thirds of the node's limit, so that one namespace cannot take all IDs.</summary>
     public long OneNamespace => Math.Max(AllPods * 2 / 3, OnePod);
 
     /// <param name="pidMax">The kernel's <c>pid_max</c>.</param>

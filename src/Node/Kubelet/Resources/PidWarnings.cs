@@ -13,15 +13,16 @@ public sealed class PidWarnings(Func<IEnumerable<Pod>> pods, IPodCgroups cgroups
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Period, time);
-        while (await timer.WaitForNextTickAsync(cancellationToken))
+        while (await timer.WaitForNextTickAsync(cancellationToken)) Check();
+    }
+
+    public void Check()
+    {
+        foreach (var ns in pods().GroupBy(p => p.Namespace, StringComparer.Ordinal))
         {
-            foreach (var ns in pods().GroupBy(p => p.Namespace, StringComparer.Ordinal))
-            {
-                if (cgroups.Measure(CgroupPath.ForNamespace(cgroupRoot, ns.Key)).Tasks < limit * NearlyFull) continue;
-                events.Event(ns.MaxBy(p => cgroups.Measure(CgroupPath.ForPod(cgroupRoot, p)).Tasks)!, "Warning", "NamespacePidLimit",
-                    $"Namespace {ns.Key} has nearly reached its limit of {limit} processes and threads on this node. "
-                    + "This pod has the most.");
-            }
+            if (cgroups.Measure(CgroupPath.ForNamespace(cgroupRoot, ns.Key)).Tasks < limit * NearlyFull) continue;
+            events.Event(ns.MaxBy(p => cgroups.Measure(CgroupPath.ForPod(cgroupRoot, p)).Tasks)!, "Warning", "NamespacePidLimit",
+                $"Namespace {ns.Key} has nearly reached its limit of {limit} processes and threads on this node. This pod has the most.");
         }
     }
 }
