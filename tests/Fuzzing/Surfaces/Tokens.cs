@@ -27,8 +27,8 @@ internal sealed class Tokens : ISurface
             .With("", "serviceaccounts", """{"metadata":{"name":"web","namespace":"default","uid":"sa-1"}}""")
             .With("", "secrets",
                 """{"metadata":{"name":"bootstrap-token-abcdef","namespace":"kube-system"},"type":"bootstrap.kubernetes.io/token","data":{"token-id":"YWJjZGVm","token-secret":"MDEyMzQ1Njc4OWFiY2RlZg==","usage-bootstrap-authentication":"dHJ1ZQ=="}}""");
-        _chain = new TokenAuthenticatorChain([new StaticTokens("secret,ann,1,\"a,b\"", []),
-            new ServiceAccountTokens([_key], [Issuer], objects, Time), new BootstrapTokens(objects, [], Time)]);
+        _chain = new TokenAuthenticatorChain([new StaticTokens("secret,ann,1,\"a,b\"", [Issuer]),
+            new ServiceAccountTokens([_key], [Issuer], objects, Time), new BootstrapTokens(objects, [Issuer], Time)]);
         var issued = new TokenIssuer(_key, Issuer, [Issuer], TimeSpan.Zero, Time).Issue("default", new BoundRef("web", "sa-1"), [],
             TimeSpan.FromHours(1), null).Token;
         var (header, claims) = (Part(issued, 0), Part(issued, 1));

@@ -66,18 +66,21 @@ public sealed class OtherVersionTests : IAsyncLifetime
         Assert.Equal((1, "i"), await ReadAsync());
     }
 
-    [Fact]
-    public async Task A_parameter_that_cannot_be_converted_is_subject_to_the_failure_policy()
+    [Theory]
+    [InlineData("Ignore", 200)]
+    [InlineData("Fail", 403)]
+    public async Task A_parameter_that_cannot_be_converted_is_subject_to_the_failure_policy(string failurePolicy, int code)
     {
         await DefineAndCreateAsync(conversion: """
             {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}}}}
             """);
-        await LabelByPolicyAsync("v1", """ "failurePolicy":"Ignore","paramKind":{"apiVersion":"example.com/v2","kind":"App"}, """,
+        await LabelByPolicyAsync("v1",
+            $$""" "failurePolicy":"{{failurePolicy}}","paramKind":{"apiVersion":"example.com/v2","kind":"App"}, """,
             """ ,"paramRef":{"name":"a","parameterNotFoundAction":"Deny"} """);
 
-        Answer patched = await SendAsync(HttpMethod.Patch, App, """{"metadata":{"annotations":{"a":"b"}}}""", Merge);
+        Answer patched = await _server.SendAsync(HttpMethod.Patch, App, JsonNode.Parse("""{"spec":{"image":"j"}}"""), Merge);
 
-        Assert.Null(patched.Body["metadata"]!["labels"]);
+        Assert.Equal(code, patched.Code);
     }
 
     private static string Scale(int replicas) =>

@@ -123,6 +123,31 @@ public sealed class RequestSequenceTests : IAsyncLifetime
         await PostAsync(Pods + "/p/eviction", """{"apiVersion":"policy/v1beta1","kind":"Eviction","metadata":{"name":"p"}}""");
     }
 
+    [Fact]
+    public async Task An_access_review_honours_the_requirements_of_a_field_selector()
+    {
+        JsonObject review = await PostAsync("/apis/authorization.k8s.io/v1/subjectaccessreviews", """
+            {"spec":{"user":"system:node:n","groups":["system:nodes"],"resourceAttributes":{"verb":"list","resource":"pods",
+             "fieldSelector":{"requirements":[{"key":"spec.nodeName","operator":"In","values":["n"]}]}}}}
+            """);
+        Assert.True((bool?)review["status"]!["allowed"]);
+    }
+
+    [Fact]
+    public async Task A_token_is_issued_only_for_the_account_with_the_given_UID()
+    {
+        const string Accounts = "/api/v1/namespaces/default/serviceaccounts";
+        await PostAsync(Accounts, """{"metadata":{"name":"a"}}""");
+        await PostAsync(Accounts + "/a/token", """{"metadata":{"uid":"other"},"spec":{}}""", 409);
+    }
+
+    [Fact]
+    public async Task One_object_is_returned_and_not_watched()
+    {
+        await _server.CreateConfigMapAsync("a");
+        Assert.Equal("ConfigMap", (string?)(await _server.GetAsync(ConfigMaps + "/a?watch=1&timeoutSeconds=1")).Body["kind"]);
+    }
+
     [Theory]
     [InlineData("util.intstr.IntOrString", """[{"type":"integer"},{"type":"string"}]""")]
     [InlineData("api.resource.Quantity", """[{"type":"string"},{"type":"number"}]""")]

@@ -63,8 +63,11 @@ public sealed class RevokedWatchTests : IAsyncLifetime
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps + "?watch=1") { Headers = { { "Impersonate-User", "bob" } } };
         var watch = await _server.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        var events = new StreamReader(await watch.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+        await _server.CreateConfigMapAsync("allowed");
+        Assert.NotNull(await events.ReadLineAsync());
         Assert.Equal(200, (await _server.SendAsync(HttpMethod.Delete, Bindings + "/bob")).Code);
         await _server.GetAsync(Bindings);
-        return new StreamReader(await watch.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+        return events;
     }
 }

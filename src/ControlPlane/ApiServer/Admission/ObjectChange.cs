@@ -41,12 +41,12 @@ internal static class ObjectChange
         foreach (var member in SetOnCreation) a.Object!.Metadata.CopyFrom(a.Withheld, member);
     }
 
-    /// <summary>Decodes what a webhook or a policy has made of the object. A custom resource is pruned with the schema of the version
-    /// whose fields it has.</summary>
+    /// <summary>Decodes what a webhook or a policy has made of the object. A custom resource that was not converted is pruned with
+    /// the schema of the request's version.</summary>
     /// <param name="version">The version in which the webhook or the policy has seen it.</param>
     public static ApiObject Decode(AdmissionAttributes a, ResourceDescriptor version, JsonObject changed, FieldValidation validation)
     {
-        if (!a.HasWholeObject || !VersionConversion.OnlyRenames(a.Resource, version))
+        if (!a.HasWholeObject || !VersionConversion.NeedsNoConversion(a.Resource, version))
             return new(BodyDecoder.Decode(changed, SchemaOf(a, version), validation));
         changed["apiVersion"] = a.Resource.GroupVersion;
         var decoded = BodyDecoder.Decode(changed, a.Resource.Schema, validation);

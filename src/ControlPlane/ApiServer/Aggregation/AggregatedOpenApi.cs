@@ -20,7 +20,7 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
     public string? Problem { get; init; }
 
-    public bool IsEmpty => V3 is null && Definitions.Count == 0;
+    public bool IsEmpty => V3 is null && Paths.Count == 0 && Definitions.Count == 0;
 
     /// <summary>Copies a definition, and removes the kinds of other groups from it. kubectl would use it to validate them.</summary>
     internal static JsonObject Restrict(JsonNode definition, IReadOnlySet<string> groups)

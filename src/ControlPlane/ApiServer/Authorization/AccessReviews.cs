@@ -76,7 +76,7 @@ internal static class AccessReviews
         Reason = string.IsNullOrEmpty(decision.Reason) ? null : decision.Reason,
     };
 
-    /// <summary>Terms that a request could not have are left out. That can only widen the question.</summary>
+    /// <summary>Terms that a request could not have are left out. That can only make the check stricter.</summary>
     private static string Text(IEnumerable<FieldSelectorRequirement> terms) => string.Join(',', terms
         .Where(t => t is { Operator: "In" or "NotIn", Values: [_] } && t.Key.AsSpan().IndexOfAny(",=!\\") < 0)
         .Select(t => new FieldRequirement(t.Key, t.Values![0], Negated: t.Operator == "NotIn")));

@@ -87,7 +87,7 @@ public sealed class CustomResourceStrategy(
         foreach (string[] path in (string[][])[paths.SpecReplicas, paths.StatusReplicas])
         {
             if (CheckReplicas(obj.Document, path) is { } error)
-                yield return error;
+                yield return error with { OnlyIfNew = true };
         }
     }
 

@@ -22,7 +22,7 @@ public sealed class ScaleOwnership(FieldWrite write, Func<string, string[]?> pat
     }
 
     /// <param name="hasReplicas">Whether the configuration has replicas. Without them, the applier gives up their ownership.</param>
-    /// <exception cref="StatusException">409: others own the replicas with another value, and not <paramref name="force"/>.</exception>
+    /// <exception cref="StatusException">409: others own the replicas with another value, and <c>force</c> is false.</exception>
     public JsonArray AfterApply(JsonObject live, bool hasReplicas, bool isChanged, bool force)
     {
         var (managed, self) = (Read(live), Self(Manager.ApplyOperation));

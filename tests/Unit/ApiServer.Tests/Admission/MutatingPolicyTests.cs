@@ -33,7 +33,7 @@ public sealed class MutatingPolicyTests
     [InlineData("[JSONPatch{op: 'test', path: '/spec/replicas', value: 9}, JSONPatch{op: 'remove', path: '/spec/replicas'}]", "spec.replicas", "3")]
     [InlineData("[JSONPatch{op: 'add', path: '/spec/strategy', value: Object.spec.strategy{type: 'Recreate'}}]", "spec.strategy.type", "Recreate")]
     [InlineData("[JSONPatch{op: 'test', path: '/spec/paused', value: true}, JSONPatch{op: 'remove', path: '/spec'}]", "spec.replicas", "3")]
-    [InlineData("[JSONPatch{op: 'add', path: '/metadata/ownerReferences', value: [Object.metadata.ownerReferences{name: 'o'}]}]", "spec.replicas", "3")]
+    [InlineData("[JSONPatch{op: 'add', path: '/x', value: [Object.spec{replicas: 7}]}, JSONPatch{op: 'move', from: '/x/0', path: '/spec'}, JSONPatch{op: 'remove', path: '/x'}]", "spec.replicas", "7")]
     public Task Patches_are_applied(string expression, string path, string expected) => ExpectAsync(Patch(expression), path, expected);
 
     [Fact]

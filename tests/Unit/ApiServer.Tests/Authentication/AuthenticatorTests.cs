@@ -85,7 +85,9 @@ public class AuthenticatorTests
         var expiration = expires is null ? "" : $",\"expiration\":\"{B(expires)}\"";
         var objects = new InMemoryObjects().With("", "secrets",
             $$$"""{"metadata":{"name":"bootstrap-token-abcdef","namespace":"kube-system"},"type":"bootstrap.kubernetes.io/token","data":{"token-id":"{{{B("abcdef")}}}","token-secret":"{{{B("0123456789abcdef")}}}","usage-bootstrap-authentication":"{{{B(usage)}}}","auth-extra-groups":"{{{B("system:bootstrappers:x,evil")}}}"{{{expiration}}}}}""");
-        var result = await new BootstrapTokens(objects, [], new FixedTime(Requests.Now)).AuthenticateTokenAsync(token, [], default);
+        var tokens = new BootstrapTokens(objects, ["api"], new FixedTime(Requests.Now));
+        Assert.Null((await tokens.AuthenticateTokenAsync(token, ["vault"], default)).User);
+        var result = await tokens.AuthenticateTokenAsync(token, ["api"], default);
         Assert.Equal((user, error), (result.User?.Name, result.Error));
         if (user is not null) Assert.Equal(["system:bootstrappers", "system:bootstrappers:x"], result.User!.Groups);
     }

@@ -11,7 +11,6 @@ using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
-using MiniKube.ControlPlane.ApiServer.Http.Subresources;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -21,7 +20,6 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
-using MiniKube.Machinery.Api.Types.Autoscaling;
 
 namespace MiniKube.ApiServer.Tests.CustomResources;
 

@@ -1,6 +1,8 @@
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 
@@ -48,11 +50,12 @@ internal static class RequestMatch
         async ValueTask<ApiObject?> ConvertAsync(ApiObject? obj)
         {
             if (obj is null) return null;
-            if (!VersionConversion.OnlyRenames(a.Resource, resource))
+            if (!VersionConversion.NeedsNoConversion(a.Resource, resource))
                 return await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
-            // As in Kubernetes, it is not pruned. A mutation would lose the fields that this version lacks.
+            // As in Kubernetes, it is neither defaulted nor pruned. A mutation would lose the fields that this version lacks.
             var renamed = obj.Copy();
             renamed.Edit()["apiVersion"] = resource.GroupVersion;
+            a.Context.Hold?.Invoke(ObjectWeight.Of(JsonExtent.Of(renamed.Document)));
             return renamed;
         }
     }

@@ -20,8 +20,9 @@ public sealed class RbacAuthorizer(IObjectReader objects) : IAuthorizer
             if (RuleMatching.Allows(rule, attributes)) return AuthorizationDecision.Allow($"RBAC: allowed by {source}");
         }
 
-        string[] missing = [.. policy.MissingRoles(attributes.User, ns).Take(MissingRolesShown)
-            .Select(role => $"{role.Kind.ToLowerInvariant()}.{Group} \"{role.Name}\" not found")];
+        string[] missing = [.. policy.MissingRoles(attributes.User, ns)
+            .Select(role => $"{role.Kind.ToLowerInvariant()}.{Group} \"{role.Name}\" not found")
+            .Distinct(StringComparer.Ordinal).Take(MissingRolesShown)];
         return AuthorizationDecision.NoOpinion(missing switch
         {
             [] => "",

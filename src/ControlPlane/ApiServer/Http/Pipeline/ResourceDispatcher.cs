@@ -35,11 +35,11 @@ public sealed class ResourceDispatcher
     /// <exception cref="StatusException">405: the resource does not support the verb; and the errors of the verb.</exception>
     public Task DispatchAsync(ApiRequest request, WriteQuery? write) =>
         write is not null || request.Resource.Subresource(request.Context.Subresource)?.Handler is not null
-            ? RouteAdmittedAsync(request, write)
+            ? RouteWithWarningsAsync(request, write)
             : RouteAsync(request, null);
 
     /// <summary>A refusal has the warnings too: an unknown field is often its cause.</summary>
-    private async Task RouteAdmittedAsync(ApiRequest request, WriteQuery? write)
+    private async Task RouteWithWarningsAsync(ApiRequest request, WriteQuery? write)
     {
         try
         {

@@ -14,10 +14,11 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
 
 /// <summary>The frames of one watch connection. Objects are written as the cached bytes: nothing is encoded per watcher, unless it
 /// requested a Table, only metadata, or protobuf.</summary>
-internal sealed class WatchStream(ApiRequest request, ResponseFormat format, ObjectFilter? filter = null)
+internal sealed class WatchStream(ApiRequest request, ResponseFormat format, ObjectFilter? filter = null,
+    IncludeObject include = IncludeObject.Metadata)
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
-    private readonly ObjectWriter _writer = new(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
+    private readonly ObjectWriter _writer = new(request.Resource, format.Form, include, request.Context.Time);
     private readonly ProtobufForm? _protobuf = format.Protobuf ? ProtobufForm.Of(request.Resource.Schema, format.Form) : null;
     private bool _columnsSent;
 

@@ -33,6 +33,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         if (format.Yaml || (isSocket && format.Protobuf))
             throw ApiErrors.NotAcceptable("application/json");
         Selection.Check(query);
+        IncludeObject include = ObjectResponse.Include(request.Http);
         ObjectFilter filter = Selection.Filter(request, query);
         KindCache cache = caches.For(request.Resource);
         await FreshenAsync(request, cache, query, query.Revision);
@@ -43,7 +44,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         using var expiry = new CancellationTokenSource(timeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(request.Aborted, lifetime.Draining, expiry.Token,
             socket?.Closed ?? CancellationToken.None);
-        var output = new WatchStream(request, format, filter);
+        var output = new WatchStream(request, format, filter, include);
         if (!isSocket)
             output.Begin();
         try

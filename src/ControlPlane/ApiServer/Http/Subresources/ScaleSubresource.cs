@@ -63,7 +63,7 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
             patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }
 
-    /// <summary>An apply without replicas leaves them as they are. In other writes, their absence means none.</summary>
+    /// <summary>An apply without replicas leaves them as they are. In other writes, a missing value means zero.</summary>
     private ApiObject Scaled(ApiRequest request, ApiObject obj, ApiObject scale, ScalePaths paths, WriteQuery query)
     {
         CheckIdentity(request, obj, scale);

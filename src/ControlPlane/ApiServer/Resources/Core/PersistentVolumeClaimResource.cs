@@ -35,10 +35,6 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
 
     protected override PersistentVolumeClaim Default(PersistentVolumeClaim obj) => ClaimRules.WithPhase(obj.Spec switch
     {
-        // Kubernetes has always ignored such a source.
-        { DataSource: { ApiGroup: null or "", Kind: not "PersistentVolumeClaim" }, DataSourceRef: null } spec =>
-            obj with { Spec = spec with { DataSource = null } },
-
         // dataSource is the older form of dataSourceRef, for sources in the same namespace.
         { DataSource: { } source, DataSourceRef: null } spec => obj with
         {

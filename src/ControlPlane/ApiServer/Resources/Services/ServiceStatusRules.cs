@@ -22,9 +22,11 @@ internal static class ServiceStatusRules
     public static FieldErrors Check(Service service, Service old)
     {
         var errors = new FieldErrors();
+        if (JsonEquality.Same(service.Status?.LoadBalancer, old.Status?.LoadBalancer))
+            return errors;
         if (!IsLoadBalancer(service) && Addresses(service).Count > 0)
             errors.Forbidden(Ingress, "may only be used when `spec.type` is 'LoadBalancer'");
-        else if (!JsonEquality.Same(service.Status?.LoadBalancer, old.Status?.LoadBalancer))
+        else
             errors.Each(Ingress, Addresses(service), (path, address) => Check(path, address, errors));
         return errors;
     }

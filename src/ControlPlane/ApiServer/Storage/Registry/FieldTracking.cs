@@ -30,7 +30,7 @@ public sealed class FieldTracking(TimeProvider time)
         ResetFields = c.Subresource switch
         {
             "" when !c.Resource.Strategy.SpecHasOwners => SpecAndStatus,
-            "" => c.Resource.Subresource("status") is null ? null : StatusOnly,
+            "" or "scale" => c.Resource.Subresource("status") is null ? null : StatusOnly,
             "status" => SpecOnly,
             _ => null,
         },
