@@ -81,7 +81,7 @@ public sealed class HostileRequestTests : IAsyncLifetime
         _server.Impersonate("system:kube-proxy");
 
         JsonObject list = (await _server.GetAsync($"{Pods}?projection=network")).Body;
-        JsonObject watched = (await _server.WatchAsync($"{Pods}/p?projection=network&watch=true").FirstAsync()).Object;
+        JsonObject watched = (await _server.WatchAsync($"{Pods}?projection=network&watch=true").FirstAsync()).Object;
         JsonObject table = (await _server.SendAsync(HttpMethod.Get, $"{Pods}?projection=network&includeObject=Object",
             accept: "application/json;as=Table;v=v1;g=meta.k8s.io")).Body;
 

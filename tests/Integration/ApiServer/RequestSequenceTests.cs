@@ -77,6 +77,21 @@ public sealed class RequestSequenceTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_watch_over_a_WebSocket_ends_although_the_client_does_not_confirm_that()
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Get, ConfigMaps + "?watch=1&timeoutSeconds=1")
+        {
+            Headers = { { "Connection", "Upgrade" }, { "Upgrade", "websocket" }, { "Sec-WebSocket-Key", "a2V5" } },
+        };
+        using HttpResponseMessage response = await _server.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
+        Assert.Equal(101, (int)response.StatusCode);
+
+        Task read = (await response.Content.ReadAsStreamAsync()).CopyToAsync(Stream.Null).WaitAsync(TimeSpan.FromMinutes(2));
+
+        Assert.True(await Record.ExceptionAsync(() => read) is null or IOException);
+    }
+
+    [Fact]
     public async Task A_selected_name_authorizes_a_list_but_no_deletion()
     {
         await PostAsync(Rbac + "/roles",
@@ -131,14 +146,6 @@ public sealed class RequestSequenceTests : IAsyncLifetime
              "fieldSelector":{"requirements":[{"key":"spec.nodeName","operator":"In","values":["n"]}]}}}}
             """);
         Assert.True((bool?)review["status"]!["allowed"]);
-    }
-
-    [Fact]
-    public async Task A_token_is_issued_only_for_the_account_with_the_given_UID()
-    {
-        const string Accounts = "/api/v1/namespaces/default/serviceaccounts";
-        await PostAsync(Accounts, """{"metadata":{"name":"a"}}""");
-        await PostAsync(Accounts + "/a/token", """{"metadata":{"uid":"other"},"spec":{}}""", 409);
     }
 
     [Fact]

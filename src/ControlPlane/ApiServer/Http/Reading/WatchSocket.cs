@@ -17,13 +17,14 @@ internal sealed class WatchSocket : IAsyncDisposable
 
     private readonly CancellationTokenSource _closed = new();
     private readonly Pipe _lines = new();
+    private readonly HttpContext _http;
     private readonly WebSocket _socket;
     private readonly TimeProvider _time;
     private readonly Task _running;
 
     private WatchSocket(HttpContext http, WebSocket socket, TimeProvider time)
     {
-        (_socket, _time) = (socket, time);
+        (_http, _socket, _time) = (http, socket, time);
         http.Response.Body = _lines.Writer.AsStream(leaveOpen: true);
         _running = Task.WhenAll(UntilClosedAsync(SendAsync), UntilClosedAsync(ReceiveAsync));
     }
@@ -45,7 +46,8 @@ internal sealed class WatchSocket : IAsyncDisposable
     {
         await _lines.Writer.CompleteAsync();
         await _running.WaitAsync(CloseTimeout, _time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _socket.Abort();
+        if (!_running.IsCompleted)
+            _http.Abort(); // aborting the socket would not end a pending read
         await _running;
         _socket.Dispose();
         _closed.Dispose();
