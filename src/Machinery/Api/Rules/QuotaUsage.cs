@@ -118,6 +118,9 @@ public static class QuotaUsage
     private static void AddClaim(PersistentVolumeClaim claim, Dictionary<string, Quantity> usage)
     {
         if (!PodResources.Valid(claim.Spec?.Resources?.Requests).TryGetValue("storage", out var storage)) return;
+        // A user can lower the request while the volume is being expanded.
+        if (PodResources.Valid(claim.Status?.AllocatedResources).TryGetValue("storage", out var allocated) && allocated > storage)
+            storage = allocated;
         usage["requests.storage"] = storage;
         if (claim.StorageClass is not { Length: > 0 } storageClass) return;
         usage[$"{storageClass}.storageclass.storage.k8s.io/requests.storage"] = storage;

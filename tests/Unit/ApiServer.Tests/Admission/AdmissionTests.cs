@@ -173,6 +173,19 @@ public class AdmissionTests
         await plugin.ValidateAsync(Attributes("configmaps", """{"metadata":{"name":"c"}}"""), default);
     }
 
+    [Fact]
+    public async Task A_claim_whose_request_was_lowered_counts_with_the_size_that_it_is_expanded_to()
+    {
+        _objects.With("", "resourcequotas", """{"metadata":{"name":"q","namespace":"default"},"spec":{"hard":{"requests.storage":"10Gi"}}}""");
+        _objects.With("", "persistentvolumeclaims", """
+            {"metadata":{"name":"x","namespace":"default"},"spec":{"resources":{"requests":{"storage":"2Gi"}}},
+             "status":{"allocatedResources":{"storage":"10Gi"}}}
+            """);
+        var another = Attributes("persistentvolumeclaims", """{"metadata":{"name":"y"},"spec":{"resources":{"requests":{"storage":"1Gi"}}}}""");
+        var refused = await Assert.ThrowsAsync<StatusException>(() => new ResourceQuotaPlugin(_objects).ValidateAsync(another, default).AsTask());
+        Assert.Contains("used: requests.storage=10Gi", refused.Message, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("services", "", """{"metadata":{"name":"x"},"spec":{"type":"ClusterIP","ports":[{"port":80}]}}""",
         """{"metadata":{"name":"x"},"spec":{"type":"NodePort","ports":[{"port":80}]}}""", "services.nodeports=1")]

@@ -110,7 +110,6 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
                 {
                     Capacity = null,
                     Conditions = null,
-                    AllocatedResources = null,
                     AllocatedResourceStatuses = null,
                 },
             };
