@@ -102,12 +102,28 @@ public sealed partial class ObjectRegistry(
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.ReadEncoded(resource, bytes, result.Revision));
             else if (result.Written)
-                obj.Metadata.ResourceVersion = result.Revision.ToString(CultureInfo.InvariantCulture);
+                await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
             return result.Written;
         }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: true);
+        }
+    }
+
+    /// <summary>A conversion can add or drop fields, and the response must show what was stored. The write has succeeded even if this
+    /// conversion fails; the object then stays as it was sent.</summary>
+    private static async Task ConvertBackAsync(RequestContext c, ApiObject obj, byte[] stored, long revision,
+        CancellationToken cancellationToken)
+    {
+        try
+        {
+            ApiObject written = ObjectCodec.Read(c.Resource, stored, revision);
+            obj.Set((await VersionConversion.ConvertAsync(written, c.Resource, c.Resource, cancellationToken, c.Hold)).Json);
+        }
+        catch (Exception e) when (e is StatusException or OperationCanceledException)
+        {
+            obj.Metadata.ResourceVersion = revision.ToString(CultureInfo.InvariantCulture);
         }
     }
 
