@@ -115,6 +115,8 @@ public sealed class RequestContext
 
     public void AddWarning(string text)
     {
+        if (text.Length == 0)
+            return;
         lock (_warnings)
         {
             if (!_warnings.Contains(text, StringComparer.Ordinal) && _warnings.Sum(w => w.Length) + text.Length <= ApiLimits.WarningText)

@@ -119,9 +119,8 @@ public static class JsonPatch
         return root;
     }
 
-    private static JsonNode? Value(JsonObject operation) => operation.TryGetPropertyValue("value", out var value)
-        ? value?.DeepClone()
-        : throw new PatchException($"{Text(operation, "op")} operation has no value", isMalformed: true);
+    /// <summary>As in Kubernetes, a missing value is null. Webhooks that are written in Go often leave it out.</summary>
+    private static JsonNode? Value(JsonObject operation) => operation["value"]?.DeepClone();
 
     private static string Text(JsonObject operation, string member) =>
         operation[member] is JsonValue v && v.TryGetValue<string>(out var text)

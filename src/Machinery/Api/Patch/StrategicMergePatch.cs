@@ -96,7 +96,7 @@ public static class StrategicMergePatch
         {
             original[name] = StrategicLists.Merge(list, elements, field);
         }
-        else
+        else if (before is not null || value is not JsonObject absent || Directive(absent) != "delete")
         {
             original[name] = CleanValue(value);
         }

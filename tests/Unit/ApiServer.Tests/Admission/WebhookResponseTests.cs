@@ -22,6 +22,18 @@ public sealed class WebhookResponseTests
         Assert.Throws<WebhookException>(() => AdmissionReviews.Read(Encoding.UTF8.GetBytes(response), "v1", "", false)).MayBeRefusal);
 
     [Theory]
+    [InlineData("{}", true, true)]
+    [InlineData("[{", true, true)]
+    [InlineData("{}", false, false)]
+    [InlineData("[{}]", true, false)]
+    public void A_patch_that_cannot_be_decoded_is_a_failure_of_the_call(string patch, bool isAllowed, bool fails)
+    {
+        byte[] review = Encoding.UTF8.GetBytes(
+            $$$"""{"response":{"allowed":{{{(isAllowed ? "true" : "false")}}},"patch":"{{{Convert.ToBase64String(Encoding.UTF8.GetBytes(patch))}}}"}}""");
+        Assert.Equal(fails, Record.Exception(() => AdmissionReviews.Read(review, "v1beta1", "", mutates: true)) is WebhookException);
+    }
+
+    [Theory]
     [InlineData(600_000, 1, 1, 200, 400)]
     [InlineData(1, 1, 100, 200, 400)]
     [InlineData(1000, 600, 1, 200, 500)]

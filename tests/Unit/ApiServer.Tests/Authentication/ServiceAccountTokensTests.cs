@@ -35,6 +35,10 @@ public class ServiceAccountTokensTests
     }
 
     [Fact]
+    public async Task A_token_is_issued_only_for_the_account_with_the_given_UID() => Assert.Equal(409,
+        (await Assert.ThrowsAsync<StatusException>(() => Request("""{"metadata":{"uid":"other"},"spec":{}}"""))).Code);
+
+    [Fact]
     public async Task An_expired_token_is_refused_even_after_it_was_good()
     {
         var token = Issue(Rsa);

@@ -74,6 +74,8 @@ internal static partial class AdmissionReviews
 
         if (response.Patch is { Length: > 0 } && response.PatchType is not (null or JsonPatch))
             throw Invalid($"unsupported patch type \"{response.PatchType}\"");
+        if (response is { Allowed: true, Patch: { Length: > 0 } patch } && !IsListOrNull(patch))
+            throw Invalid("received undecodable patch in webhook response");
         return response.Status is { } status && JsonMarshal.GetRawUtf8Value(status).Length > StatusBytes
             ? response with { Status = Shorten(status) }
             : response;
@@ -91,6 +93,20 @@ internal static partial class AdmissionReviews
         catch (JsonException)
         {
             return null; // it is only an explanation
+        }
+    }
+
+    /// <summary>The depth is not limited here, or users could make a patch count as a failure that is ignored.</summary>
+    private static bool IsListOrNull(byte[] patch)
+    {
+        var reader = new Utf8JsonReader(patch, new JsonReaderOptions { MaxDepth = int.MaxValue });
+        try
+        {
+            return reader.Read() && reader.TokenType is JsonTokenType.StartArray or JsonTokenType.Null && reader.TrySkip();
+        }
+        catch (JsonException)
+        {
+            return false;
         }
     }
 

@@ -27,12 +27,12 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
             ServiceAccount = account,
             Id = Guid.NewGuid().ToString(),
         };
-        return new IssuedToken(SignedToken.Write((fill?.Invoke(claims) ?? claims).ToJson(now), key), claims.Expires);
+        return new IssuedToken(SignedToken.Write((fill?.Invoke(claims) ?? claims).ToJson(now), key), claims.Expires, claims.Id);
     }
 }
 
 /// <summary>A new token. It is returned to the client and never stored or logged.</summary>
-public sealed record IssuedToken(string Token, DateTimeOffset Expires)
+public sealed record IssuedToken(string Token, DateTimeOffset Expires, string Id)
 {
     public override string ToString() => $"token until {Expires:O}";
 }

@@ -38,6 +38,7 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
             bind);
+        context.Audit?.Annotate("authentication.kubernetes.io/issued-credential-id", $"JTI={issued.Id}");
         return SubresourceResult.Created(ApiObject.Of(asked with
         {
             ApiVersion = "authentication.k8s.io/v1",

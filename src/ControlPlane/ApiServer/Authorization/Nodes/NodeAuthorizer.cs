@@ -28,6 +28,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
                 await RelatedAsync(a, node, ["update", "patch"], "status", cancellationToken),
             ("", "persistentvolumeclaims") => await RelatedAsync(a, node, ["get"], "", cancellationToken),
             ("", "persistentvolumes") => await RelatedAsync(a, node, ["get"], "", cancellationToken),
+            ("", "serviceaccounts") when a.Verb == "get" => await RelatedAsync(a, node, ["get"], "", cancellationToken),
             ("", "serviceaccounts") => await RelatedAsync(a, node, ["create"], "token", cancellationToken),
             ("", "pods") when a.Verb is "get" or "list" or "watch" => await PodsAsync(a, node, cancellationToken),
             // The errors of a write can reveal the object, so a node must not get as far as validation with that of another.
