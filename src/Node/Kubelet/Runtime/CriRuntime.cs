@@ -32,11 +32,15 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         }, Options(cancellationToken)),
             cancellationToken);
 
+    /// <summary>A start that is cancelled gets some time to finish. If it is interrupted, containerd may leave its shim running.</summary>
     public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken)
     {
         await EnsureFixedNameAsync(PauseImage, cancellationToken);
+        cancellationToken.ThrowIfCancellationRequested();
+        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        await using var cancelled = cancellationToken.Register(() => late.CancelAfter(StartQueue.LongestTurn));
         return (await Call(_runtime.RunPodSandboxAsync(new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler },
-            Options(cancellationToken, CallTimeout * 2)), cancellationToken)).PodSandboxId;
+            Options(late.Token, CallTimeout * 2)), late.Token)).PodSandboxId;
     }
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellationToken) =>
