@@ -73,6 +73,10 @@ public sealed class EventRecorder : IEventRecorder
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(250 << attempt), _time, cancellationToken);
             }
+            catch (StatusException e) when (e.IsNamespaceTerminating || e.IsNotFound)
+            {
+                return; // the object is being deleted with its namespace
+            }
             catch (Exception e) when (e is StatusException or HttpRequestException or JsonException or IOException)
             {
                 ClientLog.EventDropped(_log, recorded.Reason, $"{recorded.About.Kind} {recorded.About.Namespace}/{recorded.About.Name}",

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
@@ -88,7 +89,7 @@ internal sealed class WebhookCaller(ILogger log)
     {
         var length = Math.Min(text.Length, LoggedLength);
         if (length < text.Length && char.IsHighSurrogate(text[length - 1])) length--; // half a character cannot be encoded
-        return JsonEncodedText.Encode(text.AsSpan(0, length)).ToString();
+        return JsonEncodedText.Encode(text.AsSpan(0, length), JavaScriptEncoder.UnsafeRelaxedJsonEscaping).ToString();
     }
 
     private static StatusException Refusal(string name, AdmissionResponse response)
