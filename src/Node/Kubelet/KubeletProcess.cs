@@ -237,7 +237,7 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private KubeletServer Server(NodeCertificates certificates)
     {
-        var lookup = new ContainerLookup(_pods, _services.State);
+        var lookup = new ContainerLookup(_pods, _parts.Runtime);
         var endpoints = new KubeletEndpoints(
             _pods, _parts.Health, _parts.Metrics,
             new ContainerLogs(lookup, _parts.Runtime, new LogReader(new KeyedLocks(), _parts.Time), _parts.Time),

@@ -152,6 +152,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         lock (_gate) return Task.FromResult(_sandboxes.FirstOrDefault(s => s.Id == id)?.Clone());
     }
 
+    public Task<string?> NetworkNamespaceAsync(string sandboxId, CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
     public Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken) =>
             Do($"create {config.Metadata.Name}", () =>

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Grpc.Client;
@@ -83,6 +84,20 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
                 cancellationToken)).Status;
         }
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
+    }
+
+    /// <summary>The CRI has no field for it, but containerd and CRI-O name it in their verbose status. A path in /proc is not used,
+    /// because its process ID could belong to another process by now.</summary>
+    public async Task<string?> NetworkNamespaceAsync(string sandboxId, CancellationToken cancellationToken)
+    {
+        var request = new Cri.PodSandboxStatusRequest { PodSandboxId = sandboxId, Verbose = true };
+        var status = await Call(_runtime.PodSandboxStatusAsync(request, Options(cancellationToken)), cancellationToken);
+        var info = JsonNode.Parse(status.Info.GetValueOrDefault("info", "{}"));
+        var path = (string?)info?["sandboxMetadata"]?["Metadata"]?["NetNSPath"]
+            ?? (string?)(info?["runtimeSpec"]?["linux"]?["namespaces"] as JsonArray)?.FirstOrDefault(IsNetwork)?["path"];
+        return path is { Length: > 0 } && !path.StartsWith("/proc/", StringComparison.Ordinal) ? path : null;
+
+        static bool IsNetwork(JsonNode? entry) => (string?)entry?["type"] == "network";
     }
 
     public async Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,

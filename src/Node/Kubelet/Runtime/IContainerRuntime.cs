@@ -26,6 +26,9 @@ public interface IContainerRuntime
     /// <returns>Null when the sandbox is gone.</returns>
     Task<Cri.PodSandboxStatus?> PodSandboxStatusAsync(string id, CancellationToken cancellationToken);
 
+    /// <returns>The file of a sandbox's network namespace; null if the runtime does not name it.</returns>
+    Task<string?> NetworkNamespaceAsync(string sandboxId, CancellationToken cancellationToken);
+
     Task<string> CreateContainerAsync(string sandboxId, Cri.ContainerConfig config, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken);
 

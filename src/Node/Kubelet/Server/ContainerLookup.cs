@@ -5,7 +5,7 @@ using MiniKube.Node.Kubelet.Runtime;
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Finds the container that a request's path names.</summary>
-public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
+public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
 {
     private readonly NamespaceShares _forwarded = new(2000, "forwarded connections");
 
@@ -17,13 +17,13 @@ public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
         var pod = FindPod(http);
         var spec = pod.Spec.FindContainer(name)
             ?? throw new RequestException(404, $"container not found (\"{name}\")");
-        var runtime = await state.ReadAsync(pod.Uid, cancellationToken);
+        var state = await new RuntimeStateReader(runtime).ReadAsync(pod.Uid, cancellationToken);
         var record = previous
-            ? runtime.Containers.Where(c => c.Name == name && c.Phase == ContainerPhase.Exited)
-                .Skip(runtime.Latest(name) is { Phase: ContainerPhase.Exited } ? 1 : 0)
+            ? state.Containers.Where(c => c.Name == name && c.Phase == ContainerPhase.Exited)
+                .Skip(state.Latest(name) is { Phase: ContainerPhase.Exited } ? 1 : 0)
                 .FirstOrDefault()
-            : runtime.Latest(name);
-        if (record is not null) return (pod, spec, record, runtime);
+            : state.Latest(name);
+        if (record is not null) return (pod, spec, record, state);
         if (previous) throw new RequestException(400, $"previous terminated container \"{name}\" in pod \"{pod.Name}\" not found");
         var waiting =
             (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(
@@ -34,7 +34,7 @@ public sealed class ContainerLookup(PodManager pods, RuntimeStateReader state)
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
-    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), state, _forwarded);
+    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), runtime, _forwarded);
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
     public Pod FindPod(HttpContext http)

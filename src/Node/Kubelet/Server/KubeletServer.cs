@@ -48,6 +48,7 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
     {
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxRequestBodySize = MaxBody;
+        kestrel.Limits.MaxRequestLineSize = 64 * 1024; // it contains the command of an exec
         kestrel.Limits.MinRequestBodyDataRate = null;
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Listen(IPAddress.Parse(settings.Address), settings.Port, listen =>

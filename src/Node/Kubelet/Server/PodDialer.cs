@@ -1,32 +1,26 @@
+using System.Net;
 using System.Net.Sockets;
 using MiniKube.Node.Kubelet.Probes;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>Connects to the ports of one pod, from the node's network. The runtime is asked for the address each time: the status of a pod
-/// that has ended still shows its address, which may belong to another pod by then.</summary>
-public sealed class PodDialer(Pod pod, RuntimeStateReader state, NamespaceShares connections)
+/// <summary>Connects to the ports of one pod. As in Kubernetes, it connects to localhost inside the pod, where debuggers and admin ports
+/// listen. The runtime is asked for the sandbox each time, because the pod may have ended or got a new one.</summary>
+public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShares connections)
 {
     // Not the whole pod: each session could keep another version of a large one.
-    private readonly (string Namespace, string Name, string Uid, string? Ip) _pod = (pod.Namespace, pod.Name, pod.Uid, pod.Status?.PodIP);
+    private readonly (string Namespace, string Name, string Uid) _pod = (pod.Namespace, pod.Name, pod.Uid);
 
     /// <exception cref="RequestException">The pod does not run or refuses the connection, or there are too many.</exception>
     public async Task<TcpClient> DialAsync(int port, CancellationToken cancellationToken)
     {
-        var client = new CountedClient(connections.Enter(_pod.Namespace)) { NoDelay = true };
-        var address = "";
+        var client = new CountedClient(connections.Enter(_pod.Namespace));
         try
         {
-            address = await AddressAsync(cancellationToken);
-            await client.ConnectAsync(address, port, cancellationToken);
+            using var unused = client.Client;
+            client.Client = await ConnectAsync(await FindAsync(cancellationToken), port, cancellationToken);
             return client;
-        }
-        catch (SocketException e)
-        {
-            client.Dispose();
-            var target = $"{address}:{port}";
-            throw new RequestException(502, $"failed to connect to {target} inside the pod: {TcpProber.Explain(e, target)}");
         }
         catch
         {
@@ -35,15 +29,19 @@ public sealed class PodDialer(Pod pod, RuntimeStateReader state, NamespaceShares
         }
     }
 
+    /// <summary>Finds the addresses to try, and the file of their network namespace unless that is the node's. If the runtime does not
+    /// name the namespace of a pod, only the pod's own address can be reached.</summary>
     /// <exception cref="RequestException">The pod does not run.</exception>
-    public async Task<string> AddressAsync(CancellationToken cancellationToken)
+    public async Task<(string? Network, IPAddress[] Addresses)> FindAsync(CancellationToken cancellationToken)
     {
+        IPAddress[] localhost = [IPAddress.Loopback, IPAddress.IPv6Loopback];
         try
         {
-            return (await state.ReadAsync(_pod.Uid, cancellationToken)).Sandbox switch
+            return (await new RuntimeStateReader(runtime).ReadAsync(_pod.Uid, cancellationToken)).Sandbox switch
             {
-                { Ready: true, HostNetwork: true } when _pod.Ip is { Length: > 0 } node => node,
-                { Ready: true, Addresses: [var own, ..] } => own,
+                { Ready: true, HostNetwork: true } => (null, localhost),
+                { Ready: true } own when await runtime.NetworkNamespaceAsync(own.Id, cancellationToken) is { } file => (file, localhost),
+                { Ready: true, Addresses: [var address, ..] } => (null, [IPAddress.Parse(address)]),
                 _ => throw new RequestException(400, $"pod \"{_pod.Name}\" is not running"),
             };
         }
@@ -51,6 +49,35 @@ public sealed class PodDialer(Pod pod, RuntimeStateReader state, NamespaceShares
         {
             throw new RequestException(503, e.Message);
         }
+    }
+
+    private static async Task<Socket> ConnectAsync((string? Network, IPAddress[] Addresses) target, int port,
+        CancellationToken cancellationToken)
+    {
+        string? firstError = null;
+        foreach (var endpoint in target.Addresses.Select(address => new IPEndPoint(address, port)))
+        {
+            Socket? socket = null;
+            try
+            {
+                socket = target.Network is { } file
+                    ? PodSockets.Create(file, endpoint.AddressFamily)
+                    : new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                socket.NoDelay = true;
+                await socket.ConnectAsync(endpoint, cancellationToken);
+                return Interlocked.Exchange(ref socket, null);
+            }
+            catch (Exception e) when (e is SocketException or IOException)
+            {
+                var reason = e is SocketException failure ? TcpProber.Explain(failure, endpoint.ToString()) : e.Message;
+                firstError ??= $"failed to connect to {endpoint} inside the pod: {reason}";
+            }
+            finally
+            {
+                socket?.Dispose();
+            }
+        }
+        throw new RequestException(502, firstError!);
     }
 
     private sealed class CountedClient(IDisposable share) : TcpClient

@@ -21,7 +21,7 @@ public sealed class PortForwarding(ContainerLookup lookup)
     {
         var ct = http.RequestAborted;
         var pod = lookup.DialerFor(http);
-        await pod.AddressAsync(ct);
+        await pod.FindAsync(ct);
         if (SpdyUpgrade.IsWanted(http))
         {
             if (!SpdyUpgrade.Offers(http).Contains(SpdyProtocol))
