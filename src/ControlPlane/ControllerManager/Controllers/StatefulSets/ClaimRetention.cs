@@ -30,7 +30,7 @@ public static class ClaimRetention
     {
         var current = claim.Metadata?.OwnerReferences ?? [];
         var owners = OwnersOf(set, ordinal, pod, current);
-        return owners.Select(r => r.Uid).ToHashSet().SetEquals(current.Select(r => r.Uid))
+        return owners.Select(r => (r.Uid, r.Controller)).ToHashSet().SetEquals(current.Select(r => (r.Uid, r.Controller)))
             ? null
             : claim with { Metadata = (claim.Metadata ?? new ObjectMeta()) with { OwnerReferences = owners } };
     }
