@@ -97,6 +97,20 @@ public sealed class LostWriteTests : IAsyncLifetime
         Assert.Equal(201, (await _relayed.SendAsync(HttpMethod.Post, Services, service)).Code);
     }
 
+    [Fact]
+    public async Task A_request_that_waits_for_the_store_ends_at_the_timeout_of_its_client()
+    {
+        Assert.Equal(400, (await _relayed.GetAsync(Counter + "?timeout=soon")).Code);
+        var answered = new TaskCompletionSource();
+        var lost = LoseAsync(isDelivered: false, () => answered.Task);
+
+        var answer = await _relayed.SendAsync(HttpMethod.Delete, Counter + "?dryRun=All&timeout=1s");
+
+        answered.SetResult();
+        await lost;
+        Assert.Equal((504, "Timeout: request did not complete within the allotted timeout"), (answer.Code, (string?)answer.Body["message"]));
+    }
+
     private static Task<Answer> AppendAsync(RunningApiServer server) =>
         PatchAsync(server, """[{"op":"add","path":"/metadata/finalizers/-","value":"a.example/x"}]""");
 

@@ -49,6 +49,7 @@ public static class RequestParts
                 Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), metrics), authorizer, flows),
             Observer = new RequestObserver(metrics, time, log),
             Log = log,
+            Time = time,
             Credentials = new CredentialLog(log, time),
         };
     }

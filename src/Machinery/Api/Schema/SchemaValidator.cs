@@ -77,7 +77,7 @@ public static class SchemaValidator
                 CheckFields(obj, schema, path, errors);
                 break;
             case JsonObject map when schema is { Type: SchemaType.Map, Element: { } element } && HasChecks(element):
-                foreach (var (key, item) in map) CheckValue(item, element, path.Key(key), errors);
+                foreach (var (key, item) in map) CheckValue(item, element, schema.IsStructural ? path.Child(key) : path.Key(key), errors);
                 break;
             case JsonArray list when schema.Element is { } element && HasChecks(element):
                 if (schema.IsStructural) ValueChecks.CheckIdentities(list, schema, path, errors);

@@ -76,7 +76,7 @@ public class StructuralSchemaTests
         "spec.until: Invalid value: \"tomorrow\": spec.until in body must be of type date-time: \"tomorrow\"")]
     [InlineData("""{"port":1.5}""", "spec.port: Invalid value: \"number\": spec.port in body must be of type integer,string: \"number\"")]
     [InlineData("""{"limits":{"a":"x"}}""",
-        "spec.limits[a]: Invalid value: \"string\": spec.limits[a] in body must be of type integer: \"string\"")]
+        "spec.limits.a: Invalid value: \"string\": spec.limits.a in body must be of type integer: \"string\"")]
     [InlineData("""{"limits":{"a":1,"b":2,"c":3}}""", "spec.limits: Too many: 3: must have at most 2 items")]
     [InlineData("""{"tags":["a","b","a"]}""", "spec.tags[2]: Duplicate value: \"a\"")]
     [InlineData("""{"steps":[{"name":"a"},{"name":"a"}]}""", "spec.steps[1]: Duplicate value: {\"name\":\"a\"}")]

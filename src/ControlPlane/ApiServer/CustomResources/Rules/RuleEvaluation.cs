@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Cel;
 using MiniKube.Machinery.Api.Cel.Documents;
+using MiniKube.Machinery.Api.Cel.Evaluation;
 using MiniKube.Machinery.Api.Cel.Values;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
@@ -93,6 +94,12 @@ internal sealed class RuleEvaluation(string ns = "")
         if (_budget < 0)
         {
             Report(rule, schema, path, "validation failed due to running out of cost budget, no further validation rules will be run");
+        }
+        else if (result.Error == CelLimitException.Text)
+        {
+            _budget = -1;
+            _errors.Add(FieldError.Invalid(path, schema.Kind is null ? schema.GoName : "object",
+                $"'{result.Error}': no further validation rules will be run due to call cost exceeds limit for rule: {rule.Text}"));
         }
         else if (result.Error is { } error)
         {

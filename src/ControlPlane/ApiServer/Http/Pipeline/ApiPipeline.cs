@@ -41,6 +41,8 @@ public sealed class ApiPipeline
 
     public required ILogger Log { get; init; }
 
+    public required TimeProvider Time { get; init; }
+
     public required CredentialLog Credentials { get; init; }
 
     public async Task InvokeAsync(HttpContext http)
@@ -52,7 +54,7 @@ public sealed class ApiPipeline
         try
         {
             Observer.CountCertificate(http);
-            await RouteAsync(http, trace);
+            await (RequestDeadline.Of(http.Request) is { } timeout ? RouteAsync(http, trace, timeout) : RouteAsync(http, trace));
         }
         catch (Exception e) when (e is not StatusException
             && (http.RequestAborted.IsCancellationRequested || e is ConnectionResetException or ConnectionAbortedException))
@@ -90,6 +92,9 @@ public sealed class ApiPipeline
                 return ApiErrors.InternalError("an unexpected error occurred; see the log of the API server");
         }
     }
+
+    private Task RouteAsync(HttpContext http, RequestTrace trace, TimeSpan timeout) =>
+        RequestDeadline.RunAsync(http, timeout, Time, () => RouteAsync(http, trace));
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {

@@ -96,4 +96,7 @@ internal enum ChargeKind
 }
 
 /// <summary>Ends an evaluation that costs more than it may. <c>||</c> does not hide this error, so it is not a value.</summary>
-public sealed class CelLimitException() : Exception("operation cancelled: actual cost limit exceeded");
+public sealed class CelLimitException() : Exception(Text)
+{
+    public const string Text = "operation cancelled: actual cost limit exceeded";
+}
