@@ -6,28 +6,58 @@ using MiniKube.Node.Kubelet.Server.Spdy;
 
 namespace MiniKube.Kubelet.Tests;
 
-public sealed class SessionBridgeTests
+public sealed class SessionBridgeTests : IAsyncLifetime
 {
-    [Fact]
-    public async Task The_exit_status_arrives_although_the_runtime_resets_the_connection()
+    private static readonly SessionRequest Request = new(["true"], Stdin: true, Stdout: true, Stderr: false, Tty: false);
+
+    private readonly TypingClient _client = new();
+    private Socket _runtime = null!;
+    private SpdyClient _spdy = null!;
+
+    public async Task InitializeAsync()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
         var connecting = SpdyClient.ConnectAsync(new Uri($"http://{listener.LocalEndpoint}/"), default);
-        using var runtime = await listener.AcceptSocketAsync();
-        runtime.NoDelay = true;
-        await runtime.SendAsync("HTTP/1.1 101 Switching Protocols\r\n\r\n"u8.ToArray());
-        await using var spdy = await connecting;
-        var client = new TypingClient();
-        var request = new SessionRequest(["true"], Stdin: true, Stdout: true, Stderr: false, Tty: false);
-        var session = new SessionBridge(client, spdy, request).RunAsync(default);
+        _runtime = await listener.AcceptSocketAsync();
+        _runtime.NoDelay = true;
+        await _runtime.SendAsync("HTTP/1.1 101 Switching Protocols\r\n\r\n"u8.ToArray());
+        _spdy = await connecting;
+    }
 
-        await client.Typing.Task;
-        await runtime.SendAsync(SpdyFrame.Data(1, "exit 5"u8, fin: false));
-        runtime.Close(timeout: 0);
+    public async Task DisposeAsync()
+    {
+        await _spdy.DisposeAsync();
+        _runtime.Dispose();
+    }
+
+    [Fact]
+    public async Task The_exit_status_arrives_although_the_runtime_resets_the_connection()
+    {
+        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, () => { }).RunAsync(default, default);
+
+        await _client.Typing.Task;
+        await _runtime.SendAsync(SpdyFrame.Data(1, "exit 5"u8, fin: false));
+        _runtime.Close(timeout: 0);
         await session;
 
-        Assert.Equal("exit 5", client.Status);
+        Assert.Equal("exit 5", _client.Status);
+    }
+
+    [Fact]
+    public async Task A_session_whose_client_has_left_closes_its_input_and_lasts_until_the_runtime_ends_it()
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        await _client.CloseAsync(default);
+        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, () => { }).RunAsync(default, default);
+
+        var (received, length) = (new byte[4096], 0);
+        while (!received.AsSpan(0, length).EndsWith(SpdyFrame.Data(3, default, fin: true)))
+            length += await _runtime.ReceiveAsync(received.AsMemory(length), patience.Token);
+
+        Assert.False(session.IsCompleted);
+        _runtime.Close(timeout: 0);
+        await session.WaitAsync(patience.Token);
     }
 
     /// <summary>Sends input until the session is closed.</summary>

@@ -1,39 +1,49 @@
+using System.Net.WebSockets;
 using System.Text.Json.Nodes;
 using MiniKube.Node.Kubelet.Server.Spdy;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Carries one exec or attach session: input and window sizes to the runtime, output and the verdict to the client.</summary>
-public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request)
+/// <param name="disconnect">Closes the connection of the client.</param>
+public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect)
 {
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>After each frame of an abandoned command, so that one that prints without end costs little.</summary>
+    private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
+
     private readonly Dictionary<uint, byte> _channels = [];
     private readonly TerminalSizes _sizes = new();
     private uint? _stdin;
     private uint? _resize;
+    private volatile bool _isAbandoned;
 
-    /// <summary>Runs until the command has ended, or the client is gone.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Runs until the runtime ends the session, even if the client leaves earlier. containerd keeps its memory and files until
+    /// then, so the session must still count toward the limits. Closing the connection could also block the container's output.</summary>
+    /// <param name="disconnected">Cancelled when the client is gone.</param>
+    /// <param name="stopping">Cancelled when the kubelet stops.</param>
+    public async Task RunAsync(CancellationToken disconnected, CancellationToken stopping)
     {
-        await OpenAsync(cancellationToken);
+        await OpenAsync(stopping);
+        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(disconnected, stopping);
         // An empty message tells the client that the session is up.
-        await client.SendAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error,
-            default, cancellationToken);
-        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        await TellAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error, default,
+            hangUp.Token);
         var input = FeedAsync(hangUp.Token);
-        var output = DrainAsync(hangUp.Token);
-        if (await Task.WhenAny(input, output) == output)
+        var output = DrainAsync(hangUp.Token, stopping);
+        if (await Task.WhenAny(input, output) == input) await AbandonAsync(output, stopping);
+        try
         {
             await output;
             // Cancelling a read would tear the connection down before all is sent: the client's own close ends it.
-            await client.CloseAsync(cancellationToken);
+            if (!_isAbandoned) await client.CloseAsync(hangUp.Token);
+        }
+        finally
+        {
             hangUp.CancelAfter(CloseTimeout);
             await input.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            return;
         }
-        await hangUp.CancelAsync();
-        await output.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await input;
     }
 
     /// <summary>A verdict for the error channel: the session itself failed.</summary>
@@ -54,6 +64,31 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         if (request.Stdout) _channels[await spdy.OpenAsync("stdout", cancellationToken)] = ChannelSocket.Stdout;
         if (request.Stderr) _channels[await spdy.OpenAsync("stderr", cancellationToken)] = ChannelSocket.Stderr;
         if (request.Tty) _resize = await spdy.OpenAsync("resize", cancellationToken);
+    }
+
+    /// <summary>Closes the input, which ends most interactive commands, and waits for the end of the output.</summary>
+    private async Task AbandonAsync(Task output, CancellationToken stopping)
+    {
+        _isAbandoned = true;
+        disconnect();
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var closed = _stdin is { } id ? PassOnAsync(id, default, fin: true, ended.Token) : Task.CompletedTask;
+        await output.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ended.CancelAsync();
+        await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private async Task TellAsync(byte channel, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (!_isAbandoned) await client.SendAsync(channel, data, cancellationToken);
+        }
+        catch (Exception e) when (e is IOException or WebSocketException or OperationCanceledException or ObjectDisposedException)
+        {
+            _isAbandoned = true;
+            disconnect();
+        }
     }
 
     private async Task FeedAsync(CancellationToken cancellationToken)
@@ -100,20 +135,22 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     }
 
     // The verdict comes last, and once all streams have ended there is nothing more to wait for.
-    private async Task DrainAsync(CancellationToken cancellationToken)
+    private async Task DrainAsync(CancellationToken hangUp, CancellationToken stopping)
     {
         var open = _channels.Keys.ToHashSet();
         using var verdict = new MemoryStream();
-        while (open.Count > 0 && await NextFrameAsync(cancellationToken) is { } frame)
+        while (open.Count > 0 && await NextFrameAsync(stopping) is { } frame)
         {
             if (_channels.TryGetValue(frame.StreamId, out var channel) && frame.Payload.Length > 0)
             {
                 if (channel == ChannelSocket.Error) verdict.Write(frame.Payload.Span);
-                else await client.SendAsync(channel, frame.Payload, cancellationToken);
+                else await TellAsync(channel, frame.Payload, hangUp);
+                // A slow attachment would slow down the container itself.
+                if (_isAbandoned && kind == SessionKind.Exec) await Task.Delay(AbandonedPause, stopping);
             }
             if (frame.Fin) open.Remove(frame.StreamId);
         }
-        await client.SendAsync(ChannelSocket.Error,
-            verdict.Length > 0 ? verdict.ToArray() : Failure("the container runtime ended the session"), cancellationToken);
+        await TellAsync(ChannelSocket.Error,
+            verdict.Length > 0 ? verdict.ToArray() : Failure("the container runtime ended the session"), hangUp);
     }
 }

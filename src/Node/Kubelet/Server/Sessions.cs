@@ -1,4 +1,6 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Node.Kubelet.Runtime;
 using MiniKube.Node.Kubelet.Server.Spdy;
@@ -115,7 +117,8 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
         {
             var (url, granted) = await begin();
             await using var spdy = await SpdyClient.ConnectAsync(url, cancellationToken);
-            await new SessionBridge(client, spdy, granted).RunAsync(cancellationToken);
+            var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+            await new SessionBridge(client, spdy, granted, kind, http.Abort).RunAsync(cancellationToken, stopping);
         }
         catch (Exception e)
             when (e is RequestException or RuntimeException or IOException or System.Net.Sockets.SocketException or InvalidDataException)
