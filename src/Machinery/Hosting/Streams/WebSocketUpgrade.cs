@@ -25,7 +25,8 @@ public static class WebSocketUpgrade
 
     /// <param name="http">A request for which <see cref="IsWanted"/> is true.</param>
     /// <param name="protocol">One of the offered subprotocols; empty for none.</param>
-    public static async Task<WebSocket> AcceptAsync(HttpContext http, string protocol)
+    /// <param name="readPause">For a socket whose client has nothing to send, so that a flood costs little.</param>
+    public static async Task<WebSocket> AcceptAsync(HttpContext http, string protocol, TimeSpan? readPause = null)
     {
         var headers = http.Response.Headers;
         headers.Connection = "Upgrade";
@@ -33,7 +34,7 @@ public static class WebSocketUpgrade
         headers.SecWebSocketAccept = Answer(http.Request.Headers.SecWebSocketKey.ToString());
         if (protocol.Length > 0) headers.SecWebSocketProtocol = protocol;
         var stream = await http.Features.GetRequiredFeature<IHttpUpgradeFeature>().UpgradeAsync().ConfigureAwait(false);
-        return WebSocket.CreateFromStream(stream,
+        return WebSocket.CreateFromStream(readPause is { } pause ? new SlowInputStream(stream, pause) : stream,
             new WebSocketCreationOptions { IsServer = true, KeepAliveInterval = TimeSpan.FromSeconds(30) });
     }
 

@@ -12,7 +12,7 @@ internal sealed class WatchSocket : IAsyncDisposable
 {
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
-    /// <summary>The client's messages are discarded slowly, so that they cost little.</summary>
+    /// <summary>The client's frames are read slowly, so that they cost little.</summary>
     private static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _closed = new();
@@ -36,7 +36,7 @@ internal sealed class WatchSocket : IAsyncDisposable
     public static async Task<WatchSocket> AcceptAsync(HttpContext http, TimeProvider time)
     {
         string protocol = WebSocketUpgrade.Offers(http).FirstOrDefault(o => !BearerTokenAuthenticator.IsToken(o) && IsPrintable(o)) ?? "";
-        return new WatchSocket(http, await WebSocketUpgrade.AcceptAsync(http, protocol), time);
+        return new WatchSocket(http, await WebSocketUpgrade.AcceptAsync(http, protocol, ReceivePause), time);
 
         static bool IsPrintable(string text) => !text.AsSpan().ContainsAnyExceptInRange('!', '~');
     }
@@ -102,6 +102,8 @@ internal sealed class WatchSocket : IAsyncDisposable
     {
         var buffer = new byte[1024];
         while ((await _socket.ReceiveAsync(buffer.AsMemory(), CancellationToken.None)).MessageType != WebSocketMessageType.Close)
-            await Task.Delay(ReceivePause, _time, CancellationToken.None);
+        {
+            // The message is discarded.
+        }
     }
 }
