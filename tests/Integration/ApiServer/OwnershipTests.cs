@@ -67,6 +67,26 @@ public sealed class OwnershipTests
     }
 
     [Fact]
+    public async Task TheManagersOfAScaleCountTowardTheSizeLimitOfItsNamespace()
+    {
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        const string Small = "/api/v1/namespaces/small/replicationcontrollers";
+        await server.SendAsync(HttpMethod.Post, "/api/v1/namespaces",
+            JsonNode.Parse("""{"metadata":{"name":"small","annotations":{"mk.dev/max-object-size":"16Ki"}}}"""));
+        await server.SendAsync(HttpMethod.Post, Small, JsonNode.Parse("""
+            {"metadata":{"name":"r"},"spec":{"template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
+            """));
+        var scale = JsonNode.Parse("""{"apiVersion":"autoscaling/v1","kind":"Scale","metadata":{"name":"r"},"spec":{"replicas":1}}""");
+
+        var (code, managers) = (200, 0);
+        while (code == 200 && managers++ < 200)
+            code = (await server.SendAsync(HttpMethod.Patch, $"{Small}/r/scale?fieldManager={managers:D120}", scale, Apply)).Code;
+
+        Assert.Equal(413, code);
+    }
+
+    [Fact]
     public async Task AWriterOwnsWhatItHasSentAndNotWhatTheServerHasAdded()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();

@@ -20,9 +20,12 @@ internal sealed class ScaleAdmission(IAdmissionGate next, RequestContext request
             ScaleView.Write(scale.As<Scale>(), obj!, paths);
     }
 
-    public ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
-        CancellationToken cancellationToken) =>
-            next.ValidateAsync(request, operation, View(obj!), View(old!), cancellationToken);
+    public async ValueTask ValidateAsync(RequestContext c, AdmissionOperation operation, ApiObject? obj, ApiObject? old,
+        CancellationToken cancellationToken)
+    {
+        await next.ValidateAsync(request, operation, View(obj!), View(old!), cancellationToken);
+        c.AdmittedNamespace = request.AdmittedNamespace; // its size limit applies to the whole object
+    }
 
     private ApiObject View(ApiObject obj) => ApiObject.Of(ScaleView.Of(obj, paths));
 }
