@@ -80,6 +80,14 @@ public sealed class NodeTests(LocalClusterFixture cluster)
             async () => ((await NumbersAsync($"cat {Kubepods}/ns-forks/pids.max")).Length == 0, ""));
     }
 
+    [Fact]
+    public async Task The_lease_of_a_node_belongs_to_it()
+    {
+        await cluster.EnsureHealthyAsync();
+        (await cluster.KubectlAsync(
+            "wait -n kube-node-lease lease/node-1 --for=jsonpath='{.metadata.ownerReferences[0].name}'=node-1 --timeout=300s")).MustSucceed();
+    }
+
     /// <summary>Root in a container can mount its cgroups in a user namespace, and then kill every process in them.</summary>
     [Fact]
     public async Task A_container_has_its_own_cgroup_of_version_2()

@@ -28,7 +28,7 @@ public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?
             var leases = client.Resource<Lease>();
             _held = _held is null
                 ? await TakeAsync(leases, cancellationToken)
-                : await leases.UpdateAsync(_held with { Spec = Renewed(_held.Spec) }, cancellationToken);
+                : await leases.UpdateAsync(Renewed(_held), cancellationToken);
             return true;
         }
         catch (StatusException e) when (e.IsConflict || e.IsNotFound)
@@ -48,27 +48,27 @@ public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?
         try
         {
             var existing = await leases.GetAsync(Namespace, nodeName, cancellationToken);
-            return await leases.UpdateAsync(existing with { Spec = Renewed(existing.Spec) }, cancellationToken);
+            return await leases.UpdateAsync(Renewed(existing), cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            return await leases.CreateAsync(new Lease
-            {
-                ApiVersion = "coordination.k8s.io/v1",
-                Kind = "Lease",
-                Metadata = new ObjectMeta { Name = nodeName, Namespace = Namespace, OwnerReferences = Owner() },
-                Spec = Renewed(null),
-            }, cancellationToken);
+            var metadata = new ObjectMeta { Name = nodeName, Namespace = Namespace };
+            return await leases.CreateAsync(
+                Renewed(new Lease { ApiVersion = "coordination.k8s.io/v1", Kind = "Lease", Metadata = metadata }), cancellationToken);
         }
     }
 
-    private LeaseSpec Renewed(LeaseSpec? spec) =>
-        (spec ?? new LeaseSpec()) with
+    /// <summary>The lease may be older than the Node object, so its owner is set with each renewal.</summary>
+    private Lease Renewed(Lease lease) => lease with
+    {
+        Metadata = lease.Metadata! with { OwnerReferences = Owner() ?? lease.Metadata.OwnerReferences },
+        Spec = (lease.Spec ?? new LeaseSpec()) with
         {
             HolderIdentity = nodeName,
             LeaseDurationSeconds = 40,
             RenewTime = new MicroTime(time.GetUtcNow()),
-        };
+        },
+    };
 
     private IReadOnlyList<OwnerReference>? Owner() =>
         node() is { } owner ? [new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = owner.Name, Uid = owner.Uid }] : null;

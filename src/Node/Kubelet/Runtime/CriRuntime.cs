@@ -11,6 +11,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
 {
     public const string PauseImage = "registry.k8s.io/pause:3.6";
     private static readonly TimeSpan CallTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan StartGrace = TimeSpan.FromSeconds(5);
     private readonly Cri.RuntimeService.RuntimeServiceClient _runtime = new(channel);
     private readonly Cri.ImageService.ImageServiceClient _images = new(channel);
 
@@ -33,15 +34,11 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
         }, Options(cancellationToken)),
             cancellationToken);
 
-    /// <summary>A start that is cancelled gets some time to finish. If it is interrupted, containerd may leave its shim running.</summary>
     public async Task<string> RunPodSandboxAsync(Cri.PodSandboxConfig config, string runtimeHandler, CancellationToken cancellationToken)
     {
         await EnsureFixedNameAsync(PauseImage, cancellationToken);
-        cancellationToken.ThrowIfCancellationRequested();
-        using var late = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
-        await using var cancelled = cancellationToken.Register(() => late.CancelAfter(StartQueue.LongestTurn));
-        return (await Call(_runtime.RunPodSandboxAsync(new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler },
-            Options(late.Token, CallTimeout * 2)), late.Token)).PodSandboxId;
+        var request = new Cri.RunPodSandboxRequest { Config = config, RuntimeHandler = runtimeHandler };
+        return (await StartAsync(t => _runtime.RunPodSandboxAsync(request, Options(t, CallTimeout * 2)), cancellationToken)).PodSandboxId;
     }
 
     public Task StopPodSandboxAsync(string id, CancellationToken cancellationToken) =>
@@ -109,8 +106,7 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     }
 
     public Task StartContainerAsync(string id, CancellationToken cancellationToken) =>
-        Call(_runtime.StartContainerAsync(new Cri.StartContainerRequest { ContainerId = id }, Options(cancellationToken)),
-            cancellationToken);
+        StartAsync(t => _runtime.StartContainerAsync(new Cri.StartContainerRequest { ContainerId = id }, Options(t)), cancellationToken);
 
     public Task UpdateContainerResourcesAsync(string id, Cri.LinuxContainerResources resources, CancellationToken cancellationToken) =>
         Call(_runtime.UpdateContainerResourcesAsync(new Cri.UpdateContainerResourcesRequest { ContainerId = id, Linux = resources },
@@ -158,6 +154,16 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
             return status;
         }
         catch (RuntimeException e) when (e.IsNotFound) { return null; }
+    }
+
+    /// <summary>A start that is cancelled gets some time to finish. If it is interrupted, containerd may leave its shim running, or
+    /// report that the container has failed.</summary>
+    private async Task<T> StartAsync<T>(Func<CancellationToken, AsyncUnaryCall<T>> start, CancellationToken cancellationToken)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        using var grace = new CancellationTokenSource(Timeout.InfiniteTimeSpan, time);
+        await using var cancelled = cancellationToken.Register(() => grace.CancelAfter(StartGrace));
+        return await Call(start(grace.Token), grace.Token);
     }
 
     private CallOptions Options(CancellationToken cancellationToken, TimeSpan? timeout = null) =>
