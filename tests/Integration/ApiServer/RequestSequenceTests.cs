@@ -148,6 +148,20 @@ public sealed class RequestSequenceTests : IAsyncLifetime
         Assert.True((bool?)review["status"]!["allowed"]);
     }
 
+    [Theory]
+    [InlineData("application/json-patch+json", """[{"op":"add","path":"/metadata/labels"}]""")]
+    [InlineData("application/strategic-merge-patch+json", """{"spec":{"template":{"spec":{"affinity":{"$patch":"delete"}}}}}""")]
+    public async Task A_patch_that_removes_what_is_absent_changes_nothing(string type, string patch)
+    {
+        const string Deployments = "/apis/apps/v1/namespaces/default/deployments";
+        JsonObject created = await PostAsync(Deployments, """
+            {"metadata":{"name":"d"},"spec":{"selector":{"matchLabels":{"a":"b"}},
+             "template":{"metadata":{"labels":{"a":"b"}},"spec":{"containers":[{"name":"c","image":"i"}]}}}}
+            """);
+        Answer patched = await _server.SendAsync(HttpMethod.Patch, Deployments + "/d", JsonNode.Parse(patch), type);
+        Assert.Equal((string?)created["metadata"]!["resourceVersion"], patched.Version);
+    }
+
     [Fact]
     public async Task One_object_is_returned_and_not_watched()
     {

@@ -48,12 +48,18 @@ public sealed class SessionBridgeTests : IAsyncLifetime
     public async Task A_session_whose_client_has_left_closes_its_input_and_lasts_until_the_runtime_ends_it()
     {
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var disconnected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await _client.CloseAsync(default);
-        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, () => { }).RunAsync(default, default);
+        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, disconnected.SetResult).RunAsync(default, default);
 
         var (received, length) = (new byte[4096], 0);
         while (!received.AsSpan(0, length).EndsWith(SpdyFrame.Data(3, default, fin: true)))
             length += await _runtime.ReceiveAsync(received.AsMemory(length), patience.Token);
+        await disconnected.Task.WaitAsync(patience.Token);
+
+        // This is more than the buffers hold, so it can be sent only if the bridge keeps reading.
+        _runtime.SendBufferSize = 4096;
+        for (var i = 0; i < 16; i++) await _runtime.SendAsync(SpdyFrame.Data(5, new byte[32 * 1024], fin: false), patience.Token);
 
         Assert.False(session.IsCompleted);
         _runtime.Close(timeout: 0);

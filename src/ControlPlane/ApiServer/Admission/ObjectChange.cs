@@ -46,7 +46,7 @@ internal static class ObjectChange
     /// <param name="version">The version in which the webhook or the policy has seen it.</param>
     public static ApiObject Decode(AdmissionAttributes a, ResourceDescriptor version, JsonObject changed, FieldValidation validation)
     {
-        if (!a.HasWholeObject || !VersionConversion.NeedsNoConversion(a.Resource, version))
+        if (!a.HasWholeObject || !VersionConversion.DifferOnlyInSchema(a.Resource, version))
             return new(BodyDecoder.Decode(changed, SchemaOf(a, version), validation));
         changed["apiVersion"] = a.Resource.GroupVersion;
         var decoded = BodyDecoder.Decode(changed, a.Resource.Schema, validation);

@@ -129,7 +129,7 @@ public static class VersionConversion
         failure is { Code: 429 } or { InnerException: WebhookException { IsTooLarge: true } };
 
     /// <summary>Whether two versions of a custom resource differ only in their schemas, because it has no conversion webhook.</summary>
-    public static bool NeedsNoConversion(ResourceDescriptor from, ResourceDescriptor to) =>
+    public static bool DifferOnlyInSchema(ResourceDescriptor from, ResourceDescriptor to) =>
         to is { IsCustom: true, StoredAs.Converter: null } && from.GroupVersion != to.GroupVersion;
 
     /// <summary>The same object in another version of its resource.</summary>

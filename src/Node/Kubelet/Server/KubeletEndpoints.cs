@@ -16,7 +16,8 @@ public sealed class KubeletEndpoints(
     StatsSummary stats, KubeletSettings settings)
 {
     private readonly NamespaceShares _logs = new(2000, "log streams");
-    private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions");
+    private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions",
+        ". A session counts until its command or container has ended, even if its client has left");
 
     public void Map(IEndpointRouteBuilder app)
     {

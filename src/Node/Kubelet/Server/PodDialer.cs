@@ -29,21 +29,18 @@ public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShare
         }
     }
 
-    /// <summary>Finds the addresses to try, and the file of their network namespace unless that is the node's. If the runtime does not
-    /// name the namespace of a pod, only the pod's own address can be reached.</summary>
+    /// <summary>Finds the addresses to try, each with the file of its network namespace unless that is the node's. The pod's own address
+    /// comes last: the runtime may not name the namespace, or may run the pod in a virtual machine.</summary>
     /// <exception cref="RequestException">The pod does not run.</exception>
-    public async Task<(string? Network, IPAddress[] Addresses)> FindAsync(CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<(string? Network, IPAddress Address)>> FindAsync(CancellationToken cancellationToken)
     {
-        IPAddress[] localhost = [IPAddress.Loopback, IPAddress.IPv6Loopback];
         try
         {
-            return (await new RuntimeStateReader(runtime).ReadAsync(_pod.Uid, cancellationToken)).Sandbox switch
-            {
-                { Ready: true, HostNetwork: true } => (null, localhost),
-                { Ready: true } own when await runtime.NetworkNamespaceAsync(own.Id, cancellationToken) is { } file => (file, localhost),
-                { Ready: true, Addresses: [var address, ..] } => (null, [IPAddress.Parse(address)]),
-                _ => throw new RequestException(400, $"pod \"{_pod.Name}\" is not running"),
-            };
+            if ((await new RuntimeStateReader(runtime).ReadAsync(_pod.Uid, cancellationToken)).Sandbox is not { Ready: true } sandbox)
+                throw new RequestException(400, $"pod \"{_pod.Name}\" is not running");
+            var network = sandbox.HostNetwork ? null : await runtime.NetworkNamespaceAsync(sandbox.Id, cancellationToken);
+            IPAddress[] localhost = sandbox.HostNetwork || network is not null ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [];
+            return [.. localhost.Select(a => (network, a)), .. sandbox.Addresses.Take(1).Select(a => ((string?)null, IPAddress.Parse(a)))];
         }
         catch (RuntimeException e)
         {
@@ -51,23 +48,24 @@ public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShare
         }
     }
 
-    private static async Task<Socket> ConnectAsync((string? Network, IPAddress[] Addresses) target, int port,
+    private static async Task<Socket> ConnectAsync(IEnumerable<(string? Network, IPAddress Address)> targets, int port,
         CancellationToken cancellationToken)
     {
         string? firstError = null;
-        foreach (var endpoint in target.Addresses.Select(address => new IPEndPoint(address, port)))
+        foreach (var (network, address) in targets)
         {
+            var endpoint = new IPEndPoint(address, port);
             Socket? socket = null;
             try
             {
-                socket = target.Network is { } file
-                    ? PodSockets.Create(file, endpoint.AddressFamily)
-                    : new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+                socket = network is null
+                    ? new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp)
+                    : PodSockets.Create(network, address.AddressFamily);
                 socket.NoDelay = true;
                 await socket.ConnectAsync(endpoint, cancellationToken);
                 return Interlocked.Exchange(ref socket, null);
             }
-            catch (Exception e) when (e is SocketException or IOException)
+            catch (Exception e) when (e is SocketException or IOException or UnauthorizedAccessException)
             {
                 var reason = e is SocketException failure ? TcpProber.Explain(failure, endpoint.ToString()) : e.Message;
                 firstError ??= $"failed to connect to {endpoint} inside the pod: {reason}";
@@ -77,7 +75,7 @@ public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShare
                 socket?.Dispose();
             }
         }
-        throw new RequestException(502, firstError!);
+        throw new RequestException(502, firstError ?? "the pod has no address");
     }
 
     private sealed class CountedClient(IDisposable share) : TcpClient

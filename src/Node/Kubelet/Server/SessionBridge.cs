@@ -8,10 +8,12 @@ namespace MiniKube.Node.Kubelet.Server;
 /// <param name="disconnect">Closes the connection of the client.</param>
 public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect)
 {
-    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
+    /// <summary>The output of an abandoned command is read with a pause after this many bytes, so that an endless one costs little. An
+    /// attach is not slowed, because that would slow the container.</summary>
+    private const int BytesBetweenPauses = 64 * 1024, LeastBytesOfFrame = 256;
 
-    /// <summary>After each frame of an abandoned command, so that one that prints without end costs little.</summary>
-    private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AbandonedPause = TimeSpan.FromMilliseconds(100);
 
     private readonly Dictionary<uint, byte> _channels = [];
     private readonly TerminalSizes _sizes = new();
@@ -28,11 +30,13 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         await OpenAsync(stopping);
         using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(disconnected, stopping);
         // An empty message tells the client that the session is up.
-        await TellAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error, default,
-            hangUp.Token);
-        var input = FeedAsync(hangUp.Token);
+        await TrySendAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error,
+            default, hangUp.Token);
+        // A write that is cancelled earlier would leave half a frame in the connection to the runtime.
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        var input = FeedAsync(hangUp.Token, ended.Token);
         var output = DrainAsync(hangUp.Token, stopping);
-        if (await Task.WhenAny(input, output) == input) await AbandonAsync(output, stopping);
+        if (await Task.WhenAny(input, output) == input) input = AbandonAsync(hangUp, ended.Token);
         try
         {
             await output;
@@ -42,6 +46,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         finally
         {
             hangUp.CancelAfter(CloseTimeout);
+            ended.CancelAfter(CloseTimeout);
             await input.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -66,19 +71,19 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         if (request.Tty) _resize = await spdy.OpenAsync("resize", cancellationToken);
     }
 
-    /// <summary>Closes the input, which ends most interactive commands, and waits for the end of the output.</summary>
-    private async Task AbandonAsync(Task output, CancellationToken stopping)
+    /// <summary>Confirms the client's close, and closes the input, which ends most interactive commands.</summary>
+    private async Task AbandonAsync(CancellationTokenSource hangUp, CancellationToken ended)
     {
         _isAbandoned = true;
+        hangUp.CancelAfter(CloseTimeout);
+        var closed = _stdin is { } id ? PassOnAsync(id, default, fin: true, ended) : Task.CompletedTask;
+        await client.CloseAsync(hangUp.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.Delay(AbandonedPause, hangUp.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         disconnect();
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        var closed = _stdin is { } id ? PassOnAsync(id, default, fin: true, ended.Token) : Task.CompletedTask;
-        await output.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        await ended.CancelAsync();
-        await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await closed;
     }
 
-    private async Task TellAsync(byte channel, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
+    private async Task TrySendAsync(byte channel, ReadOnlyMemory<byte> data, CancellationToken cancellationToken)
     {
         try
         {
@@ -91,9 +96,9 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         }
     }
 
-    private async Task FeedAsync(CancellationToken cancellationToken)
+    private async Task FeedAsync(CancellationToken hangUp, CancellationToken cancellationToken)
     {
-        while (await client.ReceiveAsync(cancellationToken) is var (channel, data))
+        while (await client.ReceiveAsync(hangUp) is var (channel, data))
         {
             switch (channel)
             {
@@ -128,7 +133,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         {
             return await spdy.ReceiveAsync(cancellationToken);
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or InvalidDataException)
         {
             return null;
         }
@@ -137,20 +142,20 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     // The verdict comes last, and once all streams have ended there is nothing more to wait for.
     private async Task DrainAsync(CancellationToken hangUp, CancellationToken stopping)
     {
-        var open = _channels.Keys.ToHashSet();
+        var (open, discarded) = (_channels.Keys.ToHashSet(), 0);
         using var verdict = new MemoryStream();
         while (open.Count > 0 && await NextFrameAsync(stopping) is { } frame)
         {
             if (_channels.TryGetValue(frame.StreamId, out var channel) && frame.Payload.Length > 0)
             {
                 if (channel == ChannelSocket.Error) verdict.Write(frame.Payload.Span);
-                else await TellAsync(channel, frame.Payload, hangUp);
-                // A slow attachment would slow down the container itself.
-                if (_isAbandoned && kind == SessionKind.Exec) await Task.Delay(AbandonedPause, stopping);
+                else await TrySendAsync(channel, frame.Payload, hangUp);
             }
+            if (_isAbandoned && kind == SessionKind.Exec) discarded += Math.Max(frame.Payload.Length, LeastBytesOfFrame);
+            for (; discarded >= BytesBetweenPauses; discarded -= BytesBetweenPauses) await Task.Delay(AbandonedPause, stopping);
             if (frame.Fin) open.Remove(frame.StreamId);
         }
-        await TellAsync(ChannelSocket.Error,
+        await TrySendAsync(ChannelSocket.Error,
             verdict.Length > 0 ? verdict.ToArray() : Failure("the container runtime ended the session"), hangUp);
     }
 }

@@ -126,6 +126,8 @@ public sealed class NodeRestrictionTests
     [InlineData("persistentvolumeclaims", "status", "{}", """{"status":{"capacity":{"storage":"2Gi"}}}""", null)]
     [InlineData("persistentvolumeclaims", "status", "{}", """{"metadata":{"finalizers":["a/b"]}}""",
         "is not allowed to update fields other than")]
+    [InlineData("persistentvolumeclaims", "status", "{}", """{"status":{"allocatedResources":{"storage":"1Pi"}}}""",
+        "is not allowed to update fields other than")]
     [InlineData("persistentvolumeclaims", "", "{}", "{}", "may only update PVC status")]
     public async Task It_changes_only_the_state_of_its_own(string resource, string subresource, string old, string now, string? refusal) =>
         await CheckAsync(

@@ -50,7 +50,7 @@ internal static class RequestMatch
         async ValueTask<ApiObject?> ConvertAsync(ApiObject? obj)
         {
             if (obj is null) return null;
-            if (!VersionConversion.NeedsNoConversion(a.Resource, resource))
+            if (!VersionConversion.DifferOnlyInSchema(a.Resource, resource))
                 return await VersionConversion.ConvertAsync(obj, a.Resource, resource, cancellationToken, a.Context.Hold);
             // As in Kubernetes, it is neither defaulted nor pruned. A mutation would lose the fields that this version lacks.
             var renamed = obj.Copy();

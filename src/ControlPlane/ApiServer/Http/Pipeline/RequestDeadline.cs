@@ -1,3 +1,4 @@
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Options;
@@ -21,7 +22,8 @@ internal static class RequestDeadline
         return timeout > TimeSpan.Zero && timeout < Longest ? timeout : null;
     }
 
-    /// <summary>Cancels the request at its deadline, as if the client had disconnected.</summary>
+    /// <summary>Cancels the request at its deadline, as if the client had disconnected. A write that has been sent to the store is
+    /// completed first.</summary>
     /// <exception cref="StatusException">504. A write may have been applied nevertheless.</exception>
     public static async Task RunAsync(HttpContext http, TimeSpan timeout, TimeProvider time, Func<Task> handle)
     {
@@ -32,8 +34,11 @@ internal static class RequestDeadline
         try
         {
             await handle();
+            if (!http.Response.HasStarted)
+                deadline.Token.ThrowIfCancellationRequested(); // a proxy returns silently when it is cancelled
         }
-        catch (Exception e) when (e is not StatusException && deadline.IsCancellationRequested && !disconnected.IsCancellationRequested)
+        catch (Exception e) when (e is OperationCanceledException or RpcException
+            && deadline.IsCancellationRequested && !disconnected.IsCancellationRequested)
         {
             throw ApiErrors.Timeout("request did not complete within the allotted timeout");
         }
