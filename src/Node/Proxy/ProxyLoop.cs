@@ -19,6 +19,8 @@ namespace MiniKube.Node.Proxy;
 /// cost one write. When it ends, rules and routes stay, so that traffic goes on.</summary>
 public sealed class ProxyLoop
 {
+    private const string Proxied = "!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name";
+
     private const string Rules = "rules";
     private const string Routes = "routes";
     private const string Check = "check";
@@ -57,8 +59,8 @@ public sealed class ProxyLoop
         _refused = new RefusedServices(options.NamespaceSizeLimit, events, log);
         _loadBalancers = [.. options.LoadBalancerCidrs.Select(IPNetwork.Parse)];
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
-        _services = informers.For<Service>(labelSelector: "!service.kubernetes.io/service-proxy-name");
-        _slices = informers.For<EndpointSlice>(labelSelector: "!service.kubernetes.io/headless,!service.kubernetes.io/service-proxy-name");
+        _services = informers.For<Service>(labelSelector: Proxied);
+        _slices = informers.For<EndpointSlice>(labelSelector: Proxied);
         _nodes = informers.For<KubeNode>();
         _services.AddHandler(_ => _queue.Add(Rules), (_, _) => _queue.Add(Rules), _ => _queue.Add(Rules));
         _slices.AddHandler(_ => _queue.Add(Rules), (_, _) => _queue.Add(Rules), _ => _queue.Add(Rules));
