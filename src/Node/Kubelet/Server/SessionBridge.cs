@@ -6,7 +6,9 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Carries one exec or attach session: input and window sizes to the runtime, output and the verdict to the client.</summary>
 /// <param name="disconnect">Closes the connection of the client.</param>
-public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect)
+/// <param name="stopping">Cancelled when the kubelet stops.</param>
+public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect,
+    CancellationToken stopping)
 {
     /// <summary>The output of an abandoned command is read with a pause after this many bytes, so that an endless one costs little. An
     /// attach is not slowed, because that would slow the container.</summary>
@@ -23,19 +25,18 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
 
     /// <summary>Runs until the runtime ends the session, even if the client leaves earlier. containerd keeps its memory and files until
     /// then, so the session must still count toward the limits. Closing the connection could also block the container's output.</summary>
-    /// <param name="disconnected">Cancelled when the client is gone.</param>
-    /// <param name="stopping">Cancelled when the kubelet stops.</param>
-    public async Task RunAsync(CancellationToken disconnected, CancellationToken stopping)
+    /// <param name="cancellationToken">Cancelled when the client is gone.</param>
+    public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await OpenAsync(stopping);
-        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(disconnected, stopping);
+        await OpenAsync();
+        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
         // An empty message tells the client that the session is up.
         await TrySendAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error,
             default, hangUp.Token);
         // A write that is cancelled earlier would leave half a frame in the connection to the runtime.
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         var input = FeedAsync(hangUp.Token, ended.Token);
-        var output = DrainAsync(hangUp.Token, stopping);
+        var output = DrainAsync(hangUp.Token);
         if (await Task.WhenAny(input, output) == input) input = AbandonAsync(hangUp, ended.Token);
         try
         {
@@ -62,13 +63,13 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         ["code"] = 500,
     }.ToJsonString());
 
-    private async Task OpenAsync(CancellationToken cancellationToken)
+    private async Task OpenAsync()
     {
-        _channels[await spdy.OpenAsync("error", cancellationToken)] = ChannelSocket.Error;
-        if (request.Stdin) _stdin = await spdy.OpenAsync("stdin", cancellationToken);
-        if (request.Stdout) _channels[await spdy.OpenAsync("stdout", cancellationToken)] = ChannelSocket.Stdout;
-        if (request.Stderr) _channels[await spdy.OpenAsync("stderr", cancellationToken)] = ChannelSocket.Stderr;
-        if (request.Tty) _resize = await spdy.OpenAsync("resize", cancellationToken);
+        _channels[await spdy.OpenAsync("error", stopping)] = ChannelSocket.Error;
+        if (request.Stdin) _stdin = await spdy.OpenAsync("stdin", stopping);
+        if (request.Stdout) _channels[await spdy.OpenAsync("stdout", stopping)] = ChannelSocket.Stdout;
+        if (request.Stderr) _channels[await spdy.OpenAsync("stderr", stopping)] = ChannelSocket.Stderr;
+        if (request.Tty) _resize = await spdy.OpenAsync("resize", stopping);
     }
 
     /// <summary>Confirms the client's close, and closes the input, which ends most interactive commands.</summary>
@@ -127,11 +128,11 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     }
 
     /// <summary>A runtime that has not read all input resets the connection instead of closing it.</summary>
-    private async Task<SpdyFrame?> NextFrameAsync(CancellationToken cancellationToken)
+    private async Task<SpdyFrame?> NextFrameAsync()
     {
         try
         {
-            return await spdy.ReceiveAsync(cancellationToken);
+            return await spdy.ReceiveAsync(stopping);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
@@ -140,11 +141,11 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     }
 
     // The verdict comes last, and once all streams have ended there is nothing more to wait for.
-    private async Task DrainAsync(CancellationToken hangUp, CancellationToken stopping)
+    private async Task DrainAsync(CancellationToken hangUp)
     {
         var (open, discarded) = (_channels.Keys.ToHashSet(), 0);
         using var verdict = new MemoryStream();
-        while (open.Count > 0 && await NextFrameAsync(stopping) is { } frame)
+        while (open.Count > 0 && await NextFrameAsync() is { } frame)
         {
             if (_channels.TryGetValue(frame.StreamId, out var channel) && frame.Payload.Length > 0)
             {
