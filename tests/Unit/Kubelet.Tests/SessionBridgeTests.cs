@@ -34,7 +34,7 @@ public sealed class SessionBridgeTests : IAsyncLifetime
     [Fact]
     public async Task The_exit_status_arrives_although_the_runtime_resets_the_connection()
     {
-        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, () => { }, default).RunAsync(default);
+        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, () => { }).RunAsync(default);
 
         await _client.Typing.Task;
         await _runtime.SendAsync(SpdyFrame.Data(1, "exit 5"u8, fin: false));
@@ -50,7 +50,7 @@ public sealed class SessionBridgeTests : IAsyncLifetime
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var disconnected = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await _client.CloseAsync(default);
-        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, disconnected.SetResult, default).RunAsync(default);
+        var session = new SessionBridge(_client, _spdy, Request, SessionKind.Exec, disconnected.SetResult).RunAsync(default);
 
         var (received, length) = (new byte[4096], 0);
         while (!received.AsSpan(0, length).EndsWith(SpdyFrame.Data(3, default, fin: true)))

@@ -6,9 +6,7 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Carries one exec or attach session: input and window sizes to the runtime, output and the verdict to the client.</summary>
 /// <param name="disconnect">Closes the connection of the client.</param>
-/// <param name="stopping">Cancelled when the kubelet stops.</param>
-public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect,
-    CancellationToken stopping)
+public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, SessionRequest request, SessionKind kind, Action disconnect)
 {
     /// <summary>The output of an abandoned command is read with a pause after this many bytes, so that an endless one costs little. An
     /// attach is not slowed, because that would slow the container.</summary>
@@ -23,18 +21,21 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     private uint? _resize;
     private volatile bool _isAbandoned;
 
+    /// <summary>Cancelled when the kubelet stops.</summary>
+    public CancellationToken Stopping { get; init; }
+
     /// <summary>Runs until the runtime ends the session, even if the client leaves earlier. containerd keeps its memory and files until
     /// then, so the session must still count toward the limits. Closing the connection could also block the container's output.</summary>
     /// <param name="cancellationToken">Cancelled when the client is gone.</param>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await OpenAsync();
-        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
+        using var hangUp = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, Stopping);
         // An empty message tells the client that the session is up.
         await TrySendAsync(request.Stdout ? ChannelSocket.Stdout : request.Stderr ? ChannelSocket.Stderr : ChannelSocket.Error,
             default, hangUp.Token);
         // A write that is cancelled earlier would leave half a frame in the connection to the runtime.
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        using var ended = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         var input = FeedAsync(hangUp.Token, ended.Token);
         var output = DrainAsync(hangUp.Token);
         if (await Task.WhenAny(input, output) == input) input = AbandonAsync(hangUp, ended.Token);
@@ -65,11 +66,11 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
 
     private async Task OpenAsync()
     {
-        _channels[await spdy.OpenAsync("error", stopping)] = ChannelSocket.Error;
-        if (request.Stdin) _stdin = await spdy.OpenAsync("stdin", stopping);
-        if (request.Stdout) _channels[await spdy.OpenAsync("stdout", stopping)] = ChannelSocket.Stdout;
-        if (request.Stderr) _channels[await spdy.OpenAsync("stderr", stopping)] = ChannelSocket.Stderr;
-        if (request.Tty) _resize = await spdy.OpenAsync("resize", stopping);
+        _channels[await spdy.OpenAsync("error", Stopping)] = ChannelSocket.Error;
+        if (request.Stdin) _stdin = await spdy.OpenAsync("stdin", Stopping);
+        if (request.Stdout) _channels[await spdy.OpenAsync("stdout", Stopping)] = ChannelSocket.Stdout;
+        if (request.Stderr) _channels[await spdy.OpenAsync("stderr", Stopping)] = ChannelSocket.Stderr;
+        if (request.Tty) _resize = await spdy.OpenAsync("resize", Stopping);
     }
 
     /// <summary>Confirms the client's close, and closes the input, which ends most interactive commands.</summary>
@@ -132,7 +133,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
     {
         try
         {
-            return await spdy.ReceiveAsync(stopping);
+            return await spdy.ReceiveAsync(Stopping);
         }
         catch (Exception e) when (e is IOException or InvalidDataException)
         {
@@ -153,7 +154,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
                 else await TrySendAsync(channel, frame.Payload, hangUp);
             }
             if (_isAbandoned && kind == SessionKind.Exec) discarded += Math.Max(frame.Payload.Length, LeastBytesOfFrame);
-            for (; discarded >= BytesBetweenPauses; discarded -= BytesBetweenPauses) await Task.Delay(AbandonedPause, stopping);
+            for (; discarded >= BytesBetweenPauses; discarded -= BytesBetweenPauses) await Task.Delay(AbandonedPause, Stopping);
             if (frame.Fin) open.Remove(frame.StreamId);
         }
         await TrySendAsync(ChannelSocket.Error,

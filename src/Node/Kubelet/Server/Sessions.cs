@@ -118,7 +118,7 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
             var (url, granted) = await begin();
             await using var spdy = await SpdyClient.ConnectAsync(url, cancellationToken);
             var stopping = http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-            await new SessionBridge(client, spdy, granted, kind, http.Abort, stopping).RunAsync(cancellationToken);
+            await new SessionBridge(client, spdy, granted, kind, http.Abort) { Stopping = stopping }.RunAsync(cancellationToken);
         }
         catch (Exception e)
             when (e is RequestException or RuntimeException or IOException or System.Net.Sockets.SocketException or InvalidDataException)
