@@ -249,8 +249,9 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     [InlineData("\nserver = secret", "hosts.toml is not valid at line 2")]
     public Task A_mistake_in_the_configuration_is_named(string hostsToml, string reason)
     {
-        node.Configure(_registry.Address, hostsToml);
-        return RefusesAsync(_registry.Publish("app", [_base]), reason);
+        // Not the address of the registry: the file stays, and a later test may get the same port.
+        node.Configure("mistaken.example", hostsToml);
+        return RefusesAsync("mistaken.example/app:1", reason);
     }
 
     private async Task RefusesAsync(string name, string reason)
