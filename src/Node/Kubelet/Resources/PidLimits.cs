@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>How many processes and threads all pods of a node can have together, and a single pod.</summary>
+/// <summary>The limits on processes and threads: for all pods of a node together, for one namespace, and for one pod.</summary>
 public sealed record PidLimits(long AllPods, long OnePod)
 {
     /// <summary>A cgroup counts a process once, but it can hold three IDs: its own, and those of a group and a session whose leaders have

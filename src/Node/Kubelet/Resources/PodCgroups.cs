@@ -94,7 +94,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup", long? names
             ?.Split(' ')[1]) / 1e6
         : Number(Lines(Controller("cpuacct", "cpu,cpuacct") + path + "/cpuacct.usage").FirstOrDefault()) / 1e9;
 
-    /// <summary>A namespace has the CPU weight of all its pods together, and its cgroup is removed with the last one.</summary>
+    /// <summary>Sets the process limit and CPU weight of a namespace's cgroup, and removes the cgroup if it is empty.</summary>
     private void UpdateNamespace(string podPath)
     {
         if (CgroupPath.NamespaceOf(podPath) is not { } path) return;

@@ -98,13 +98,13 @@ internal sealed class RuleEvaluation(string ns = "")
         else if (result.Error == CelLimitException.Text)
         {
             _budget = -1;
-            _errors.Add(FieldError.Invalid(path, schema.Kind is null ? schema.GoName : "object",
+            _errors.Add(FieldError.Invalid(path, TypeOf(schema),
                 $"'{result.Error}': no further validation rules will be run due to call cost exceeds limit for rule: {rule.Text}"));
         }
         else if (result.Error is { } error)
         {
             // The reason of a rule applies only if the rule returns false.
-            _errors.Add(FieldError.Invalid(path, schema.Kind is null ? schema.GoName : "object", $"{error} evaluating rule: {rule.Text}"));
+            _errors.Add(FieldError.Invalid(path, TypeOf(schema), $"{error} evaluating rule: {rule.Text}"));
         }
         else if (!result.IsTrue)
         {
@@ -134,9 +134,11 @@ internal sealed class RuleEvaluation(string ns = "")
         return string.IsNullOrWhiteSpace(rule.Rule.Message) ? $"failed rule: {rule.Rule.Rule.Trim()}" : rule.Rule.Message.Trim();
     }
 
+    private static string TypeOf(SchemaNode schema) => schema.Kind is null ? schema.GoName : "object";
+
     private void Report(CompiledRule rule, SchemaNode schema, FieldPath path, string message)
     {
-        string type = schema.Kind is null ? schema.GoName : "object";
+        string type = TypeOf(schema);
         _errors.Add(rule.Rule.Reason switch
         {
             "FieldValueRequired" => FieldError.Required(path, message),

@@ -32,7 +32,7 @@ internal sealed class WatchSocket : IAsyncDisposable
     /// <summary>Cancelled when the client closes the socket or disconnects.</summary>
     public CancellationToken Closed => _closed.Token;
 
-    /// <summary>As in Kubernetes, any subprotocol is accepted. A browser that sends its token as one must offer a second one.</summary>
+    /// <summary>As in Kubernetes, any subprotocol is accepted. Subprotocols that contain a token are never selected.</summary>
     public static async Task<WatchSocket> AcceptAsync(HttpContext http, TimeProvider time)
     {
         string protocol = WebSocketUpgrade.Offers(http).FirstOrDefault(o => !BearerTokenAuthenticator.IsToken(o) && IsPrintable(o)) ?? "";

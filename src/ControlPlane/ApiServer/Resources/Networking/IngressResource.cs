@@ -24,7 +24,6 @@ public static class IngressResource
 public sealed class IngressStrategy : TypedStrategy<Ingress>
 {
     private const string ClassAnnotation = "kubernetes.io/ingress.class";
-    private const string NotAnAddress = "must be a DNS name, not an IP address";
 
     public override bool TracksGeneration => true;
 
@@ -39,8 +38,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         errors.Each(FieldPath.Of("status", "loadBalancer", "ingress"), obj.As<Ingress>().Status?.LoadBalancer?.Ingress, (at, ingress) =>
         {
             errors.IfSet(at.Child("ip"), ingress.Ip, NameRules.IpAddress);
-            errors.IfSet(at.Child("hostname"), ingress.Hostname, NameRules.Dns1123Subdomain);
-            errors.IfSet(at.Child("hostname"), ingress.Hostname, name => NameRules.IpAddress(name) is null ? NotAnAddress : null);
+            errors.HostName(at.Child("hostname"), ingress.Hostname);
         });
         return errors;
     }
@@ -77,7 +75,7 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         if (!string.IsNullOrEmpty(rule.Host))
         {
             if (System.Net.IPAddress.TryParse(rule.Host, out _))
-                errors.Invalid(path.Child("host"), rule.Host, NotAnAddress);
+                errors.Invalid(path.Child("host"), rule.Host, FieldErrors.NotAnAddress);
             else
                 Host(rule.Host, path.Child("host"), errors);
         }

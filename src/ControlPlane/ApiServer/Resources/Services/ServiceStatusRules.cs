@@ -11,7 +11,7 @@ internal static class ServiceStatusRules
 {
     private static readonly FieldPath Ingress = FieldPath.Of("status", "loadBalancer", "ingress");
 
-    /// <summary>A Service loses its addresses when it gets another type.</summary>
+    /// <summary>Clears the addresses if the type of the Service is no longer LoadBalancer.</summary>
     public static Service WithoutUnusedAddresses(Service service) =>
         !IsLoadBalancer(service) && Addresses(service).Count > 0 ? With(service, null) : service;
 
@@ -38,9 +38,7 @@ internal static class ServiceStatusRules
             errors.Forbidden(path.Child("ipMode"), "may not be specified when `ip` is not set");
         else if (address.IpMode is not (null or "Proxy" or "VIP"))
             errors.NotSupported(path.Child("ipMode"), address.IpMode, "Proxy", "VIP");
-        errors.IfSet(path.Child("hostname"), address.Hostname, NameRules.Dns1123Subdomain);
-        errors.IfSet(path.Child("hostname"), address.Hostname,
-            name => NameRules.IpAddress(name) is null ? "must be a DNS name, not an IP address" : null);
+        errors.HostName(path.Child("hostname"), address.Hostname);
     }
 
     private static bool IsLoadBalancer(Service service) => service.Spec?.Type == "LoadBalancer";

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta.Validation;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
@@ -6,6 +7,7 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 public sealed class FieldErrors : List<FieldError>
 {
     public const string Immutable = "field is immutable";
+    public const string NotAnAddress = "must be a DNS name, not an IP address";
 
     public void Required(FieldPath path, string detail = "") => Add(FieldError.Required(path, detail));
 
@@ -54,6 +56,13 @@ public sealed class FieldErrors : List<FieldError>
     {
         if (value < low || value > high)
             Invalid(path, value, $"must be between {low} and {high}, inclusive");
+    }
+
+    /// <summary>The optional host name of a load balancer.</summary>
+    public void HostName(FieldPath path, string? name)
+    {
+        IfSet(path, name, NameRules.Dns1123Subdomain);
+        IfSet(path, name, text => NameRules.IpAddress(text) is null ? NotAnAddress : null);
     }
 
     public void Port(FieldPath path, long value) => Range(path, value, 1, 65535);

@@ -84,7 +84,7 @@ public sealed partial class ObjectRegistry
     private static StatusException NameIsTaken(RequestContext c, string name) =>
         ApiErrors.AlreadyExists(DocumentRules.Name(c.Resource), name);
 
-    /// <summary>Adds that the object with this name is being deleted, if the cache shows that.</summary>
+    /// <summary>The AlreadyExists error. If the cached object with this name is being deleted, the message says so.</summary>
     private async ValueTask<StatusException> ExplainTakenNameAsync(RequestContext c, ObjectMetadata metadata)
     {
         StatusException exists = NameIsTaken(c, metadata.Name);
