@@ -63,7 +63,7 @@ internal static class VolumeSamples
 
     private static ResolvedVolume Inline(Volume volume) => new(volume with { Name = "v" });
 
-    private static ResolvedVolume Claimed(PersistentVolumeSpec spec, Dictionary<string, string>? annotations = null) => new(
+    public static ResolvedVolume Claimed(PersistentVolumeSpec spec, Dictionary<string, string>? annotations = null) => new(
         new Volume { Name = "v", PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = "data" } },
         new PersistentVolume
         {

@@ -40,6 +40,9 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>Where the disk image of a local volume is mounted for all pods of the node.</summary>
     public string LoopStaging(string volume) => Path.Combine(root, "plugins", "mk.dev", "loop", Step(volume));
 
+    /// <summary>Where a disk of the node is mounted for all its pods.</summary>
+    public string DiskStaging(string volume) => Path.Combine(root, "plugins", "mk.dev", "disk", Step(volume));
+
     public string VolumeRecord(string podUid, string volume) => Path.Combine(VolumeRecords, $"{Step(podUid)}_{Step(volume)}.json");
 
     public string Pod(string uid) => Path.Combine(Pods, Step(uid));

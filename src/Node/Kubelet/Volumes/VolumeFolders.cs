@@ -11,6 +11,13 @@ public static class VolumeFolders
         FolderRemoval.Remove(folder);
     }
 
+    /// <summary>Like <see cref="Remove"/>, but fails instead of deleting any content.</summary>
+    public static void RemoveMountPoint(string folder)
+    {
+        Unmount(folder);
+        if (Directory.Exists(folder)) Directory.Delete(folder);
+    }
+
     /// <inheritdoc cref="Remove"/>
     public static void Unmount(string folder)
     {

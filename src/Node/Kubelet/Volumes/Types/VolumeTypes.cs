@@ -43,6 +43,7 @@ public static class VolumeTypes
     [
         new EmptyDirType(services.Paths),
         new HostPathType(),
+        new DiskType(services.Paths),
         new LocalType(NodePressures.IsScarceAt),
         new LoopType(services.Paths),
         new ProjectedType(services.Paths, new ProjectedSources(services.Objects, services.Tokens), new AtomicWriter(services.Time)),

@@ -44,7 +44,8 @@ public sealed class HostPathType : IVolumeType
         return KindOf(path) == wanted ? path : throw new VolumeException($"hostPath type check failed: {path} is not {name}");
     }
 
-    private static InodeKind? KindOf(string path)
+    /// <returns>Null if there is no such path.</returns>
+    internal static InodeKind? KindOf(string path)
     {
         if (!Path.Exists(path)) return null;
         using var found = Inode.At(path);

@@ -3,7 +3,7 @@ using MiniKube.Node.Kubelet.Volumes.Types.HostPath;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Local;
 
-/// <summary>A directory or a block device of this node that an administrator has made a PersistentVolume.</summary>
+/// <summary>A directory of this node, or a raw block device, that has been made a PersistentVolume.</summary>
 /// <param name="isScarce">Whether the disk of a folder has little space left.</param>
 public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
 {

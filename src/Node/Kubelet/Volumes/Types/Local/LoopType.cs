@@ -36,9 +36,7 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
 
     public Task UnstageAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
-        var target = paths.LoopStaging(record.Source.SpecName);
-        VolumeFolders.Unmount(target);
-        if (Directory.Exists(target)) Directory.Delete(target);
+        VolumeFolders.RemoveMountPoint(paths.LoopStaging(record.Source.SpecName));
         return Task.CompletedTask;
     }
 }
