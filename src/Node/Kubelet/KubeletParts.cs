@@ -41,7 +41,7 @@ public sealed class KubeletParts : IAsyncDisposable
         Runtime = new CriRuntime(Channel, time);
         var pids = NodeRoomReader.ReadPidLimits(settings.NodesOnMachine);
         Pids = pids with { OnePod = settings.PodMaxPids ?? pids.OnePod };
-        Cgroups = new PodCgroups(namespacePids: Pids.OneNamespace);
+        Cgroups = new PodCgroups();
         Node = Describe(settings, Facts, Pids);
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
         Room = new NodeRoomReader(settings.RootDir, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));

@@ -94,8 +94,8 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
             .Add("log limits", new OverfullLogs(_pods, _parts.Paths, _parts.Time).RunAsync)
-            .Add("process limits", new PidWarnings(_pods.List, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Pids.OneNamespace,
-                _parts.Events, _parts.Time).RunAsync)
+            .Add("process limits", new NamespacePids(_pods.List, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Pids, _parts.Events,
+                _parts.Time).RunAsync)
             .Add("server", Server(certificates).RunAsync).AddTask("static pods", RunStaticPodsAsync)
             .AddTask("shutdown", token => ShutDownAsync(stop, token))
             .RunAsync(stop.Token);

@@ -49,18 +49,6 @@ public sealed class EvictionTests
     }
 
     [Fact]
-    public async Task A_namespace_that_nearly_has_all_its_process_ids_gets_a_warning()
-    {
-        await using var world = new WorkerWorld();
-        Pod[] pods = [.. ((string[])["full", "other"]).Select(ns => new Pod { Metadata = new ObjectMeta { Namespace = ns } })];
-        (world.Tasks["/kubepods/ns-full"], world.Tasks["/kubepods/ns-other"]) = (1800, 1700);
-
-        new PidWarnings(() => pods, world, "/", new PidLimits(2730, 1024).OneNamespace, world, world.Time).Check();
-
-        Assert.Contains("Namespace full has nearly reached its limit of 1820 ", Assert.Single(world.Events), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task The_id_of_a_session_is_in_use_after_its_leader_has_ended()
     {
         var start = new ProcessStartInfo("setsid", ["sh", "-c", "read line; exec 3<&0; cat <&3 &"]) { RedirectStandardInput = true };

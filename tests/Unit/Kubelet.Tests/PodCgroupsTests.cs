@@ -37,12 +37,15 @@ public sealed class PodCgroupsTests : IDisposable
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             File.WriteAllText(path, "");
         }
-        var cgroups = new PodCgroups(_cgroups, namespacePids: 1820);
+        var cgroups = new PodCgroups(_cgroups);
+        cgroups.LimitNamespaces("/other-node", 1820);
 
         cgroups.Ensure(Shop + "/poda", new CgroupLimits(1024, null, null));
         cgroups.Ensure(Shop + "/podb", new CgroupLimits(512, null, null));
 
         Assert.Equal((weight, "1820"), (File.ReadAllText(Path.Join(_cgroups, files[1])), File.ReadAllText(Path.Join(_cgroups, files[4]))));
+        cgroups.LimitNamespaces("/", 900);
+        Assert.Equal("900", File.ReadAllText(Path.Join(_cgroups, files[4])));
     }
 
     [Fact]

@@ -40,6 +40,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     /// <summary>The processes and threads in each cgroup.</summary>
     public Dictionary<string, long> Tasks { get; } = [];
 
+    public long? NamespacePids { get; private set; }
+
     public long MemoryInUse { get; set; }
 
     public bool ObjectsAway { get; set; }
@@ -159,6 +161,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     }
 
     IReadOnlyList<(string Uid, string Path)> IPodCgroups.List(string cgroupRoot) => [];
+
+    void IPodCgroups.LimitNamespaces(string cgroupRoot, long pids) => NamespacePids = pids;
 
     CgroupUsage IPodCgroups.Measure(string path) => new(0, Tasks.GetValueOrDefault(path), []);
 

@@ -21,9 +21,6 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 /// <param name="Files">The disk can have few more files, however small.</param>
 public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files = false)
 {
-    /// <summary>Less than pods can have. Otherwise they could use up theirs, and none would be ended.</summary>
-    private const double PidsUnderPressure = 0.85;
-
     /// <summary>A large disk that is nearly full of other things can still have much room.</summary>
     private const long EnoughDisk = 20L << 30;
 
@@ -42,7 +39,7 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds) => new(
         thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
         thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || thresholds.ImageDisk.IsUnder(room.DiskAvailable, room.DiskTotal),
-        (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidsUnderPressure) || room.PodPidsUsed > PidsUnderPressure,
+        (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure) || room.PodPidsUsed > PidLimits.UnderPressure,
         room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal))
     {
         IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),

@@ -14,7 +14,7 @@ public static class CgroupPath
 
     /// <returns>Null for the cgroup of a pod that an older kubelet has started.</returns>
     public static string? NamespaceOf(string podPath) =>
-        Path.GetDirectoryName(podPath) is { } parent && Path.GetFileName(parent).StartsWith(NamespacePrefix, StringComparison.Ordinal)
-            ? parent
-            : null;
+        Path.GetDirectoryName(podPath) is { } parent && IsNamespace(parent) ? parent : null;
+
+    public static bool IsNamespace(string path) => Path.GetFileName(path).StartsWith(NamespacePrefix, StringComparison.Ordinal);
 }

@@ -10,6 +10,9 @@ public sealed record PidLimits(long AllPods, long OnePod)
     /// <summary>The fraction of <c>threads-max</c> that all pods together can use.</summary>
     public const double ThreadsOfPods = 0.9;
 
+    /// <summary>Above this fraction of a limit, pods are evicted.</summary>
+    public const double UnderPressure = 0.85;
+
     private const int EnoughForOnePod = 1024;
 
     /// <summary>The minimum for a node. With many nodes, the sum can exceed the machine's limit.</summary>
@@ -17,6 +20,16 @@ public sealed record PidLimits(long AllPods, long OnePod)
 
     /// <summary>Two thirds of the node's limit, so that one namespace cannot take all IDs.</summary>
     public long OneNamespace => Math.Max(AllPods * 2 / 3, OnePod);
+
+    /// <summary>The highest limit for each namespace at which they would together use no more than one namespace may. It is at least a
+    /// sixteenth of the node's limit, so that very many namespaces cannot take everything from the others.</summary>
+    /// <param name="used">The processes and threads of each namespace.</param>
+    public long FairShare(IEnumerable<long> used)
+    {
+        var (ascending, left) = (new Queue<long>(used.Order()), OneNamespace);
+        while (ascending.Count > 1 && ascending.Peek() <= left / ascending.Count) left -= ascending.Dequeue();
+        return Math.Max(left / Math.Max(ascending.Count, 1), AllPods / 16);
+    }
 
     /// <param name="pidMax">The kernel's <c>pid_max</c>.</param>
     /// <param name="threadsMax">The kernel's <c>threads-max</c>.</param>

@@ -22,20 +22,26 @@ public interface IPodCgroups
     /// <summary>The uids of the pods that have a cgroup below the given node root, with its path.</summary>
     IReadOnlyList<(string Uid, string Path)> List(string cgroupRoot);
 
+    /// <summary>Limits the processes and threads of each namespace, including those that get their first pod later.</summary>
+    void LimitNamespaces(string cgroupRoot, long pids);
+
     /// <summary>What the kernel does not tell is zero.</summary>
     CgroupUsage Measure(string path);
 }
 
 /// <summary>The cgroup file system, version 1 (one tree per controller) or 2 (one tree), whichever is mounted.</summary>
-/// <param name="namespacePids">The limit for the processes and threads of each namespace.</param>
-public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup", long? namespacePids = null) : IPodCgroups
+public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgroups
 {
     private const int Busy = 16; // EBUSY
 
     /// <summary>The workers of a namespace's pods share its cgroup.</summary>
     private readonly Lock _namespaces = new();
 
+    private long? _namespacePids;
+
     private bool Unified => File.Exists(Path.Combine(mountPoint, "cgroup.controllers"));
+
+    private string PidsTree => Unified ? mountPoint : Controller("pids");
 
     public bool Ensure(string path, CgroupLimits limits)
     {
@@ -77,9 +83,19 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup", long? names
             .SelectMany(child => Path.GetFileName(child).StartsWith("pod", StringComparison.Ordinal) ? [child] : PodsBelow(child));
     }
 
+    public void LimitNamespaces(string cgroupRoot, long pids)
+    {
+        lock (_namespaces)
+        {
+            _namespacePids = pids;
+            foreach (var ns in Children(PidsTree + CgroupPath.Kubepods(cgroupRoot)).Where(CgroupPath.IsNamespace))
+                Write(ns, "pids.max", pids);
+        }
+    }
+
     public CgroupUsage Measure(string path)
     {
-        var (memory, tasks) = Unified ? (mountPoint + path, mountPoint + path) : (Controller("memory") + path, Controller("pids") + path);
+        var (memory, tasks) = ((Unified ? mountPoint : Controller("memory")) + path, PidsTree + path);
         var (used, inactive) = Unified ? ("memory.current", "inactive_file ") : ("memory.usage_in_bytes", "total_inactive_file ");
         var cache = Lines(Path.Combine(memory, "memory.stat")).FirstOrDefault(l => l.StartsWith(inactive, StringComparison.Ordinal));
         return new CgroupUsage(
@@ -103,7 +119,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup", long? names
         {
             var weight = Children(cpu + path).Sum(pod => Number(Lines(Path.Combine(pod, file)).FirstOrDefault()));
             if (weight > 0) Write(cpu + path, file, Math.Min(weight, most));
-            if (namespacePids is { } pids) Write((Unified ? mountPoint : Controller("pids")) + path, "pids.max", pids);
+            if (_namespacePids is { } pids) Write(PidsTree + path, "pids.max", pids);
             foreach (var tree in Trees()) CgroupRemoval.RemoveIfEmpty(tree + path);
         }
     }
