@@ -11,8 +11,8 @@ using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>The kubelet's port: HTTPS, for holders of a client certificate of the cluster's CA who are allowed, and of tokens that may read
-/// metrics.</summary>
+/// <summary>The kubelet's port: HTTPS, for holders of a client certificate of the cluster's CA who are allowed, and of tokens
+/// (<see cref="TokenAccess"/>).</summary>
 public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints endpoints, Func<X509Certificate2> certificate,
     TokenAccess tokens, ILoggerFactory logs, TimeProvider time)
 {

@@ -8,8 +8,8 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>Lets clients with a token read metrics. The API server says whose token it is, and whether that user may <c>get</c>
-/// <c>nodes/metrics</c> or <c>nodes/stats</c>. Nothing else is open to tokens.</summary>
+/// <summary>Lets clients with a token read what monitoring needs. The API server says whose token it is, and whether that user may
+/// <c>get</c> the subresource of the node that stands for the path. Logs and sessions are not open to tokens.</summary>
 public sealed class TokenAccess(KubeClient client, string node, TimeProvider time)
 {
     private const string Scheme = "Bearer ";
@@ -25,9 +25,9 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
     public async ValueTask<int> CheckAsync(HttpContext http)
     {
         var header = http.Request.Headers.Authorization.ToString();
-        if (Subresource(http.Request) is not { } subresource || !header.StartsWith(Scheme, StringComparison.Ordinal))
+        if (Subresources(http.Request) is not { } subresources || !header.StartsWith(Scheme, StringComparison.Ordinal))
             return StatusCodes.Status401Unauthorized;
-        var key = subresource + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(header)));
+        var key = subresources[0] + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(header)));
         (int Code, DateTimeOffset Until) known;
         lock (_gate) known = _verdicts.GetValueOrDefault(key);
         if (known.Until > time.GetUtcNow()) return known.Code;
@@ -40,7 +40,7 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         }
         try
         {
-            return Remember(key, await ReviewAsync(header[Scheme.Length..], subresource, http.RequestAborted));
+            return Remember(key, await ReviewAsync(header[Scheme.Length..], subresources, http.RequestAborted));
         }
         catch (Exception e) when (e is HttpRequestException or IOException or StatusException)
         {
@@ -52,11 +52,16 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         }
     }
 
-    private static string? Subresource(HttpRequest request) =>
-        !HttpMethods.IsGet(request.Method) ? null
-        : request.Path.StartsWithSegments("/metrics") ? "metrics"
-        : request.Path.StartsWithSegments("/stats") ? "stats"
-        : null;
+    private static string[]? Subresources(HttpRequest request) =>
+        !HttpMethods.IsGet(request.Method) ? null : request.Path.Value?.Split('/').ElementAtOrDefault(1) switch
+        {
+            "metrics" => ["metrics"],
+            "stats" => ["stats"],
+            "pods" or "runningpods" => ["pods", "proxy"],
+            "healthz" => ["healthz", "proxy"],
+            "configz" => ["configz", "proxy"],
+            _ => null,
+        };
 
     private int Remember(string key, int code)
     {
@@ -69,7 +74,7 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         return code;
     }
 
-    private async Task<int> ReviewAsync(string token, string subresource, CancellationToken cancellationToken)
+    private async Task<int> ReviewAsync(string token, string[] subresources, CancellationToken cancellationToken)
     {
         var identity = await client.Resource<TokenReview>().CreateAsync(new TokenReview
         {
@@ -78,6 +83,15 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
             Spec = new TokenReviewSpec { Token = token },
         }, cancellationToken);
         if (identity.Status is not { Authenticated: true, User: { } user }) return StatusCodes.Status401Unauthorized;
+        foreach (var subresource in subresources)
+        {
+            if (await MayGetAsync(user, subresource, cancellationToken)) return StatusCodes.Status200OK;
+        }
+        return StatusCodes.Status403Forbidden;
+    }
+
+    private async Task<bool> MayGetAsync(UserInfo user, string subresource, CancellationToken cancellationToken)
+    {
         var access = await client.Resource<SubjectAccessReview>().CreateAsync(new SubjectAccessReview
         {
             ApiVersion = "authorization.k8s.io/v1",
@@ -92,6 +106,6 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
                     new ResourceAttributes { Verb = "get", Version = "v1", Resource = "nodes", Subresource = subresource, Name = node },
             },
         }, cancellationToken);
-        return access.Status?.Allowed == true ? StatusCodes.Status200OK : StatusCodes.Status403Forbidden;
+        return access.Status?.Allowed == true;
     }
 }

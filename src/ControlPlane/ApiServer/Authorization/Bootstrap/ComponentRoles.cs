@@ -70,7 +70,7 @@ internal static class ComponentRoles
         new("system:kubelet-api-admin", Rules.Of(
             $"{Rules.Read} | core | nodes",
             "proxy | core | nodes",
-            "* | core | nodes/log nodes/metrics nodes/proxy nodes/stats")),
+            "* | core | nodes/configz nodes/healthz nodes/log nodes/metrics nodes/pods nodes/proxy nodes/stats")),
         new("system:auth-delegator",
             Rules.Of("create | authentication.k8s.io | tokenreviews", "create | authorization.k8s.io | subjectaccessreviews")),
         new("system:kube-aggregator", Rules.Of($"{Rules.Read} | core | endpoints services")),
