@@ -37,5 +37,6 @@ public sealed class HttpProberTests
             TimeSpan.FromSeconds(30), default);
 
         Assert.Equal((verdict, asked), (outcome.Verdict, string.Join(' ', paths)));
+        Assert.Equal(asked == "/" ? "Probe terminated redirects, Response body: " : null, outcome.Warning);
     }
 }

@@ -35,9 +35,12 @@ public sealed class HttpProber : IProber, IDisposable
             using var response = await FollowAsync(action, url, limit.Token);
             var body = await ReadBodyAsync(response, limit.Token);
             var code = (int)response.StatusCode;
-            return code is >= 200 and < 400
-                ? ProbeOutcome.Success(body)
-                : ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}");
+            return code switch
+            {
+                >= 200 and < 300 => ProbeOutcome.Success(body),
+                >= 300 and < 400 => ProbeOutcome.Success(body) with { Warning = $"Probe terminated redirects, Response body: {body}" },
+                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}"),
+            };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

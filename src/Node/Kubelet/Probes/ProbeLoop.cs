@@ -61,6 +61,9 @@ public sealed class ProbeLoop(
         {
             case ProbeVerdict.Failure: events.Event(target.Pod, "Warning", "Unhealthy", $"{kind} probe failed: {outcome.Output}"); break;
             case ProbeVerdict.Unknown: events.Event(target.Pod, "Warning", "Unhealthy", $"{kind} probe errored: {outcome.Output}"); break;
+            case ProbeVerdict.Success when outcome.Warning is { } warning:
+                events.Event(target.Pod, "Warning", "ProbeWarning", $"{kind} probe warning: {warning}");
+                break;
         }
     }
 }

@@ -18,6 +18,9 @@ public enum ProbeVerdict
 /// <summary>One run of a probe.</summary>
 public sealed record ProbeOutcome(ProbeVerdict Verdict, string Output)
 {
+    /// <summary>Why a success may be misleading.</summary>
+    public string? Warning { get; init; }
+
     public static ProbeOutcome Success(string output = "") => new(ProbeVerdict.Success, output);
 
     public static ProbeOutcome Failure(string output) => new(ProbeVerdict.Failure, output);

@@ -30,7 +30,8 @@ public sealed class EmptyDirType(KubeletPaths paths) : IVolumeType
                 break;
             case "Memory" when !Posix.IsMountPoint(folder):
                 Directory.CreateDirectory(folder);
-                Posix.MountMemory(folder, source.SizeLimit is { } limit ? Amount.Units(limit) : 0, mode, context.FsGroup ?? 0);
+                var size = source.SizeLimit is { } limit ? Amount.Units(limit) : 0;
+                Posix.MountMemory(folder, size, mode | UnixFileMode.StickyBit, context.FsGroup ?? 0); // as in Kubernetes
                 break;
             case not (null or "" or "Memory"):
                 throw new VolumeException($"unknown storage medium \"{source.Medium}\"");
