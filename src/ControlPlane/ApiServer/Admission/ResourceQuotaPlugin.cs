@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
@@ -140,7 +141,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         var now = attributes.Context.Time.GetUtcNow();
         var used = new Dictionary<string, Quantity>(StringComparer.Ordinal);
         var members = all.InNamespace(attributes.Namespace);
-        if (resource.QualifiedResource is not ("pods" or "services" or "persistentvolumeclaims"))
+        if (Content(resource, attributes.Object!) is not { } added)
         {
             // Reading objects that are only counted would make each request as expensive as the namespace is large.
             var count = QuotaScopes.Covers(spec, null) ? members.Count() : 0;
@@ -148,7 +149,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
                 .ToDictionary(name => name, _ => Quantity.FromValue(count), StringComparer.Ordinal);
         }
 
-        var countsAll = !QuotaUsage.IsCharged(Content(resource, attributes.Object!));
+        var countsAll = !QuotaUsage.IsCharged(added);
         var contents = members.Select(o => Content(resource, o)).Where(c => countsAll || QuotaUsage.IsCharged(c));
         foreach (var content in contents.Where(c => QuotaScopes.Covers(spec, c)))
         {
@@ -165,6 +166,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         "pods" => obj.As<Pod>(),
         "services" => obj.As<Service>(),
         "persistentvolumeclaims" => obj.As<PersistentVolumeClaim>(),
+        "resourceclaims.resource.k8s.io" => obj.As<ResourceClaim>(),
         _ => null,
     };
 

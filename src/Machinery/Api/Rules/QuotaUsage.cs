@@ -2,6 +2,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 
 namespace MiniKube.Machinery.Api.Rules;
 
@@ -9,6 +10,10 @@ namespace MiniKube.Machinery.Api.Rules;
 public static class QuotaUsage
 {
     private const string CountPrefix = "count/";
+
+    /// <summary>The most devices that one claim can be allocated.</summary>
+    private const int AllDevices = 32;
+
     private static readonly Quantity One = new("1");
     private static readonly string[] CountedByName = ["configmaps", "persistentvolumeclaims", "replicationcontrollers", "resourcequotas",
         "secrets", "services"];
@@ -38,6 +43,7 @@ public static class QuotaUsage
             case Pod pod: AddPod(pod, now, usage); break;
             case Service service: AddService(service, usage); break;
             case PersistentVolumeClaim claim: AddClaim(claim, usage); break;
+            case ResourceClaim claim: AddDevices(claim, usage); break;
         }
 
         return usage;
@@ -113,6 +119,20 @@ public static class QuotaUsage
         var ports = spec.Ports ?? [];
         var count = ServiceTypes.NeedsNodePorts(spec) ? ports.Count : spec.Type == "LoadBalancer" ? ports.Count(p => p.NodePort > 0) : 0;
         if (count > 0) usage["services.nodeports"] = Quantity.FromValue(count);
+    }
+
+    /// <summary>A request with alternatives counts the largest of each class.</summary>
+    private static void AddDevices(ResourceClaim claim, Dictionary<string, Quantity> usage)
+    {
+        foreach (var request in claim.Spec?.Devices?.Requests ?? [])
+        {
+            IEnumerable<IDeviceDemand> demands = request.Exactly is { } exact ? [exact] : request.FirstAvailable ?? [];
+            foreach (var ofClass in demands.GroupBy(d => $"{d.DeviceClassName}.deviceclass.resource.k8s.io/devices"))
+            {
+                var count = Quantity.FromValue(ofClass.Max(d => d.AllocationMode == "All" ? AllDevices : d.Count ?? 1));
+                usage[ofClass.Key] = usage.GetValueOrDefault(ofClass.Key, Quantity.Zero) + count;
+            }
+        }
     }
 
     private static void AddClaim(PersistentVolumeClaim claim, Dictionary<string, Quantity> usage)

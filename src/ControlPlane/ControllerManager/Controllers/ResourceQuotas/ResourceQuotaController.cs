@@ -1,7 +1,9 @@
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Devices;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
 
@@ -15,6 +17,7 @@ public sealed class ResourceQuotaController : KeyedController
     private readonly ILister<Pod> _pods;
     private readonly ILister<Service> _services;
     private readonly ILister<PersistentVolumeClaim> _claims;
+    private readonly ILister<ResourceClaim> _deviceClaims;
     private readonly ObjectCounts _counts;
 
     public ResourceQuotaController(ControllerContext context)
@@ -26,6 +29,7 @@ public sealed class ResourceQuotaController : KeyedController
         _pods = WatchUsers<Pod>();
         _services = WatchUsers<Service>();
         _claims = WatchUsers<PersistentVolumeClaim>();
+        _deviceClaims = WatchUsers<ResourceClaim>();
         _counts = new ObjectCounts(Client, EnqueueQuotas, EnqueueAllQuotas, context.Time, Log);
     }
 
@@ -58,16 +62,19 @@ public sealed class ResourceQuotaController : KeyedController
     private Dictionary<string, Quantity> UsageOf(ResourceQuota quota)
     {
         var used = new Dictionary<string, Quantity>(StringComparer.Ordinal);
-        Add("pods", _pods.InNamespace(quota.Namespace));
-        Add("services", _services.InNamespace(quota.Namespace));
-        Add("persistentvolumeclaims", _claims.InNamespace(quota.Namespace));
+        Add(_pods);
+        Add(_services);
+        Add(_claims);
+        Add(_deviceClaims);
         return used;
 
-        void Add(string resource, IEnumerable<IKubeObject> objects)
+        void Add<T>(ILister<T> objects)
+            where T : class, IKubeObject
         {
-            foreach (var obj in objects.Where(o => QuotaUsage.IsCharged(o) && QuotaScopes.Covers(quota.Spec!, o)))
+            var resource = BuiltInResources.Of<T>().GroupResource;
+            foreach (var obj in objects.InNamespace(quota.Namespace).Where(o => QuotaUsage.IsCharged(o) && QuotaScopes.Covers(quota.Spec!, o)))
             {
-                foreach (var (name, quantity) in QuotaUsage.Of(new GroupResource("", resource), obj, Now))
+                foreach (var (name, quantity) in QuotaUsage.Of(resource, obj, Now))
                     used[name] = used.TryGetValue(name, out var sum) ? sum + quantity : quantity;
             }
         }
