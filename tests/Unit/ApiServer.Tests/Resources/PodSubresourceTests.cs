@@ -118,6 +118,17 @@ public sealed class PodSubresourceTests
     }
 
     [Fact]
+    public async Task A_resize_does_not_reorder_containers()
+    {
+        const string A = """{"name": "a", "image": "x:1"}""", B = """{"name": "b", "image": "x:1"}""";
+
+        (_, string errors) = await UpdateAsync(
+            "resize", $$"""{"spec": {"containers": [{{B}}, {{A}}]} }""", before: $$"""{"spec": {"containers": [{{A}}, {{B}}]} }""");
+
+        Assert.Contains("spec.containers[1].name: Forbidden: containers may not be renamed", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_resize_removes_nothing_and_keeps_the_QoS_class()
     {
         (_, string errors) = await UpdateAsync("resize", """{"spec": {"containers": [{"name": "a", "image": "x:1", "resources": {}}]}}""");
