@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using Etcdserverpb;
 using MiniKube.Integration.Tests.Parts;
@@ -186,12 +187,25 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task TablesHaveColumnsAndRows()
+    public async Task WarningsAreUtf8WithoutControlCharacters()
+    {
+        var body = new JsonObject { ["metadata"] = new JsonObject { ["name"] = "a" }, ["größe\u009b\u202e"] = 1 };
+
+        Answer created = await _server.SendAsync(HttpMethod.Post, ConfigMaps, body);
+
+        Assert.Matches("^299 - \"unknown field ..größe[ -~]+$", Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(created.Warning)));
+    }
+
+    [Theory]
+    [InlineData("v1")]
+    [InlineData("v1beta1")]
+    public async Task TablesHaveColumnsAndRows(string version)
     {
         await _server.CreateConfigMapAsync("a");
 
-        Answer table = await _server.SendAsync(HttpMethod.Get, ConfigMaps, accept: "application/json;as=Table;v=v1;g=meta.k8s.io");
+        Answer table = await _server.SendAsync(HttpMethod.Get, ConfigMaps, accept: $"application/json;as=Table;v={version};g=meta.k8s.io");
 
+        Assert.All([table.Body, table.Body["rows"]![0]!["object"]!], o => Assert.Equal($"meta.k8s.io/{version}", (string)o["apiVersion"]!));
         Assert.Equal("Table", (string)table.Body["kind"]!);
         Assert.Equal(["Name", "Data", "Age"], table.Body["columnDefinitions"]!.AsArray().Select(c => (string)c!["name"]!));
         Assert.Equal("a", (string)table.Body["rows"]![0]!["cells"]![0]!);

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api;
@@ -84,7 +85,7 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
         {
             StatusValue = "Failure",
             Code = (int)answer.Status,
-            Message = System.Text.Encoding.UTF8.GetString(answer.Body).Trim(),
+            Message = Encoding.UTF8.GetString(answer.Body).Trim(),
         };
     }
 
@@ -97,7 +98,7 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
             var text = begin >= 0 && warning.LastIndexOf('"') is var end && end > begin
                 ? warning[(begin + 1)..end].Replace("\\\"", "\"", StringComparison.Ordinal)
                 : warning;
-            Console.Error.WriteLine("Warning: " + text);
+            Console.Error.WriteLine("Warning: " + Encoding.UTF8.GetString(Encoding.Latin1.GetBytes(text))); // headers are read as Latin-1
         }
     }
 }

@@ -48,6 +48,7 @@ public static class WebServer
     {
         var sender = new BodySender(time);
         kestrel.AddServerHeader = false;
+        kestrel.ResponseHeaderEncodingSelector = BodyWriter.EncodingOf;
         KestrelServerLimits limits = kestrel.Limits;
         limits.MaxRequestBodySize = null; // bodies are read up to the API's own limit; streams have none
         limits.MinRequestBodyDataRate = null;

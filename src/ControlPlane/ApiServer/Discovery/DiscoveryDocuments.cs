@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -22,6 +24,9 @@ public sealed class DiscoveryDocuments
         _versions = PublishedVersion.All(resources, aggregated);
         _groups = [.. _versions.GroupBy(v => v.Group)];
     }
+
+    /// <summary>The apiVersion in which a resource is stored, or null.</summary>
+    public Func<ResourceType, string?> StorageVersionOf { get; init; } = static _ => null;
 
     /// <summary><c>/api</c>: the versions of the core group.</summary>
     public static JsonObject CoreVersions(string serverAddress) => new()
@@ -97,10 +102,10 @@ public sealed class DiscoveryDocuments
     }
 
     /// <summary>A resource, and each subresource. An aggregated server may have a subresource without its resource.</summary>
-    private static IEnumerable<JsonObject> Legacies(ResourceType r) =>
+    private IEnumerable<JsonObject> Legacies(ResourceType r) =>
         (r.Kind.Length > 0 ? [Legacy(r)] : Array.Empty<JsonObject>()).Concat(r.Subresources.Select(s => Legacy(r, s)));
 
-    private static JsonObject Legacy(ResourceType r)
+    private JsonObject Legacy(ResourceType r)
     {
         var row = new JsonObject
         {
@@ -112,8 +117,13 @@ public sealed class DiscoveryDocuments
         };
         if (r.ShortNames.Count > 0) row["shortNames"] = Strings(r.ShortNames);
         if (r.Categories.Count > 0) row["categories"] = Strings(r.Categories);
+        if (StorageVersionOf(r) is { } stored) row["storageVersionHash"] = Hash(Split(stored), r.Kind);
         return row;
     }
+
+    /// <summary>Tools that rewrite stored objects start when this value changes. It is computed as in Kubernetes.</summary>
+    private static string Hash((string Group, string Version) stored, string kind) =>
+        Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes($"{stored.Group}/{stored.Version}/{kind}")), 0, 8);
 
     private static JsonObject Legacy(ResourceType r, SubresourceType s)
     {

@@ -14,6 +14,11 @@ public enum ObjectForm
 /// <summary>The negotiated response format.</summary>
 public readonly record struct ResponseFormat(bool Yaml, ObjectForm Form, bool Pretty, bool Protobuf = false)
 {
+    /// <summary>Whether a Table or metadata has the version <c>v1beta1</c>, which old clients request. It has the same members.</summary>
+    public bool IsBeta { get; init; }
+
+    public string MetaVersion => IsBeta ? "meta.k8s.io/v1beta1" : "meta.k8s.io/v1";
+
     public string ContentType => Protobuf ? ProtobufBody.MediaType : Yaml ? "application/yaml" : "application/json";
 }
 
@@ -75,14 +80,15 @@ public static class AcceptHeader
         bool protobuf = clause.Type is ProtobufBody.MediaType;
         if (!yaml && !protobuf && clause.Type is not ("application/json" or "*/*" or "application/*"))
             return null;
+        bool isBeta = clause.Version == "v1beta1" && !protobuf;
+        bool isServed = forms && clause.Group == "meta.k8s.io" && (isBeta || clause.Version == "v1");
         ObjectForm? form = clause.As switch
         {
             "" => ObjectForm.Full,
-            "Table" when forms && clause is { Group: "meta.k8s.io", Version: "v1" } => ObjectForm.Table,
-            "PartialObjectMetadata" or "PartialObjectMetadataList" when forms && clause is { Group: "meta.k8s.io", Version: "v1" } =>
-                ObjectForm.PartialMetadata,
+            "Table" when isServed => ObjectForm.Table,
+            "PartialObjectMetadata" or "PartialObjectMetadataList" when isServed => ObjectForm.PartialMetadata,
             _ => null,
         };
-        return form is { } f ? new ResponseFormat(yaml, f, pretty && !protobuf, protobuf) : null;
+        return form is { } f ? new ResponseFormat(yaml, f, pretty && !protobuf, protobuf) { IsBeta = isBeta } : null;
     }
 }

@@ -29,5 +29,11 @@ public sealed class ResourceMap
     public IEnumerable<ResourceDescriptor> OtherVersions(ResourceDescriptor resource) =>
         _byStorage[StoragePrefix(resource)].Where(r => !r.Equals(resource)).Concat(resource.UnservedVersions);
 
+    /// <summary>The apiVersion in which objects of a row are written. Null if this server does not store them.</summary>
+    public string? StorageVersionOf(ResourceType type) =>
+        Find(type.Group, type.Version, type.Plural) is { Virtual: null } resource && resource.Type.Equals(type)
+            ? resource.StoredAs?.Version ?? type.ApiVersion
+            : null;
+
     private static string StoragePrefix(ResourceDescriptor resource) => resource.StoredAs?.StoragePrefix ?? resource.StoragePrefix;
 }

@@ -11,7 +11,7 @@ public sealed record StoredForm(string StoragePrefix, Func<JsonObject, JsonObjec
     /// objects, and caches keep the stored version. See <c>VersionConversion</c>.</summary>
     public IVersionConverter? Converter { get; init; }
 
-    /// <summary>The apiVersion in which objects are written, if it can change while they are stored.</summary>
+    /// <summary>The apiVersion in which objects are written. Null if it is that of the resource, and cannot change.</summary>
     public string? Version { get; init; }
 
     /// <summary>With a webhook: the apiVersions in which objects can be read.</summary>

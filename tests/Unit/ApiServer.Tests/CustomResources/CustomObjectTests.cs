@@ -180,7 +180,7 @@ public sealed partial class CustomObjectTests
     [Fact]
     public async Task The_row_of_a_large_object_waits_for_its_turn()
     {
-        var writer = new ObjectWriter(Describe("{}"), ObjectForm.Table, IncludeObject.None, TimeProvider.System);
+        var writer = new ObjectWriter(Describe("{}"), new() { Form = ObjectForm.Table }, IncludeObject.None, TimeProvider.System);
         string Row(int length)
         {
             var row = new ArrayBufferWriter<byte>();

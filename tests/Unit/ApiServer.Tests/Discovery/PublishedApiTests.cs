@@ -14,6 +14,18 @@ public sealed class PublishedApiTests
     private static readonly OpenApiEndpoints OpenApi = new(Served, "v1.36.0");
     private static readonly DiscoveryEndpoints Discovered = new(new DiscoveryDocuments(Served), "10.0.0.1:6443");
 
+    [Theory] // the values of kube-apiserver
+    [InlineData("", "v1", "pods", "xPOwRZ+Yhw8=")]
+    [InlineData("events.k8s.io", "v1", "events", "r2yiGXH7wu8=")]
+    [InlineData("autoscaling", "v1", "horizontalpodautoscalers", "qwQve8ut294=")]
+    [InlineData("", "v1", "bindings", null)]
+    public void A_stored_resource_has_the_hash_of_its_storage_version(string group, string version, string resource, string? hash)
+    {
+        var map = new ResourceMap(ResourceTable.All);
+        var list = new DiscoveryDocuments(map.Types) { StorageVersionOf = map.StorageVersionOf }.ResourceList(group, version)!;
+        Assert.Equal(hash, (string?)list["resources"]!.AsArray().Single(r => (string?)r!["name"] == resource)!["storageVersionHash"]);
+    }
+
     [Fact]
     public async Task Aggregated_discovery_has_resources_with_subresources()
     {

@@ -65,7 +65,8 @@ public sealed class UnreadableObjectTests
     private static JsonArray Rows(IReadOnlyList<StoredObject> objects)
     {
         var output = new ArrayBufferWriter<byte>();
-        new ObjectWriter(StoredObjects.Pods, ObjectForm.Table, IncludeObject.Metadata, new FixedTime(Requests.Now)).WriteList(output,
+        var table = new ResponseFormat { Form = ObjectForm.Table };
+        new ObjectWriter(StoredObjects.Pods, table, IncludeObject.Metadata, new FixedTime(Requests.Now)).WriteList(output,
             objects, 5, null, null);
         return JsonNode.Parse(output.WrittenSpan, documentOptions: new JsonDocumentOptions { MaxDepth = 1000 })!["rows"]!.AsArray();
     }

@@ -28,9 +28,9 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
     {
         var (map, added, last) = (served.Current, aggregated.Current, _documents);
         if (last?.Map == map && last.Aggregated == added) return last;
+        var discovery = new DiscoveryDocuments(map.Types, added) { StorageVersionOf = map.StorageVersionOf };
         return _documents = new Documents(
-            map, added, new DiscoveryEndpoints(new DiscoveryDocuments(map.Types, added), serverAddress),
-            new OpenApiEndpoints(map.Types, version, last?.OpenApi, added));
+            map, added, new DiscoveryEndpoints(discovery, serverAddress), new OpenApiEndpoints(map.Types, version, last?.OpenApi, added));
     }
 
     private sealed record Documents(ResourceMap Map, IReadOnlyList<AggregatedApi> Aggregated, DiscoveryEndpoints Discovery,

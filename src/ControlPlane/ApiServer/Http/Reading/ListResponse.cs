@@ -22,7 +22,7 @@ public static class ListResponse
     public static async ValueTask WriteAsync(ApiRequest request, ResponseFormat format, ListPage page)
     {
         ObjectResponse.AddWarnings(request.Http, request.Context);
-        var writer = new ObjectWriter(request.Resource, format.Form, ObjectResponse.Include(request.Http), request.Context.Time);
+        var writer = new ObjectWriter(request.Resource, format, ObjectResponse.Include(request.Http), request.Context.Time);
         long size = page.Items.Sum(i => (long)i.JsonLength + 1);
         if (request.Context.Audit is { } audit && audit.TakesResponse(size))
             audit.SetResponse(Whole(writer, page, size));

@@ -18,7 +18,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     IncludeObject include = IncludeObject.Metadata)
 {
     private readonly PipeWriter _output = request.Http.Response.BodyWriter;
-    private readonly ObjectWriter _writer = new(request.Resource, format.Form, include, request.Context.Time);
+    private readonly ObjectWriter _writer = new(request.Resource, format, include, request.Context.Time);
     private readonly ProtobufForm? _protobuf = format.Protobuf ? ProtobufForm.Of(request.Resource.Schema, format.Form) : null;
     private bool _columnsSent;
 
@@ -120,8 +120,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
         string annotations = initialEventsEnd ? ",\"annotations\":{\"k8s.io/initial-events-end\":\"true\"}" : "";
         var (version, kind) = format.Form switch
         {
-            ObjectForm.PartialMetadata => ("meta.k8s.io/v1", "PartialObjectMetadata"),
-            ObjectForm.Table => ("meta.k8s.io/v1", "Table"),
+            ObjectForm.PartialMetadata => (format.MetaVersion, "PartialObjectMetadata"),
+            ObjectForm.Table => (format.MetaVersion, "Table"),
             _ => (request.Resource.GroupVersion, request.Resource.Kind),
         };
         string json = string.Create(

@@ -1,8 +1,10 @@
 using System.Buffers;
 using System.Globalization;
 using System.IO.Compression;
+using System.Text;
 using System.Text.Json;
 using Microsoft.AspNetCore.Http;
+using Microsoft.Net.Http.Headers;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -47,15 +49,20 @@ public static class BodyWriter
         return new GZipStream(packed, CompressionLevel.Fastest, leaveOpen: true);
     }
 
-    /// <summary>Adds one <c>Warning: 299</c> header.</summary>
+    /// <summary>Adds one <c>Warning: 299</c> header, in UTF-8. It has no characters that would control the client's terminal.</summary>
     public static void Warn(HttpContext http, string text)
     {
         string quoted = text.Replace("\\", "\\\\", StringComparison.Ordinal)
             .Replace("\"", "\\\"", StringComparison.Ordinal)
             .Replace('\n', ' ');
-        string ascii = new([.. quoted.Select(c => c is >= ' ' and <= '~' ? c : '?')]);
-        http.Response.Headers.Append("Warning", string.Create(CultureInfo.InvariantCulture, $"299 - \"{ascii}\""));
+        char[] printable =
+            [.. quoted.Select(c => char.GetUnicodeCategory(c) is UnicodeCategory.Control or UnicodeCategory.Format ? '?' : c)];
+        http.Response.Headers.Append(HeaderNames.Warning, $"299 - \"{Encoding.Latin1.GetString(Encoding.UTF8.GetBytes(printable))}\"");
     }
+
+    /// <summary>Each character of a warning stands for one byte, as in the warnings that are read from aggregated servers.
+    /// For HTTP/1.1, Kestrel passes an empty name when it writes this header.</summary>
+    public static Encoding? EncodingOf(string header) => header is "" or "Warning" ? Encoding.Latin1 : null;
 
     /// <summary>Indentation can make a deep object sixty times as large, and the result is kept until the client has read it. Such an
     /// object is sent as compact JSON, which is also valid YAML.</summary>
@@ -80,7 +87,7 @@ public static class BodyWriter
             ? LongWork.Printing.InTurn(LongWork.NamespaceOf(json.Span), () => LongWork.Parse(null, Print))
             : Print();
 
-        byte[] Print() => asYaml ? System.Text.Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
+        byte[] Print() => asYaml ? Encoding.UTF8.GetBytes(YamlText.From(json)) : Indent(json);
     }
 
     private static byte[] Indent(ReadOnlyMemory<byte> json)

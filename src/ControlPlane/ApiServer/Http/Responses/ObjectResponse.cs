@@ -26,7 +26,7 @@ public static class ObjectResponse
         if (format.Form == ObjectForm.Full)
             return BodyWriter.WriteAsync(request.Http, status, format, json);
         var buffer = new ArrayBufferWriter<byte>(json.Length);
-        new ObjectWriter(request.Resource, format.Form, Include(request.Http), request.Context.Time, printer).WriteObject(buffer, json);
+        new ObjectWriter(request.Resource, format, Include(request.Http), request.Context.Time, printer).WriteObject(buffer, json);
         return BodyWriter.WriteAsync(request.Http, status, format, buffer.WrittenMemory);
     }
 

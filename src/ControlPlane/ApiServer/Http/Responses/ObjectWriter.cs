@@ -18,7 +18,7 @@ public enum IncludeObject
 
 /// <summary>Writes objects into a buffer, in the negotiated form. One per request; not thread-safe.</summary>
 /// <param name="printer">For a subresource that has a kind of its own.</param>
-public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, IncludeObject include, TimeProvider time,
+public sealed class ObjectWriter(ResourceDescriptor resource, ResponseFormat format, IncludeObject include, TimeProvider time,
     TablePrinter? printer = null)
 {
     private const int LargeBytes = 64 * 1024;
@@ -32,7 +32,7 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
     /// </summary>
     public void WriteObject(IBufferWriter<byte> output, ReadOnlySpan<byte> json, bool withColumns = true)
     {
-        switch (form)
+        switch (format.Form)
         {
             case ObjectForm.Full:
                 output.Write(json);
@@ -66,9 +66,9 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
     {
         if (!isFirst)
             output.Write(","u8);
-        if (form == ObjectForm.Full)
+        if (format.Form == ObjectForm.Full)
             output.Write(json);
-        else if (form == ObjectForm.PartialMetadata)
+        else if (format.Form == ObjectForm.PartialMetadata)
             WritePartial(output, json);
         else
             WriteRow(output, json);
@@ -81,25 +81,27 @@ public sealed class ObjectWriter(ResourceDescriptor resource, ObjectForm form, I
         {
             writer.WriteStartObject();
             writer.WriteString("kind"u8,
-                form switch
+                format.Form switch
                 {
                     ObjectForm.Table => "Table",
                     ObjectForm.PartialMetadata => "PartialObjectMetadataList",
                     _ => resource.Type.ListKind
                 });
-            writer.WriteString("apiVersion"u8, form == ObjectForm.Full ? resource.GroupVersion : "meta.k8s.io/v1");
+            writer.WriteString("apiVersion"u8, format.Form == ObjectForm.Full ? resource.GroupVersion : format.MetaVersion);
             writer.WritePropertyName("metadata"u8);
             WriteListMetadata(writer, version, continues, remaining);
-            if (form == ObjectForm.Table)
+            if (format.Form == ObjectForm.Table)
                 WriteColumns(writer, withColumns);
         }
-        buffer.Write(form == ObjectForm.Table ? ",\"rows\":["u8 : ",\"items\":["u8);
+        buffer.Write(format.Form == ObjectForm.Table ? ",\"rows\":["u8 : ",\"items\":["u8);
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static void WritePartial(IBufferWriter<byte> output, ReadOnlySpan<byte> json)
+    private void WritePartial(IBufferWriter<byte> output, ReadOnlySpan<byte> json)
     {
-        output.Write("{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/v1\",\"metadata\":"u8);
+        output.Write("{\"kind\":\"PartialObjectMetadata\",\"apiVersion\":\"meta.k8s.io/"u8);
+        output.Write(format.IsBeta ? "v1beta1"u8 : "v1"u8);
+        output.Write("\",\"metadata\":"u8);
         output.Write(JsonMember.Metadata(json));
         output.Write("}"u8);
     }

@@ -24,7 +24,7 @@ public static class HorizontalPodAutoscalerForm
     private const int DefaultUtilization = 80;
 
     /// <summary>For v1, which is another view of the stored objects.</summary>
-    public static StoredForm OfV1 { get; } = new(Folder, ToV2, obj => IsV1(obj) ? obj : ToV1(obj));
+    public static StoredForm OfV1 { get; } = new(Folder, ToV2, obj => IsV1(obj) ? obj : ToV1(obj)) { Version = "autoscaling/v2" };
 
     /// <summary>For v2.</summary>
     public static StoredForm OfV2 { get; } = new(Folder, obj => obj, obj => IsV1(obj) ? ToV2(obj) : obj);

@@ -19,7 +19,7 @@ public static class EventForm
         ("reportingComponent", "reportingController"),
     ];
 
-    public static StoredForm Stored { get; } = new("events", ToCore, FromCore);
+    public static StoredForm Stored { get; } = new("events", ToCore, FromCore) { Version = "v1" };
 
     public static JsonObject ToCore(JsonObject obj) => Rename(obj, "v1", toCore: true);
 
