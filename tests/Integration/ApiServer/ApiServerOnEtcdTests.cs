@@ -187,6 +187,10 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task HealthChecksAreMetrics() => Assert.Contains(
+        "kubernetes_healthcheck{name=\"ping\",type=\"readyz\"} 1\n", await _server.ReadTextAsync("/metrics/slis"), StringComparison.Ordinal);
+
+    [Fact]
     public async Task WarningsAreUtf8WithoutControlCharacters()
     {
         var body = new JsonObject { ["metadata"] = new JsonObject { ["name"] = "a" }, ["größe\u009b\u202e"] = 1 };

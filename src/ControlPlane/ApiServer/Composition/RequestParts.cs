@@ -46,7 +46,8 @@ public static class RequestParts
             Resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
                 new RequestShares(), flows, new RequestCosts(storage.Caches), reach),
             Paths = new PathRequests(health, new VersionHandler(),
-                Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), metrics), authorizer, flows),
+                Paths(options, storage.Served, services.GetRequiredService<AggregatedApis>(), new MetricsHandler(metrics, health)),
+                authorizer, flows),
             Observer = new RequestObserver(metrics, time, log),
             Log = log,
             Time = time,
@@ -72,13 +73,13 @@ public static class RequestParts
         }
     }
 
-    private static IPathHandler[] Paths(ApiServerOptions options, ServedResources served, AggregatedApis aggregated, MetricRegistry metrics)
+    private static IPathHandler[] Paths(ApiServerOptions options, ServedResources served, AggregatedApis aggregated, MetricsHandler metrics)
     {
         string address = $"{options.Advertised}:{options.SecurePort}";
         return
         [
             new PublishedDocuments(served, aggregated, address, VersionHandler.GitVersion),
-            new MetricsHandler(metrics),
+            metrics,
             new TokenKeysHandler(options.Authentication, address),
             new RootHandler(served, aggregated),
         ];

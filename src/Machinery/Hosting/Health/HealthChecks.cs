@@ -74,6 +74,22 @@ public sealed class HealthChecks
         return reason is null ? new HealthReport(true, "ok") : new HealthReport(false, $"internal server error: {reason}\n");
     }
 
+    /// <summary>The result of each check in the text format of Prometheus, for <c>/metrics/slis</c>.</summary>
+    public async Task<string> MetricsAsync(CancellationToken cancellationToken)
+    {
+        var text = new StringBuilder("# HELP kubernetes_healthcheck The result of a health check.\n# TYPE kubernetes_healthcheck gauge\n");
+        foreach (var endpoint in (HealthEndpoints[])[HealthEndpoints.Healthz, HealthEndpoints.Livez, HealthEndpoints.Readyz])
+        {
+            foreach (var check in Of(endpoint))
+            {
+                var value = await RunAsync(check, cancellationToken) is null ? "1" : "0";
+                text.Append($"kubernetes_healthcheck{{name=\"{check.Name}\",type=\"{endpoint.ToString().ToLowerInvariant()}\"}} {value}\n");
+            }
+        }
+
+        return text.ToString();
+    }
+
     private static async Task<string?> RunAsync(Check check, CancellationToken cancellationToken)
     {
         try

@@ -19,6 +19,7 @@ public static class KernelSettings
         yield return ("net/bridge/bridge-nf-call-iptables", "1", "Services work between pods of one node");
         yield return ("net/ipv4/ipfrag_time", FragmentSeconds, FragmentsWhy);
         yield return ("net/ipv4/ipfrag_high_thresh", FragmentBytes, FragmentsWhy);
+        yield return ("net/netfilter/nf_conntrack_tcp_timeout_close_wait", "3600", "a half-closed connection can be idle for an hour");
         if (!options.Families.Contains(IpFamily.V6)) yield break;
         yield return ("net/ipv6/conf/all/forwarding", "1", "the node routes for its pods");
         yield return ("net/netfilter/nf_conntrack_frag6_timeout", FragmentSeconds, FragmentsWhy);

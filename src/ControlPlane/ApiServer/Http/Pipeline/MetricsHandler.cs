@@ -1,19 +1,26 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
-/// <summary>GET /metrics.</summary>
-public sealed class MetricsHandler(MetricRegistry metrics) : IPathHandler
+/// <summary>GET /metrics and /metrics/slis.</summary>
+public sealed class MetricsHandler(MetricRegistry metrics, HealthChecks health) : IPathHandler
 {
     public async ValueTask<bool> TryHandleAsync(HttpContext http)
     {
-        if (http.Request.Path != "/metrics")
+        string? text = http.Request.Path.Value switch
+        {
+            "/metrics" => metrics.Render(),
+            "/metrics/slis" => await health.MetricsAsync(http.RequestAborted),
+            _ => null,
+        };
+        if (text is null)
             return false;
         http.Response.ContentType = MetricRegistry.ContentType;
-        await BodySender.SendAsync(http, Encoding.UTF8.GetBytes(metrics.Render()));
+        await BodySender.SendAsync(http, Encoding.UTF8.GetBytes(text));
         return true;
     }
 }
