@@ -57,6 +57,13 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
         {
             log.StatusRefused(entry.Known.Key, e.Message);
         }
+        catch (StatusException e) when (e.IsInvalid)
+        {
+            // The stored status can be newer than the known one, if the response to a write was lost. The retry must start from it.
+            var stored = await client.Resource<Pod>().GetAsync(entry.Known.Namespace, entry.Known.Name, cancellationToken);
+            if (stored.Uid == uid) Learn(uid, entry, stored);
+            throw;
+        }
     }
 
     // What the server answered is what the next patch is made against, unless the watch has brought something newer meanwhile.

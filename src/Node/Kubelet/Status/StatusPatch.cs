@@ -13,7 +13,7 @@ public static class StatusPatch
     public static byte[]? Between(Pod known, PodStatus wanted)
     {
         var before = ApiJson.ToDocument(known.Status ?? new PodStatus());
-        var after = ApiJson.ToDocument(wanted);
+        var after = ApiJson.ToDocument(WithFinalStates(known, wanted));
         var status = new JsonObject();
         foreach (var (name, value) in after)
         {
@@ -27,6 +27,24 @@ public static class StatusPatch
         var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = known.Uid }, ["status"] = status };
         return System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString());
     }
+
+    /// <summary>A container can run again although its policy does not say so: in a new sandbox, or after the runtime has lost it. The
+    /// API server would refuse the whole status, so the container keeps its last reported end until it has ended again.</summary>
+    private static PodStatus WithFinalStates(Pod known, PodStatus wanted)
+    {
+        var kept = wanted with
+        {
+            ContainerStatuses = Keep(wanted.ContainerStatuses, FinalStates.OfMain(known)),
+            InitContainerStatuses = Keep(wanted.InitContainerStatuses, FinalStates.OfInit(known)),
+            EphemeralContainerStatuses = Keep(wanted.EphemeralContainerStatuses, FinalStates.OfEphemeral(known)),
+        };
+        return kept == wanted ? wanted : StatusSize.Limit(kept);
+    }
+
+    private static IReadOnlyList<ContainerStatus>? Keep(IReadOnlyList<ContainerStatus>? wanted,
+        Dictionary<string, (int Index, ContainerStatus Status)> final) => wanted is null || final.Count == 0
+        ? wanted
+        : [.. wanted.Select(s => s.State?.Terminated is null && final.TryGetValue(s.Name, out var ended) ? ended.Status : s)];
 
     private static bool Owned(string name) =>
         name is "message" or "reason" or "podIP" or "podIPs" or "hostIP" or "hostIPs" or "initContainerStatuses";

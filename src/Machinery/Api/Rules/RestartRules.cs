@@ -1,17 +1,21 @@
-using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Machinery.Api.Types.Core;
 
-namespace MiniKube.Node.Kubelet.Pods;
+namespace MiniKube.Machinery.Api.Rules;
 
 /// <summary>Whether an ended container runs again: the container's own rules first, then its policy, then the pod's.</summary>
 public static class RestartRules
 {
-    public static bool ShouldRestart(Pod pod, Container container, int exitCode)
+    public static bool ShouldRestart(Pod pod, Container container, int exitCode) =>
+        ShouldRestart(container, Policy(pod, container), exitCode);
+
+    /// <summary>The same for a container whose pod has the given policy.</summary>
+    public static bool ShouldRestart(Container container, string? podPolicy, int exitCode)
     {
         foreach (var rule in container.RestartPolicyRules ?? [])
         {
             if (rule.Action == "Restart" && Matches(rule.ExitCodes, exitCode)) return true;
         }
-        return Policy(pod, container) switch
+        return (container.RestartPolicy is { Length: > 0 } own ? own : podPolicy) switch
         {
             "Never" => false,
             "OnFailure" => exitCode != 0,
