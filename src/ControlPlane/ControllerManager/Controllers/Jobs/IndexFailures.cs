@@ -26,7 +26,7 @@ public sealed class IndexFailures
         if (job.Spec?.BackoffLimitPerIndex is not { } limit || !JobPods.IsIndexed(job)) return null;
         var failures = new IndexFailures(IndexSet.Parse(job.Status?.FailedIndexes, job.Spec.Completions ?? 0));
         var given = new List<int>();
-        foreach (var index in pods.Where(p => JobPods.IndexOf(p) is not null)
+        foreach (var index in pods.Where(p => JobPods.IndexOf(p) < job.Spec.Completions)
             .GroupBy(p => JobPods.IndexOf(p)!.Value)
             .Where(g => !failures.Failed.Contains(g.Key)))
         {
@@ -44,6 +44,9 @@ public sealed class IndexFailures
         failures.Failed = failures.Failed.With(given);
         return failures;
     }
+
+    /// <summary>An index that has succeeded has not failed, whatever became of its other pods.</summary>
+    public void Exclude(IndexSet completed) => Failed = Failed.Without(completed);
 
     /// <summary>Whether this pod is the only one with the number of failures of its index.</summary>
     public bool Holds(Pod pod) =>

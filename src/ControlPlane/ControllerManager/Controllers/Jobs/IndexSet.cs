@@ -39,10 +39,15 @@ public sealed class IndexSet
 
     public IndexSet With(IEnumerable<int> more) => new([.. _ranges, .. more.Select(i => (i, i))]);
 
+    public IndexSet Without(IndexSet other) => new(new IndexSet([.. Gaps(), .. other._ranges]).Gaps());
+
     /// <summary>Three or more consecutive indexes are written as a range.</summary>
     public override string ToString() => string.Join(',', _ranges.Select(r => r.First == r.Last
         ? r.First.ToString(CultureInfo.InvariantCulture)
         : string.Create(CultureInfo.InvariantCulture, $"{r.First}{(r.Last == r.First + 1 ? ',' : '-')}{r.Last}")));
+
+    private IEnumerable<(int First, int Last)> Gaps() =>
+        _ranges.Select(r => r.Last + 1).Prepend(0).Zip(_ranges.Select(r => r.First - 1).Append(int.MaxValue - 1));
 
     private static int? Number(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;

@@ -58,6 +58,7 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
         }
         if (indexes.Count > 0) completed = completed.With(indexes);
         if (indexed) succeeded = completed.Count;
+        failures?.Exclude(completed);
         var next = status with
         {
             Succeeded = succeeded == 0 ? null : succeeded,

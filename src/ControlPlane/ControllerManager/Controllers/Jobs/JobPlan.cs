@@ -153,7 +153,10 @@ public sealed record JobPlan
             && pods.All(p => !p.HasFinalizer(JobPods.TrackingFinalizer));
         if (!over) return new JobPlan { Status = status, Release = count.Release, Delete = settled ? active : [], Events = events };
         status = With(status, verdict.Success ? "Complete" : "Failed", "True", verdict.Reason, verdict.Message, now);
-        if (verdict.Success) status = status with { CompletionTime = now };
+        // A suspended Job has no start time, and another controller manager's clock can be ahead. The API server refuses both.
+        var start = (status.StartTime ?? job.Status?.StartTime)?.Value ?? now;
+        status = status with { StartTime = start };
+        if (verdict.Success) status = status with { CompletionTime = start > now ? start : now };
         return new JobPlan
         {
             Status = status,
