@@ -73,7 +73,8 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
             ClaimRules.NonNegative(size, Spec.Child("capacity").Key(name), errors);
             ClaimRules.Size(size, Spec.Child("capacity").Key(name), errors);
         }
-        Source(spec, errors);
+        IReadOnlyList<string> sources = VolumeSourceNames.Of(spec);
+        Source(spec, obj.Name, sources, errors);
         if (spec is { PersistentVolumeReclaimPolicy: "Recycle", HostPath.Path: ['/', ..] path } && path.Split('/').All(p => p is "" or "."))
             errors.Forbidden(Spec.Child("persistentVolumeReclaimPolicy"), "may not be 'recycle' for a hostPath mount of '/'");
         errors.IfSet(Spec.Child("volumeAttributesClassName"), spec.VolumeAttributesClassName, NameRules.Dns1123Subdomain);
@@ -81,6 +82,7 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
             errors.Required(Spec.Child("csi"), "has to be specified when using volumeAttributesClassName");
         if (!string.IsNullOrEmpty(spec.StorageClassName))
             errors.Rule(Spec.Child("storageClassName"), spec.StorageClassName, NameRules.Dns1123Subdomain(spec.StorageClassName));
+        VendorVolumeRules.MountOptions(obj, sources, errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, PersistentVolume obj, PersistentVolume old, FieldErrors errors)
@@ -110,16 +112,15 @@ public sealed class PersistentVolumeStrategy : DefaultingStrategy<PersistentVolu
     private static bool Pairwise<T>(IReadOnlyList<T>? now, IReadOnlyList<T>? was, Func<T, T, bool> same) =>
         (now?.Count ?? 0) == (was?.Count ?? 0) && (now ?? []).Zip(was ?? [], same).All(isSame => isSame);
 
-    private static void Source(PersistentVolumeSpec spec, FieldErrors errors)
+    private static void Source(PersistentVolumeSpec spec, string name, IReadOnlyList<string> sources, FieldErrors errors)
     {
-        IReadOnlyList<string> sources = VolumeSourceNames.Of(spec);
         if (sources.Count == 0)
             errors.Required(Spec, "must specify a volume type");
         if (spec.HostPath is { } host)
             VolumeRules.HostPath(host, Spec.Child("hostPath"), errors);
         if (spec.Nfs is { } nfs)
             VolumeRules.Nfs(nfs, Spec.Child("nfs"), errors);
-        VendorVolumeRules.Check(spec, Spec, errors);
+        VendorVolumeRules.Check(spec, name, Spec, errors);
         if (spec.Local is { } local)
             PathRules.NoBackSteps(local.Path, Spec.Child("local").Child("path"), errors);
         if (spec is { Local: not null, NodeAffinity: null })
