@@ -93,6 +93,9 @@ public class ResourceStrategy
     /// <summary>Advice for the client, sent as Warning headers.</summary>
     public virtual IEnumerable<string> Warn(RequestContext c, ApiObject obj) => [];
 
+    /// <summary>Advice for the client of a write to <c>status</c>, which gets no other.</summary>
+    public virtual IEnumerable<string> WarnOfStatus(ApiObject obj) => [];
+
     /// <summary>Advice that is given only once, by the write that adds its cause, even if the generation stays the same.</summary>
     /// <param name="old">Null for a new object.</param>
     public virtual IEnumerable<string> WarnOfAdditions(ApiObject obj, ApiObject? old) => [];

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -21,6 +22,10 @@ public static class EndpointsResource
 public sealed class EndpointsStrategy : TypedStrategy<Endpoints>
 {
     public override bool AllowCreateOnUpdate => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => (obj.As<Endpoints>().Subsets ?? []).SelectMany((s, i) =>
+        AddressWarnings.OfIps(s.Addresses?.Select(a => a.Ip), j => $"subsets[{i}].addresses[{j}].ip")
+            .Concat(AddressWarnings.OfIps(s.NotReadyAddresses?.Select(a => a.Ip), j => $"subsets[{i}].notReadyAddresses[{j}].ip")));
 
     protected override void Validate(RequestContext c, Endpoints obj, FieldErrors errors)
     {

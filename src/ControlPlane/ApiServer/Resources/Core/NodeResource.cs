@@ -47,8 +47,14 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         return errors;
     }
 
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
-        obj.As<Node>().Spec?.ExternalID is null ? [] : ["spec.externalID: this field is deprecated, and is unused by Kubernetes"];
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
+    {
+        NodeSpec? spec = obj.As<Node>().Spec;
+        IEnumerable<string> ofRanges = AddressWarnings.OfCidrs(spec?.PodCIDRs, "spec.podCIDRs");
+        return spec?.ExternalID is null
+            ? ofRanges
+            : ofRanges.Prepend("spec.externalID: this field is deprecated, and is unused by Kubernetes");
+    }
 
     protected override Node Default(Node obj)
     {

@@ -39,6 +39,9 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
 
     public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) => ServiceWarnings.Of(obj.As<Service>());
 
+    public override IEnumerable<string> WarnOfStatus(ApiObject obj) => AddressWarnings.OfIps(
+        obj.As<Service>().Status?.LoadBalancer?.Ingress?.Select(ingress => ingress.Ip), i => $"status.loadBalancer.ingress[{i}]");
+
     public override async ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken)
     {
         Service service = obj.As<Service>();

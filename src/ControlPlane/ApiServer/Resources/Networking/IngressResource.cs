@@ -32,6 +32,9 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
             ? [$"annotation \"{ClassAnnotation}\" is deprecated, please use 'spec.ingressClassName' instead"]
             : [];
 
+    public override IEnumerable<string> WarnOfStatus(ApiObject obj) => AddressWarnings.OfIps(
+        obj.As<Ingress>().Status?.LoadBalancer?.Ingress?.Select(ingress => ingress.Ip), i => $"status.loadBalancer.ingress[{i}]");
+
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         var errors = new FieldErrors();

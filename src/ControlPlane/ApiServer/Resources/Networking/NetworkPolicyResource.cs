@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
@@ -30,6 +31,17 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
     public override bool ValidatesUpdateAsNew => true;
 
     public override bool TracksGeneration => true;
+
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
+    {
+        NetworkPolicySpec? spec = obj.As<NetworkPolicy>().Spec;
+        return (spec?.Ingress ?? []).SelectMany((rule, i) => Of(rule.From, $"spec.ingress[{i}].from"))
+            .Concat((spec?.Egress ?? []).SelectMany((rule, i) => Of(rule.To, $"spec.egress[{i}].to")));
+
+        static IEnumerable<string> Of(IReadOnlyList<NetworkPolicyPeer>? peers, string path) => (peers ?? []).SelectMany((peer, i) =>
+            AddressWarnings.OfCidr($"{path}[{i}].ipBlock.cidr", peer.IpBlock?.Cidr ?? "")
+                .Concat(AddressWarnings.OfCidrs(peer.IpBlock?.Except, $"{path}[{i}].ipBlock.except")));
+    }
 
     protected override NetworkPolicy Default(NetworkPolicy obj)
     {

@@ -136,7 +136,10 @@ public static class DocumentRules
         }
         Throw(c, obj, errors);
         if (c.Subresource == "status")
+        {
+            Warn(c, c.Resource.Strategy.WarnOfStatus(obj));
             return;
+        }
         Warn(c, c.Resource.Strategy.WarnOfAdditions(obj, old));
         if (!c.Resource.Strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
             Warn(c, c.Resource.Strategy.Warn(c, obj));
