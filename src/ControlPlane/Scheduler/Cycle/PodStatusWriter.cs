@@ -51,9 +51,9 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
                 await client.Resource<Pod>().PatchAsync(wanted.Pod.Namespace, wanted.Pod.Name, PatchKind.StrategicMerge, patch, "status",
                     cancellationToken);
             }
-            catch (StatusException e) when (e.IsNotFound || e.IsConflict)
+            catch (StatusException e) when (e.IsNotFound || e.IsConflict || e.IsInvalid)
             {
-                // The pod was deleted or replaced.
+                // The pod was deleted or replaced, or it was bound and can no longer be nominated.
             }
         }
 

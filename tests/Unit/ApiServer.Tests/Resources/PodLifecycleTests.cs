@@ -32,6 +32,19 @@ public sealed class PodLifecycleTests
     }
 
     [Fact]
+    public async Task A_binding_ends_the_nomination()
+    {
+        JsonObject nominated = Requests.Json(Pod("", "Pending"));
+        nominated["status"]!["nominatedNodeName"] = "node-2";
+        _objects.With("", "pods", nominated.ToJsonString());
+
+        await BindAsync("node-1");
+
+        JsonObject pod = (await _objects.GetFreshAsync(PodResource.Descriptor, "default", "p", CancellationToken.None))!.Document;
+        Assert.Null(pod["status"]!["nominatedNodeName"]);
+    }
+
+    [Fact]
     public async Task A_binding_names_a_node()
     {
         _objects.With("", "pods", Pod("", "Pending"));

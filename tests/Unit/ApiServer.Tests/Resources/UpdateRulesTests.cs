@@ -53,7 +53,8 @@ public sealed class UpdateRulesTests
     [InlineData("ingresses", "{}", "{metadata: {annotations: {kubernetes.io/ingress.class: b}}}", "")]
     [InlineData("ingresses", "{}", "{status: {loadBalancer: {ingress: [{hostname: 1.1.1.1}]}}}", "status.loadBalancer.ingress[0].hostname")]
     [InlineData("daemonsets", "{status: {collisionCount: 2}}", "{status: {collisionCount: 1}}", "status.collisionCount")]
-    [InlineData("jobs", "{}", "{status: {conditions: [{type: Complete, status: 'True'}]}}", "status.completionTime status.conditions")]
+    [InlineData("jobs", "{}", "{status: {conditions: [{type: Complete, status: 'True'}]}}",
+        "status.completionTime status.conditions status.startTime")]
     [InlineData("jobs", "{}", "{status: {active: 1, ready: 2, completedIndexes: 0-2}}", "status.completedIndexes status.ready")]
     [InlineData("jobs", "{status: {" + Day1 + "}}", "{status: {" + Day2 + "}}", "status.startTime")]
     [InlineData("jobs", "{status: {conditions: [{type: Suspended, status: 'True'}], " + Day1 + "}}", "{status: {" + Day2 + "}}", "")]

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
@@ -75,9 +74,9 @@ internal static class JobPolicyRules
     {
         if (rule is { SucceededCount: null, SucceededIndexes: null })
             errors.Required(path, "at least one of succeededCount or succeededIndexes must be specified");
-        long indexes = 0;
-        if (rule.SucceededIndexes is { } text && Count(text, completions, out indexes) is { } why)
-            errors.Invalid(path.Child("succeededIndexes"), text, $"error parsing succeededIndexes: {why}");
+        var list = IndexList.Parse(rule.SucceededIndexes, completions);
+        list.Report(path, "succeededIndexes", errors);
+        long indexes = list.Ranges.Sum(range => range.Last - range.First + 1L);
         FieldPath count = path.Child("succeededCount");
         errors.NonNegative(count, rule.SucceededCount);
         if (rule.SucceededCount > completions)
@@ -86,29 +85,5 @@ internal static class JobPolicyRules
         if (rule.SucceededIndexes is not null && rule.SucceededCount > indexes)
             errors.Invalid(count, rule.SucceededCount,
                 $"must be less than or equal to {indexes} (the number of indexes in the specified succeededIndexes field)");
-    }
-
-    /// <summary>Counts the indexes of a list such as <c>1,3-5</c>.</summary>
-    /// <returns>Why the list is not valid, or null.</returns>
-    private static string? Count(string text, int completions, out long count)
-    {
-        (count, int previous) = (0, -1);
-        foreach (string interval in text.Length == 0 ? [] : text.Split(','))
-        {
-            string[] ends = interval.Split('-');
-            if (ends.Length > 2)
-                return $"the fragment \"{interval}\" violates the requirement that an index interval can have at most two parts separated by '-'";
-            foreach ((int position, string end) in ends.Index())
-            {
-                if (!int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out int index))
-                    return $"cannot convert string to integer for index: \"{end}\"";
-                if (index >= completions)
-                    return $"too large index: \"{end}\"";
-                if (index <= previous)
-                    return $"non-increasing order, previous: {previous}, current: {index}";
-                (count, previous) = (count + (position == 0 ? 1 : index - previous), index);
-            }
-        }
-        return null;
     }
 }

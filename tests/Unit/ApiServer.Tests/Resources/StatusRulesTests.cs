@@ -1,0 +1,34 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.ApiServer.Tests.Scenarios;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Schema.Yaml;
+
+namespace MiniKube.ApiServer.Tests.Resources;
+
+/// <summary>Which writes to <c>status</c> are refused or get a warning, and in which words.</summary>
+public sealed class StatusRulesTests
+{
+    private const string File = "Resources/testdata/status-updates.txt";
+
+    public static TheoryData<string> Scenarios => ValidationTests.Titles(File);
+
+    [Theory]
+    [MemberData(nameof(Scenarios))]
+    public async Task A_status_is_answered_in_the_words_clients_know(string title)
+    {
+        Scenario scenario = ValidationTests.Find(File, title);
+        JsonObject created = await Strategies.CreateAsync(Strategies.Context(scenario.Resource), scenario.Decode());
+        created["metadata"]!["resourceVersion"] = "1";
+        JsonObject old = WithStatus(created, scenario.Documents[1]);
+        RequestContext context = Strategies.Context(scenario.Resource, "status");
+
+        string errors = await Strategies.UpdateErrorsAsync(context, new(WithStatus(old, scenario.Documents[2])), new(old));
+
+        Assert.Equal(scenario.Expected, errors + string.Join('\n', context.Warnings));
+    }
+
+    private static JsonObject WithStatus(JsonObject obj, string yaml) => MergePatch.Apply((JsonObject)obj.DeepClone(),
+        new JsonObject { ["status"] = JsonNode.Parse(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(yaml))) });
+}
