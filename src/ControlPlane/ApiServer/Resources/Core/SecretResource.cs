@@ -29,24 +29,9 @@ public sealed class SecretStrategy : DefaultingStrategy<Secret>
 
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } = Selectable.Of("type");
 
-    /// <summary>Only the labels of the PEM blocks are checked: loading a key can take very long.</summary>
-    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj)
-    {
-        if (obj.As<Secret>() is not { Type: "kubernetes.io/tls", Data: { } data })
-            return [];
-        return (PemLabels(data.GetValueOrDefault("tls.crt")), PemLabels(data.GetValueOrDefault("tls.key"))) switch
-        {
-            ({ Any: false }, _) => ["tls: failed to find any PEM data in certificate input"],
-            ({ Certificate: false, Key: true }, _) =>
-            [
-                "tls: failed to find certificate PEM data in certificate input, but did find a private key; "
-                    + "PEM inputs may have been switched",
-            ],
-            (_, { Any: false }) => ["tls: failed to find any PEM data in key input"],
-            (_, { Certificate: true, Key: false }) => ["tls: found a certificate rather than a key in the PEM for the private key"],
-            _ => [],
-        };
-    }
+    public override IEnumerable<string> Warn(RequestContext c, ApiObject obj) =>
+        obj.As<Secret>() is { Type: "kubernetes.io/tls", Data: { } data }
+            && TlsKeyPair.Problem(data.GetValueOrDefault("tls.crt"), data.GetValueOrDefault("tls.key")) is { } problem ? [problem] : [];
 
     protected override Secret Default(Secret obj)
     {
@@ -77,9 +62,6 @@ public sealed class SecretStrategy : DefaultingStrategy<Secret>
         }
         Validate(c, obj, errors);
     }
-
-    private static (bool Any, bool Certificate, bool Key) PemLabels(ReadOnlySpan<byte> text) =>
-        (text.IndexOf("-----BEGIN "u8) >= 0, text.IndexOf("BEGIN CERTIFICATE-----"u8) >= 0, text.IndexOf("PRIVATE KEY-----"u8) >= 0);
 
     private static void CheckType(Secret obj, FieldErrors errors)
     {
