@@ -95,7 +95,7 @@ public sealed class SchemaNode
     public bool IsNullable { get; internal init; }
 
     /// <summary>The default in a structural schema. In a list or a map, it replaces a null that is not allowed.</summary>
-    internal JsonNode? Default { get; init; }
+    public JsonNode? Default { get; init; }
 
     /// <summary>Members that the schema does not know are kept.</summary>
     public bool PreservesUnknown { get; internal init; }

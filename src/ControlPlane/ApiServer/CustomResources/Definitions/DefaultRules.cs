@@ -19,8 +19,12 @@ internal static class DefaultRules
                 CheckDefault(value, field.Node, at.Child("default"), budget, errors);
             Check(field.Node, at, budget, errors);
         }
-        if (node.Element is { IsStructural: true, Document: not null } element)
-            Check(element, path.Child(node.Type == SchemaType.List ? "items" : "additionalProperties"), budget, errors);
+        if (node.Element is not { IsStructural: true, Document: not null } element)
+            return;
+        FieldPath inner = path.Child(node.Type == SchemaType.List ? "items" : "additionalProperties");
+        if (node.Type == SchemaType.List && element.Default is { } item && !budget.IsExceeded) // Kubernetes checks no default of a map
+            CheckDefault(item, element, inner.Child("default"), budget, errors);
+        Check(element, inner, budget, errors);
     }
 
     private static void CheckDefault(JsonNode value, SchemaNode schema, FieldPath path, SchemaBudget budget, FieldErrors errors)
