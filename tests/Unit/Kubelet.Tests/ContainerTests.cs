@@ -35,6 +35,9 @@ public sealed class ContainerTests
         };
         var allocatable = new Dictionary<string, Quantity> { ["memory"] = new("2Gi") };
         Assert.Equal("1", FieldPaths.Resource(Pod(main), "main", new ResourceFieldSelector { Resource = "requests.cpu" }, allocatable));
+        var limited = Pod(Container("a")).With(
+            s => s with { Resources = new() { Limits = new Dictionary<string, Quantity> { ["memory"] = new("1k") } } });
+        Assert.Equal("1000", FieldPaths.Resource(limited, "a", new ResourceFieldSelector { Resource = "limits.memory" }, allocatable));
         Assert.Equal("250",
             FieldPaths.Resource(Pod(main), "main", new ResourceFieldSelector { Resource = "requests.cpu", Divisor = new Quantity("1m") },
                 allocatable));

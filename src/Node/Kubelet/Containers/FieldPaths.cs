@@ -42,7 +42,8 @@ public static class FieldPaths
         };
     }
 
-    /// <summary>A container's request or limit divided by the divisor, rounded up; a missing limit is the node's allocatable.</summary>
+    /// <summary>A container's request or limit divided by the divisor, rounded up; a missing limit is the pod's, or else the node's
+    /// allocatable.</summary>
     public static string? Resource(Pod pod, string containerName, ResourceFieldSelector selector,
         IReadOnlyDictionary<string, Quantity> allocatable)
     {
@@ -56,6 +57,7 @@ public static class FieldPaths
         {
             case "limits":
                 value = container.Resources?.Limits?.TryGetValue(name, out var limit) == true ? Amount.Of(limit)
+                    : pod.Spec?.Resources?.Limits?.TryGetValue(name, out var shared) == true ? Amount.Of(shared)
                     : allocatable.TryGetValue(name, out var whole) ? Amount.Of(whole) : 0;
                 break;
             case "requests":
