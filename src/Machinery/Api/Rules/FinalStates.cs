@@ -8,19 +8,16 @@ public static class FinalStates
 {
     /// <returns>Their statuses by name, each with its position in its list. The same holds for the other lists.</returns>
     public static Dictionary<string, (int Index, ContainerStatus Status)> OfMain(Pod pod) =>
-        RestartsAll(pod.Spec) ? [] : Find(pod.Status?.ContainerStatuses, pod.Spec?.Containers, pod.Spec?.RestartPolicy);
+        RestartRules.MayRestartAll(pod.Spec) ? [] : Find(pod.Status?.ContainerStatuses, pod.Spec?.Containers, pod.Spec?.RestartPolicy);
 
     /// <summary>The init containers of a pod that always restarts run again in each new sandbox.</summary>
     public static Dictionary<string, (int Index, ContainerStatus Status)> OfInit(Pod pod) =>
-        pod.Spec?.RestartPolicy is not ("Never" or "OnFailure") || RestartsAll(pod.Spec)
+        pod.Spec?.RestartPolicy is not ("Never" or "OnFailure") || RestartRules.MayRestartAll(pod.Spec)
             ? []
             : Find(pod.Status?.InitContainerStatuses, pod.Spec.InitContainers, pod.Spec.RestartPolicy);
 
     public static Dictionary<string, (int Index, ContainerStatus Status)> OfEphemeral(Pod pod) =>
         Find(pod.Status?.EphemeralContainerStatuses, null, "Never");
-
-    private static bool RestartsAll(PodSpec? spec) => (spec?.Containers ?? []).Concat(spec?.InitContainers ?? [])
-        .Any(c => c.RestartPolicyRules?.Any(rule => rule.Action == "RestartAllContainers") == true);
 
     private static Dictionary<string, (int Index, ContainerStatus Status)> Find(IReadOnlyList<ContainerStatus>? statuses,
         IReadOnlyList<Container>? containers, string? podPolicy)

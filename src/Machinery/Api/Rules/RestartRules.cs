@@ -5,16 +5,16 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <summary>Whether an ended container runs again: the container's own rules first, then its policy, then the pod's.</summary>
 public static class RestartRules
 {
+    /// <summary>The action of a rule that restarts the whole pod in its sandbox, beginning with the init containers.</summary>
+    public const string RestartAll = "RestartAllContainers";
+
     public static bool ShouldRestart(Pod pod, Container container, int exitCode) =>
         ShouldRestart(container, Policy(pod, container), exitCode);
 
     /// <summary>The same for a container whose pod has the given policy.</summary>
     public static bool ShouldRestart(Container container, string? podPolicy, int exitCode)
     {
-        foreach (var rule in container.RestartPolicyRules ?? [])
-        {
-            if (rule.Action == "Restart" && Matches(rule.ExitCodes, exitCode)) return true;
-        }
+        if (ActionFor(container, exitCode) is not null) return true;
         return (container.RestartPolicy is { Length: > 0 } own ? own : podPolicy) switch
         {
             "Never" => false,
@@ -22,6 +22,16 @@ public static class RestartRules
             _ => true,
         };
     }
+
+    /// <summary>The action of the first rule that matches, or null.</summary>
+    public static string? ActionFor(Container container, int exitCode) =>
+        container.RestartPolicyRules?.FirstOrDefault(rule => Matches(rule.ExitCodes, exitCode))?.Action;
+
+    public static bool MayRestart(Pod pod, Container container) =>
+        Policy(pod, container) != "Never" || container.RestartPolicyRules is { Count: > 0 };
+
+    public static bool MayRestartAll(PodSpec? spec) => (spec?.Containers ?? []).Concat(spec?.InitContainers ?? [])
+        .Any(c => c.RestartPolicyRules?.Any(rule => rule.Action == RestartAll) == true);
 
     /// <summary>For a container that a failed probe ends: it counts as failed, whatever its exit code.</summary>
     public static bool ShouldRestartAfterKill(Pod pod, Container container) => Policy(pod, container) != "Never";

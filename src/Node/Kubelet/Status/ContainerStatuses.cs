@@ -47,7 +47,8 @@ public static class ContainerStatuses
         ContainerStatus? previous)
     {
         var ended = inputs.Runtime.Previous(container.Name) is { Phase: ContainerPhase.Exited } before
-            ? new ContainerState { Terminated = Terminated(before) } : previous?.ContainerID == IdOf(record) ? previous?.LastState : null;
+            ? new ContainerState { Terminated = Terminated(before) }
+            : previous?.ContainerID is null || previous.ContainerID == IdOf(record) ? previous?.LastState : null;
         var status = new ContainerStatus
         {
             Name = container.Name,

@@ -12,6 +12,7 @@ public static class PodConditions
     public const string ContainersReady = "ContainersReady";
     public const string Scheduled = "PodScheduled";
 
+    public const string AllRestarting = "AllContainersRestarting";
     public const string ResizePending = "PodResizePending";
     public const string ResizeInProgress = "PodResizeInProgress";
 
@@ -19,7 +20,7 @@ public static class PodConditions
 
     /// <summary>Whether the kubelet writes the condition. Others belong to those who set them, and may have changed meanwhile.</summary>
     public static bool IsOwn(PodCondition condition) => condition.Reason == ByKubelet || condition.Type is
-        ReadyToStartContainers or Initialized or Ready or ContainersReady or Scheduled or ResizePending or ResizeInProgress;
+        ReadyToStartContainers or Initialized or Ready or ContainersReady or Scheduled or AllRestarting or ResizePending or ResizeInProgress;
 
     /// <summary>The conditions that exist only while a pod is being resized.</summary>
     public static IReadOnlyList<string> OfResizing { get; } = [ResizePending, ResizeInProgress];
@@ -41,6 +42,10 @@ public static class PodConditions
             Make(ContainersReady, containersReady),
             Make(Scheduled, new Verdict(true)),
         };
+        if (inputs.IsRestartingAll)
+            own.Add(Make(AllRestarting, new Verdict(true, "RestartAllContainersStarted", "container exited with restart policy rule")));
+        else if (previous.Any(c => c.Type == AllRestarting))
+            own.Add(Make(AllRestarting, new Verdict(false)));
         if (inputs.Pending is { } pending) own.Add(Make(ResizePending, new Verdict(true, pending.Reason, pending.Message)));
         if (!inputs.Terminated && (PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))

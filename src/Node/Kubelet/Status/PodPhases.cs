@@ -7,7 +7,6 @@ public static class PodPhases
 {
     public static string Of(Pod pod, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main, bool terminated)
     {
-        var policy = pod.Spec?.RestartPolicy is { Length: > 0 } p ? p : "Always";
         var (pendingInit, failedInit) = CountInit(pod, init);
         int running = 0, waiting = 0, stopped = 0, succeeded = 0;
         foreach (var status in main)
@@ -21,19 +20,23 @@ public static class PodPhases
             else if (status.LastState?.Terminated is not null) stopped++;
             else waiting++;
         }
-        if (failedInit > 0 && policy == "Never") return PodPhase.Failed;
+        if ((pod.Spec?.InitContainers ?? []).Zip(init).Any(c => HasFailedForGood(pod, c.First, c.Second))) return PodPhase.Failed;
         if (terminated)
             return waiting == 0 && failedInit == 0 && stopped == succeeded && stopped > 0 ? PodPhase.Succeeded : PodPhase.Failed;
         if (pendingInit > 0 || waiting > 0) return PodPhase.Pending;
         if (running > 0) return PodPhase.Running;
         if (stopped == 0) return PodPhase.Pending;
-        if (policy == "Always") return PodPhase.Running;
-        if (stopped == succeeded) return PodPhase.Succeeded;
-        return policy == "Never" && !HasRestartRules(pod) ? PodPhase.Failed : PodPhase.Running;
+        if ((pod.Spec?.Containers ?? []).Zip(main).Any(c => RunsAgain(pod, c.First, c.Second))) return PodPhase.Running;
+        return stopped == succeeded ? PodPhase.Succeeded : PodPhase.Failed;
     }
 
-    private static bool HasRestartRules(Pod pod) =>
-        (pod.Spec?.Containers ?? []).Any(c => c.RestartPolicy is { Length: > 0 } || c.RestartPolicyRules is { Count: > 0 });
+    private static bool HasFailedForGood(Pod pod, Container container, ContainerStatus status) =>
+        status.State?.Terminated is { ExitCode: not 0 } && !RunsAgain(pod, container, status);
+
+    /// <summary>A waiting container may have been killed by the kubelet, so its last exit code does not decide.</summary>
+    private static bool RunsAgain(Pod pod, Container container, ContainerStatus status) => status.State?.Terminated is { } ended
+        ? RestartRules.ShouldRestart(pod, container, ended.ExitCode)
+        : RestartRules.MayRestart(pod, container) || RestartRules.MayRestartAll(pod.Spec);
 
     private static (int Pending, int Failed) CountInit(Pod pod, IReadOnlyList<ContainerStatus> statuses)
     {

@@ -37,6 +37,7 @@ public static class PodStatusBuilder
     private static string Phase(PodStatusInputs inputs, IReadOnlyList<ContainerStatus> init, IReadOnlyList<ContainerStatus> main)
     {
         if (inputs.Previous?.Phase is { } before && PodPhase.IsTerminal(before)) return before;
+        if (inputs.IsRestartingAll) return inputs.Previous?.Phase ?? PodPhase.Pending;
         var phase = inputs.Failure is not null ? PodPhase.Failed : PodPhases.Of(inputs.Pod, init, main, inputs.Terminated);
 
         // Quotas, the scheduler and eviction take a terminal pod for one that uses nothing.

@@ -35,6 +35,8 @@ public sealed record PodStatusInputs
 
     /// <summary>The pod will never run again: containers that have no record count as ended.</summary>
     public bool Terminated { get; init; }
+
+    public bool IsRestartingAll => !Terminated && Failure is null && PodPlanner.CauseToRestartAll(Pod, Runtime) is not null;
 }
 
 /// <summary>Why the node ended or refused a pod.</summary>
