@@ -14,6 +14,9 @@ public sealed record StartContext(Pod Pod, string SandboxId, Cri.PodSandboxConfi
     /// <summary>What ran in the pod before the start.</summary>
     public PodRuntimeState Runtime { get; init; } = PodRuntimeState.Empty;
 
+    public string? EmptyDirOf(string volume) =>
+        Pod.Spec?.Volumes?.Any(v => v.Name == volume && v.EmptyDir is not null) == true ? Volumes.ByName[volume].HostPath : null;
+
     /// <summary>The id of the container whose process namespace an ephemeral container joins; null for every other container.</summary>
     /// <exception cref="ContainerConfigException">The target does not exist.</exception>
     public string? TargetOf(Container container)
@@ -122,7 +125,8 @@ public sealed class ContainerStarter(
         {
             var links = ServiceEnvironment.Build(ServicesFor(pod), pod.Namespace, pod.Spec?.EnableServiceLinks != false,
                 EnvironmentBuilder.SizeLimit(pod, container));
-            return await environments.BuildAsync(pod, container, node.Facts(pod, context.PodAddresses), links, cancellationToken);
+            var facts = node.Facts(pod, context.PodAddresses) with { EmptyDirOf = context.EmptyDirOf };
+            return await environments.BuildAsync(pod, container, facts, links, cancellationToken);
         }
         catch (ObjectUnavailableException)
         {

@@ -5,7 +5,11 @@ namespace MiniKube.Node.Kubelet.Containers;
 
 /// <summary>The facts of the node and pod that environment variables and volumes may ask for.</summary>
 public sealed record PodFacts(
-    IReadOnlyList<string> PodAddresses, IReadOnlyList<string> HostAddresses, IReadOnlyDictionary<string, Quantity> Allocatable);
+    IReadOnlyList<string> PodAddresses, IReadOnlyList<string> HostAddresses, IReadOnlyDictionary<string, Quantity> Allocatable)
+{
+    /// <summary>The folder of an <c>emptyDir</c> volume, by its name. Null for other names, and before the volumes are set up.</summary>
+    public Func<string, string?> EmptyDirOf { get; init; } = static _ => null;
+}
 
 /// <summary>A container cannot be made because of its configuration; the message is for the pod's status.</summary>
 public sealed class ContainerConfigException(string message) : Exception(message);
@@ -42,10 +46,13 @@ public sealed class EnvironmentBuilder(IReferencedObjects objects)
     {
         var result = new OrderedEnvironment(SizeLimit(pod, container));
         foreach (var source in container.EnvFrom ?? []) await AddAllAsync(result, pod, source, cancellationToken);
+        var files = new EnvFiles(volume => facts.EmptyDirOf(volume));
         foreach (var variable in container.Env ?? [])
         {
-            var value = await ValueAsync(pod, container, variable, facts, name => result.Get(name) ?? services.GetValueOrDefault(name),
-                cancellationToken);
+            var value = variable.ValueFrom?.FileKeyRef is { } fileKey
+                ? files.ValueOf(fileKey)
+                : await ValueAsync(pod, container, variable, facts, name => result.Get(name) ?? services.GetValueOrDefault(name),
+                    cancellationToken);
             if (value is not null) result.Set(variable.Name, value);
         }
         foreach (var (name, value) in services) result.SetDefault(name, value);

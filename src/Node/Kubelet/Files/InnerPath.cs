@@ -51,7 +51,7 @@ public static class InnerPath
 
     private static Inode Step(Inode folder, byte[] name, UnixFileMode? folderMode) => folderMode is { } mode
         ? folder.FindOrMakeFolder(name, mode)
-        : folder.Find(name) ?? throw new IOException("no such file or directory");
+        : folder.Find(name) ?? throw new FileNotFoundException("no such file or directory");
 
     private static void Push(Stack<byte[]> rest, byte[] path)
     {
