@@ -22,11 +22,13 @@ internal sealed class StartupGate(IConsensus consensus, TimeSpan timeout, TimePr
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         if (consensus is IPeerComparison member) await member.Replayed.WaitAsync(cancellationToken);
-        var began = time.GetTimestamp();
+        var (began, hadLeader) = (time.GetTimestamp(), false);
         try
         {
             while (!await HasCaughtUpAsync(cancellationToken))
             {
+                // A leader that was elected late still needs time to commit what its predecessor has left.
+                if (!hadLeader && consensus.Leader.HasLeader) (began, hadLeader) = (time.GetTimestamp(), true);
                 if (time.GetElapsedTime(began) >= timeout && !CanLearnMore()) break;
             }
 
