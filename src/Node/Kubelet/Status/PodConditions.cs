@@ -20,7 +20,8 @@ public static class PodConditions
 
     /// <summary>Whether the kubelet writes the condition. Others belong to those who set them, and may have changed meanwhile.</summary>
     public static bool IsOwn(PodCondition condition) => condition.Reason == ByKubelet || condition.Type is
-        ReadyToStartContainers or Initialized or Ready or ContainersReady or Scheduled or AllRestarting or ResizePending or ResizeInProgress;
+        ReadyToStartContainers or Initialized or Ready or ContainersReady or Scheduled or AllRestarting
+        or ResizePending or ResizeInProgress;
 
     /// <summary>The conditions that exist only while a pod is being resized.</summary>
     public static IReadOnlyList<string> OfResizing { get; } = [ResizePending, ResizeInProgress];

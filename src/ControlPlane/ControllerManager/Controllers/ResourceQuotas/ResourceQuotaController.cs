@@ -72,7 +72,8 @@ public sealed class ResourceQuotaController : KeyedController
             where T : class, IKubeObject
         {
             var resource = BuiltInResources.Of<T>().GroupResource;
-            foreach (var obj in objects.InNamespace(quota.Namespace).Where(o => QuotaUsage.IsCharged(o) && QuotaScopes.Covers(quota.Spec!, o)))
+            var covered = objects.InNamespace(quota.Namespace).Where(o => QuotaScopes.Covers(quota.Spec!, o));
+            foreach (var obj in covered.Where(o => QuotaUsage.IsCharged(o)))
             {
                 foreach (var (name, quantity) in QuotaUsage.Of(resource, obj, Now))
                     used[name] = used.TryGetValue(name, out var sum) ? sum + quantity : quantity;
