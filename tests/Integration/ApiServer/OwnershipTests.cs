@@ -28,6 +28,31 @@ public sealed class OwnershipTests
     }
 
     [Fact]
+    public async Task OwnersAreLimitedToTenUpdatersAndNeverMakeAnObjectTooLarge()
+    {
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        const string Path = $"{Namespace}/configmaps/a";
+        await server.CreateConfigMapAsync("a");
+        for (int i = 10; i < 30; i++)
+            await server.SendAsync(HttpMethod.Patch, $"{Path}?fieldManager=m{i}", Data([$"k{i}"]), "application/merge-patch+json");
+        JsonArray owners = (await server.GetAsync(Path)).Body["metadata"]!["managedFields"]!.AsArray();
+        Assert.Equal((10, 1), (owners.Count, owners.Count(e => (string?)e!["manager"] == "ancient-changes")));
+
+        JsonObject large = Data(Enumerable.Range(0, 9900).Select(i => $"{i}".PadRight(75, 'x')));
+        Assert.Equal(413, (await server.SendAsync(HttpMethod.Patch, $"{Path}?fieldManager=m", large, Apply)).Code);
+        Answer patched = await server.SendAsync(HttpMethod.Patch, Path, large, "application/merge-patch+json");
+        Assert.Equal((200, null), (patched.Code, patched.Body["metadata"]!["managedFields"]));
+
+        static JsonObject Data(IEnumerable<string> keys) => new()
+        {
+            ["apiVersion"] = "v1",
+            ["kind"] = "ConfigMap",
+            ["data"] = new JsonObject(keys.Select(key => KeyValuePair.Create(key, (JsonNode?)"v"))),
+        };
+    }
+
+    [Fact]
     public async Task AnApplyToTheScaleConflictsWithOtherManagersOfTheReplicas()
     {
         await using EtcdProcess etcd = await EtcdProcess.StartAsync();

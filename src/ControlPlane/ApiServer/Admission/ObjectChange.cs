@@ -64,7 +64,11 @@ internal static class ObjectChange
     {
         KeepIdentity(changed.Metadata, a.Object!.Metadata, mayRename: a.Context is { Verb: "create", Subresource: "" });
         if (FieldManager.HasBrokenEntries(changed.Document, a.Object.Document))
+        {
             changed.Metadata.CopyFrom(a.Object.Metadata, "managedFields");
+            a.Context.AddWarning(".metadata.managedFields was in an invalid state after admission; this could be caused by an outdated "
+                + "mutating admission controller; please fix your requests");
+        }
         if (HasStatusOfServer(a)) changed.KeepStatus(a.Object);
         if (a.HasWholeObject) DocumentRules.Default(version ?? a.Resource, changed, a.OldObject, a.Context.Hold);
         else if (Defaulter.Apply(changed.Document, schema)) changed.Edit();

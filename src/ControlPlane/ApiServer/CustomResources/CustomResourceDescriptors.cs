@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Conversion;
 using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
@@ -48,7 +47,7 @@ internal static class CustomResourceDescriptors
         return new ResourceDescriptor
         {
             Type = type,
-            Strategy = new CustomResourceStrategy(definition.Metadata!, type, SelectableFields(version)),
+            Strategy = new CustomResourceStrategy(definition.Metadata!, type, Selectable.Of([.. type.SelectableFields])),
             Printer = new CustomResourceTable(version.AdditionalPrinterColumns),
             Scale = version.Subresources?.Scale is { } scale ? PathsOf(scale, definition.Spec!) : new ScalePaths(),
             StatusKeepsMetadata = true,
@@ -98,8 +97,8 @@ internal static class CustomResourceDescriptors
         string reversed = string.Join('.', group.Split('.').Reverse());
         SubresourceType?[] subresources =
         [
-            version.Subresources?.Scale is null ? null : SubresourceType.Of<Scale>("scale"),
             version.Subresources?.Status is null ? null : SubresourceType.Status,
+            version.Subresources?.Scale is null ? null : SubresourceType.Of<Scale>("scale"),
         ];
         return new ResourceType
         {
@@ -112,6 +111,7 @@ internal static class CustomResourceDescriptors
             Namespaced = definition.Spec.Scope == "Namespaced",
             ShortNames = names.ShortNames ?? [],
             Categories = names.Categories ?? [],
+            SelectableFields = [.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])],
             Verbs = version.Served ? ResourceVerbs.All : [],
             Subresources = [.. subresources.OfType<SubresourceType>()],
             LazySchema = new(() => OpenApiSchemaReader.ReadKind(
@@ -119,9 +119,6 @@ internal static class CustomResourceDescriptors
                 new ApiKindAttribute(group, version.Name, names.Kind), $"{reversed}.{version.Name}.{names.Kind}")),
         };
     }
-
-    private static IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields(CustomResourceDefinitionVersion version) =>
-        Selectable.Of([.. (version.SelectableFields ?? []).Select(f => f.JsonPath[1..])]);
 
     private static ScalePaths PathsOf(CustomResourceSubresourceScale scale, CustomResourceDefinitionSpec spec) => new()
     {

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 
 namespace MiniKube.ControlPlane.ApiServer.Discovery;
@@ -24,9 +25,11 @@ public sealed class DiscoveryEndpoints(DiscoveryDocuments documents, string serv
     public Task HandleAsync(HttpContext http)
     {
         var path = http.Request.Path.Value!.TrimEnd('/');
-        var document = path is "/api" or "/apis" && WantsAggregated(http.Request) ? Aggregated(path == "/api") : Legacy(path)!;
         http.Response.Headers.Vary = "Accept";
-        return document.WriteAsync(http);
+        if (path is "/api" or "/apis" && WantsAggregated(http.Request)) return Aggregated(path == "/api").WriteAsync(http);
+        return AcceptHeader.Negotiate(http.Request.Headers.Accept, pretty: false, forms: false) is { Yaml: true } format
+            ? BodyWriter.WriteAsync(http, StatusCodes.Status200OK, format, Legacy(path)!.Body).AsTask()
+            : Legacy(path)!.WriteAsync(http);
     }
 
     private static bool WantsAggregated(HttpRequest request) =>
@@ -85,6 +88,8 @@ public sealed class StaticDocument
         _contentType = contentType;
         Hash = Convert.ToHexString(SHA512.HashData(body));
     }
+
+    public ReadOnlyMemory<byte> Body => _body;
 
     /// <summary>SHA-512 of the body in upper-case hexadecimal.</summary>
     public string Hash { get; }

@@ -29,6 +29,9 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
 
     private readonly Dictionary<string, SchemaNode> _added = Added(types);
 
+    private readonly ILookup<string?, string> _selectable =
+        types.SelectMany(t => t.SelectableFields, (t, path) => (t.Schema!.ApiName, Path: path)).ToLookup(f => f.ApiName, f => f.Path);
+
     /// <summary>The definition that describes a list of a resource.</summary>
     public static string ListName(ResourceType type) => type.Schema!.ApiName + "List";
 
@@ -89,6 +92,9 @@ public sealed class OpenApiSchemas(bool v3, IReadOnlyList<ResourceType> types)
         // Version 2 cannot allow unknown members beside known ones.
         var definition = node.PreservesUnknown && !v3 ? new JsonObject { ["type"] = "object" } : ObjectOf(node);
         if (Kinds(name, node) is { Count: > 0 } kinds) definition[KindsExtension] = kinds;
+        if (_selectable.Contains(name))
+            definition["x-kubernetes-selectable-fields"] =
+                new JsonArray([.. _selectable[name].Select(path => new JsonObject { ["fieldPath"] = path })]);
         return definition;
     }
 

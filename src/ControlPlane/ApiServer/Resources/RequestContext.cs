@@ -24,7 +24,7 @@ public sealed class RequestContext
             from.Name);
         (DryRun, FieldManager, UserAgent, Time, Objects, Writer) = (from.DryRun, from.FieldManager, from.UserAgent, from.Time,
             from.Objects, from.Writer);
-        (Services, Cancellation, Audit, Hold) = (from.Services, from.Cancellation, from.Audit, from.Hold);
+        (Services, Cancellation, Audit, Hold, IsApply) = (from.Services, from.Cancellation, from.Audit, from.Hold, from.IsApply);
         _warnings = from._warnings;
     }
 
@@ -45,6 +45,9 @@ public sealed class RequestContext
     public string Name { get; set; } = "";
 
     public bool DryRun { get; init; }
+
+    /// <summary>Whether the request is a server-side apply.</summary>
+    public bool IsApply { get; init; }
 
     /// <summary>How a delete is to proceed; null for other verbs.</summary>
     public DeleteOptions? DeleteOptions { get; set; }

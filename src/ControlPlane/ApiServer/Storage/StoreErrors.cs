@@ -22,6 +22,9 @@ internal static class StoreErrors
 
     public static bool IsFull(RpcException e) => Says(e, "database space exceeded");
 
+    public static bool IsTooLarge(RpcException e) =>
+        Says(e, "request is too large") || Says(e, "message larger than max") || Says(e, "maximum configured message size");
+
     /// <summary>A short reason, for warnings and health checks.</summary>
     public static string Reason(RpcException e) => e switch
     {
@@ -45,7 +48,7 @@ internal static class StoreErrors
                 "the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded");
         if (Says(e, "no space left"))
             return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full (NOSPACE): {e.Status.Detail}");
-        if (Says(e, "request is too large") || Says(e, "message larger than max") || Says(e, "maximum configured message size"))
+        if (IsTooLarge(e))
             return ApiErrors.RequestEntityTooLarge("etcdserver: request is too large");
         if (IsCompacted(e))
             return ApiErrors.Expired("The resourceVersion for the provided list is too old.");

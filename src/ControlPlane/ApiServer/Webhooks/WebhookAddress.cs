@@ -10,7 +10,8 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 
 /// <summary>Connects to a webhook: to the host of its URL, or to a ready endpoint of its Service.</summary>
-/// <param name="allows">The addresses that connections are allowed to.</param>
+/// <param name="allows">The addresses that connections are allowed to. A URL may also name the loopback address itself, for a
+/// webhook that runs beside this server, as in the tests of operators.</param>
 internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader objects, Func<IPAddress, bool> allows)
 {
     private const int DefaultPort = 443;
@@ -27,7 +28,8 @@ internal sealed class WebhookAddress(IWebhookClientConfig config, IObjectReader 
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         if (config.Service is not { } reference)
-            return await ConnectAsync(context.DnsEndPoint, cancellationToken);
+            return await ProxyableAddress.ConnectAsync(context.DnsEndPoint, Url.IsLoopback ? IPAddress.IsLoopback : allows,
+                cancellationToken);
         StoredObject found = await objects.FindAsync(objects.Resource("", "services"), reference.Namespace, reference.Name,
             cancellationToken) ?? throw ApiErrors.NotFound(new GroupResource("", "services"), reference.Name);
         int wanted = reference.Port ?? DefaultPort;

@@ -44,7 +44,7 @@ public static class FieldManager
     /// <param name="updated">With its defaults, but without what admission and the server add: the writer does not own that.</param>
     public static JsonArray AfterUpdate(JsonObject live, JsonObject updated, FieldWrite write)
     {
-        var managed = Managed(live, updated);
+        var managed = Managed(live, write.Subresource.Length == 0 ? updated : live); // the writer of a subresource cannot rewrite them
         // Fields of an existing object that has no managers are tracked from the first apply on.
         if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);

@@ -94,22 +94,26 @@ internal sealed class ManagedFields
         var manager = new Manager(Text(entry, "manager"), operation, Text(entry, "apiVersion"), Text(entry, "subresource"));
         if (manager.Name.Length + manager.ApiVersion.Length + manager.Subresource.Length > LongestManager)
             throw new FormatException("the manager is too long");
+        if (manager.ApiVersion.Length == 0) throw new FormatException("apiVersion must not be empty");
         var set = FieldSet.FromJson(entry["fieldsV1"]);
         var time = Text(entry, "time");
         Put(manager, set, time.Length == 0 ? null : time);
     }
 
+    /// <summary>Merges the oldest updaters of each version into one, which counts toward the limit too.</summary>
     private void Cap()
     {
-        var updaters = _rows.Values.Where(r => !r.Manager.IsApplier && r.Manager.Subresource.Length == 0)
-            .OrderBy(r => r.Time, StringComparer.Ordinal)
-            .ToList();
-        foreach (var oldest in updaters.SkipLast(MaxUpdaters).GroupBy(r => r.Manager.ApiVersion, StringComparer.Ordinal))
+        var updaters = _rows.Values.Where(r => !r.Manager.IsApplier)
+            .OrderBy(r => r.Time, StringComparer.Ordinal).ThenBy(r => r.Manager.Name, StringComparer.Ordinal).ToList();
+        var (versions, merged) = (new HashSet<string>(StringComparer.Ordinal), 0);
+        while (merged < updaters.Count && updaters.Count - merged + versions.Count > MaxUpdaters)
+            versions.Add(updaters[merged++].Manager.ApiVersion);
+        foreach (var rows in updaters[..merged].GroupBy(r => r.Manager.ApiVersion, StringComparer.Ordinal).Where(g => g.Count() > 1))
         {
-            var bucket = new Manager(AncientChanges, Manager.UpdateOperation, oldest.Key, "");
-            var set = FieldSet.UnionOf([this[bucket] ?? new FieldSet(), .. oldest.Select(r => r.Set)]);
-            foreach (var row in oldest) _rows.Remove(row.Manager);
-            Put(bucket, set, oldest.Last().Time);
+            var bucket = new Manager(AncientChanges, Manager.UpdateOperation, rows.Key, "");
+            var set = FieldSet.UnionOf([this[bucket] ?? new FieldSet(), .. rows.Select(r => r.Set)]);
+            foreach (var row in rows) _rows.Remove(row.Manager);
+            Put(bucket, set, rows.Last().Time);
         }
     }
 

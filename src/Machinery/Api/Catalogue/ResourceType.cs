@@ -29,6 +29,9 @@ public sealed record ResourceType
     /// <summary>Names that stand for several resources at once, such as <c>all</c>.</summary>
     public IReadOnlyList<string> Categories { get; init; } = [];
 
+    /// <summary>The fields of a custom resource that selectors can use, such as <c>spec.color</c>.</summary>
+    public IReadOnlyList<string> SelectableFields { get; init; } = [];
+
     /// <summary>The verbs served on the resource itself.</summary>
     public IReadOnlyList<string> Verbs { get; init; } = ResourceVerbs.All;
 

@@ -112,6 +112,7 @@ public static class BodyDecoder
     internal static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
     {
         var expected = kind.ApiVersion;
+        if (dataVersion == "/v1") dataVersion = "v1"; // clients join the empty name of the core group with its version
         // Kubernetes still accepts this beta version, because Evict() of client-go sends it.
         var isOther = dataVersion.Length > 0 && dataVersion != expected && (dataVersion, expected, kind.Kind) is not
             ("policy/v1beta1", "policy/v1", "Eviction");

@@ -26,25 +26,38 @@ internal sealed class UnchangedValues(JsonObject document, JsonObject old, Schem
         _ => null,
     };
 
-    private Pair? Element(JsonArray now, JsonArray before, SchemaNode list, string step)
+    private Pair? Element(JsonArray now, JsonArray before, SchemaNode list, string step) =>
+        int.TryParse(step, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
+        && now.ElementAtOrDefault(index) is { } value && Previous(value, before, list) is { } previous
+            ? PairOf(value, previous, list.Element)
+            : null;
+
+    private JsonObject? Previous(JsonNode element, JsonArray before, SchemaNode list)
     {
-        if (_matched.Add(now))
+        if (_matched.Add(element.Parent!.AsArray()))
         {
             var byKeys = before.OfType<JsonObject>().ToLookup(e => ValueChecks.IdentityOf(e, list), StringComparer.Ordinal);
-            foreach (var element in now.OfType<JsonObject>())
+            foreach (var sibling in element.Parent.AsArray().OfType<JsonObject>())
             {
-                if (byKeys[ValueChecks.IdentityOf(element, list)].FirstOrDefault() is { } found) _previous[element] = found;
+                if (byKeys[ValueChecks.IdentityOf(sibling, list)].FirstOrDefault() is { } found) _previous[sibling] = found;
             }
         }
 
-        return int.TryParse(step, NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            && now.ElementAtOrDefault(index) is { } value && _previous.TryGetValue(value, out var previous)
-                ? PairOf(value, previous, list.Element)
-                : null;
+        return _previous.GetValueOrDefault(element);
     }
 
-    private Pair PairOf(JsonNode? now, JsonNode? before, SchemaNode? node) => new(now, before, node,
-        now is null ? before is null : _same.TryGetValue(now, out var isSame) ? isSame : _same[now] = JsonNode.DeepEquals(now, before));
+    private Pair PairOf(JsonNode? now, JsonNode? before, SchemaNode? node) => new(now, before, node, IsSame(now, before, node));
+
+    /// <summary>The order of a keyed list does not matter.</summary>
+    private bool IsSame(JsonNode? now, JsonNode? before, SchemaNode? node) =>
+        now is null ? before is null : _same.TryGetValue(now, out var isSame) ? isSame : _same[now] = (now, before) switch
+        {
+            (JsonObject a, JsonObject b) when node is not null => a.Count == b.Count
+                && a.All(m => b.TryGetPropertyValue(m.Key, out var was) && IsSame(m.Value, was, node.Find(m.Key)?.Node ?? node.Element)),
+            (JsonArray a, JsonArray b) when node is { ListType: ListType.Map } && a.All(e => e is JsonObject) =>
+                a.Count == b.Count && a.All(e => IsSame(e, Previous(e!, b, node), node.Element)),
+            _ => JsonNode.DeepEquals(now, before),
+        };
 
     private readonly record struct Pair(JsonNode? Now, JsonNode? Before, SchemaNode? Schema, bool IsSame);
 }

@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Patch;
 using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -55,7 +56,7 @@ public sealed class ResourceRequests(
         if (RequestVerbs.IsForwarded(info.Subresource))
             share.EnterForwarded();
         using AdmittedRequest? admitted = await AdmitAsync(http, info, context, body);
-        context.Audit?.Handle(context, verb == "patch" ? body : [], IsApply(http.Request));
+        context.Audit?.Handle(context, verb == "patch" ? body : [], context.IsApply);
         var request = new ApiRequest(http, info, context, body)
         {
             Admitted = admitted,
@@ -178,6 +179,8 @@ public sealed class ResourceRequests(
     private RequestContext Context(HttpContext http, RequestInfo info, UserInfo user, string verb, ResourceDescriptor resource,
         WriteQuery? query)
     {
+        if (resource is { IsCustom: true, Namespaced: true } && !info.InNamespace && verb is not ("list" or "watch"))
+            throw ApiErrors.PathNotFound();
         if (verb is "create" && info.Subresource.Length == 0 && (info.Name.Length > 0 || resource.Namespaced != info.InNamespace))
             throw ApiErrors.MethodNotAllowed();
         if (verb == "deletecollection" && resource.Namespaced != info.InNamespace)
@@ -190,6 +193,7 @@ public sealed class ResourceRequests(
             Subresource = info.Subresource,
             Namespace = info.Namespace,
             Name = info.Name,
+            IsApply = verb == "patch" && IsApply(http.Request),
             DryRun = query?.DryRun ?? false,
             FieldManager = query?.FieldManager ?? "",
             UserAgent = http.Request.Headers.UserAgent.ToString(),
@@ -206,8 +210,7 @@ public sealed class ResourceRequests(
     private static string SelectedName(HttpRequest request) =>
         FieldSelector.RequiredValue(ListQuery.Text(request.Query, "fieldSelector"), "metadata.name") ?? "";
 
-    private static bool IsApply(HttpRequest request) =>
-        request.ContentType?.StartsWith("application/apply-patch+yaml", StringComparison.OrdinalIgnoreCase) == true;
+    private static bool IsApply(HttpRequest request) => ObjectBody.MediaType(request.ContentType ?? "") == PatchMediaTypes.ApplyYaml;
 
     private static string OptionsKind(string verb) => verb switch
     {

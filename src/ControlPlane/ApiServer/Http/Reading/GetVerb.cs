@@ -11,6 +11,8 @@ public sealed class GetVerb(CacheSet caches)
     public async Task HandleAsync(ApiRequest request)
     {
         ResponseFormat format = request.Format(forms: true);
+        if (ListQuery.Flag(request.Http.Request.Query, "export"))
+            throw ApiErrors.BadRequest("the export parameter, deprecated since v1.14, is no longer supported");
         StoredObject found = await FindAsync(request);
         await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, found.Json, format);
     }

@@ -53,7 +53,8 @@ public static class ObjectResponse
         "" or "Metadata" => IncludeObject.Metadata,
         "None" => IncludeObject.None,
         "Object" => IncludeObject.Object,
-        var other => throw ApiErrors.BadRequest($"unrecognized includeObject value: {other}"),
+        var other => throw ApiErrors.BadRequest("Unable to convert to Table as requested: "
+            + $"includeObject: Invalid value: \"{other}\": must be 'Metadata', 'Object', 'None', or empty"),
     };
 
     /// <summary>A response is a Status, or has the kind of the subresource, or that of the resource.</summary>

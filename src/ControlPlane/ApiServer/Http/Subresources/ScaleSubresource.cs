@@ -45,20 +45,17 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
         return (await registry.UpdateAsync(whole, update, gate, request.Aborted)).Object;
     }
 
-    private static bool IsApply(ApiRequest request) =>
-        request.Context.Verb == "patch" && ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml;
-
     /// <returns>A function from the stored object to the Scale that the client wants.</returns>
     private static Func<ApiObject, ApiObject> ReadBody(ApiRequest request, ScalePaths paths, WriteQuery query)
     {
-        if (request.Context.Verb != "patch" || IsApply(request))
+        if (request.Context.Verb != "patch" || request.Context.IsApply)
         {
-            ApiObject scale = IsApply(request)
+            ApiObject scale = request.Context.IsApply
                 ? new ApiObject(BodyDecoder.DecodeApplied(request.Body, Schema, query.Validation, request.Context.AddWarning))
                 : ObjectBody.Read(request, Schema, query.Validation);
             return _ => scale;
         }
-        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+        var patch = PatchVerb.Parse(request, query);
         return obj => new ApiObject(BodyDecoder.Decode(
             patch.Apply(ApiObject.Of(ScaleView.Of(obj, paths)).Edit(), Schema), Schema, query.Validation, request.Context.AddWarning));
     }
@@ -68,10 +65,10 @@ public sealed class ScaleSubresource(GetVerb get, ObjectRegistry registry, IAdmi
     {
         CheckIdentity(request, obj, scale);
         int? wanted = scale.As<Scale>().Spec?.Replicas;
-        bool keepsReplicas = IsApply(request) && wanted is null;
+        bool keepsReplicas = request.Context.IsApply && wanted is null;
         bool isChanged = !keepsReplicas && (wanted ?? 0) != (ScaleView.Of(obj, paths).Spec!.Replicas ?? 0);
         var ownership = new ScaleOwnership(registry.Fields.Write(request.Context), paths.SpecReplicasIn);
-        JsonArray owners = IsApply(request)
+        JsonArray owners = request.Context.IsApply
             ? ownership.AfterApply(obj.Document, hasReplicas: !keepsReplicas, isChanged, query.Force == true)
             : ownership.AfterUpdate(obj.Document, isChanged);
         if (!keepsReplicas)

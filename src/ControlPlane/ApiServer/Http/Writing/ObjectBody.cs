@@ -25,9 +25,10 @@ public static class ObjectBody
     }
 
     /// <summary>The content type without parameters, in lower case; empty if there is none.</summary>
-    public static string MediaType(ApiRequest request)
+    public static string MediaType(ApiRequest request) => MediaType(request.Http.Request.ContentType ?? "");
+
+    public static string MediaType(string type)
     {
-        string type = request.Http.Request.ContentType ?? "";
         int parameters = type.IndexOf(';', StringComparison.Ordinal);
         return (parameters < 0 ? type : type[..parameters]).Trim().ToLowerInvariant();
     }

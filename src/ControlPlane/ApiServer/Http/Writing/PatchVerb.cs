@@ -18,21 +18,22 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     public async Task HandleAsync(ApiRequest request, WriteQuery query)
     {
         _ = request.Format(forms: true);
-        UpdateRequest update = ObjectBody.MediaType(request) == PatchMediaTypes.ApplyYaml
-            ? Apply(request, query)
-            : Patch(request, query);
+        UpdateRequest update = request.Context.IsApply ? Apply(request, query) : Patch(request, query);
         UpdateResult result = await registry.UpdateAsync(request.Context, update, admission, request.Aborted);
         int status = result.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK;
         await ObjectResponse.WriteAsync(request, status, result.Object);
     }
 
+    /// <summary>Custom resources have no merge keys, so they take no strategic merge patch, not even for their scale.</summary>
+    internal static PatchBody Parse(ApiRequest request, WriteQuery query) =>
+        request.Resource.Schema.IsStructural && ObjectBody.MediaType(request) == PatchMediaTypes.StrategicMerge
+            ? throw ApiErrors.UnsupportedMediaType(PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.ApplyYaml)
+            : PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+
     private static UpdateRequest Patch(ApiRequest request, WriteQuery query)
     {
         SchemaNode schema = request.Resource.Schema;
-        // its merge keys are those of the built-in types
-        if (schema.IsStructural && ObjectBody.MediaType(request) == PatchMediaTypes.StrategicMerge)
-            throw ApiErrors.UnsupportedMediaType(PatchMediaTypes.Json, PatchMediaTypes.Merge, PatchMediaTypes.ApplyYaml);
-        var patch = PatchBody.Parse(ObjectBody.MediaType(request), request.Body, query.Validation, request.Context.AddWarning);
+        PatchBody patch = Parse(request, query);
         return new UpdateRequest
         {
             Namespace = request.Context.Namespace,

@@ -103,6 +103,13 @@ public static class DocumentRules
             FieldManager.Store(obj.Edit(), []);
     }
 
+    /// <summary>In a built-in kind, empty managedFields reset the owners, like one empty entry. An empty list would be dropped.</summary>
+    public static void KeepOwnerReset(RequestContext c, ApiObject obj)
+    {
+        if (!c.Resource.Schema.IsStructural && obj.Document["metadata"]?["managedFields"] is JsonArray { Count: 0 })
+            FieldManager.Store(obj.Edit(), [new JsonObject()]);
+    }
+
     /// <summary>Sets the managedFields to <see cref="ApiObject.PendingOwners"/>, unless that has been done.</summary>
     public static void SetPendingOwners(ApiObject obj)
     {

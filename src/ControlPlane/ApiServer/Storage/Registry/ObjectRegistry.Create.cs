@@ -59,7 +59,8 @@ public sealed partial class ObjectRegistry
 
     private void FillSystemMetadata(RequestContext c, ObjectMetadata metadata)
     {
-        if (metadata.ResourceVersion is not ("" or "0"))
+        // Kubernetes checks this only when it stores the object, so a dry run of an exported object succeeds.
+        if (!c.DryRun && ulong.TryParse(metadata.ResourceVersion, CultureInfo.InvariantCulture, out ulong version) && version > 0)
             throw ApiErrors.BadRequest("resourceVersion should not be set on objects to be created");
         foreach (string member in (ReadOnlySpan<string>)["resourceVersion", "deletionTimestamp", "deletionGracePeriodSeconds", "selfLink"])
             metadata.Remove(member);

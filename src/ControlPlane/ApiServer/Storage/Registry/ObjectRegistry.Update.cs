@@ -28,6 +28,7 @@ public sealed partial class ObjectRegistry
         old.Normalize(c.Resource.Schema);
         long expected = CheckPreconditions(c, request, obj, old);
         CarryOver(obj.Metadata, old.Metadata);
+        DocumentRules.KeepOwnerReset(c, obj);
         DocumentRules.Receive(c, obj, old);
         old.ShareRecordOf(obj);
         bool tracks = !request.ManagesFields && (!request.Raw || c.Subresource == "status");

@@ -105,6 +105,12 @@ public sealed partial class ObjectRegistry(
                 await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
             return result.Written;
         }
+        catch (RpcException e) when (StoreErrors.IsTooLarge(e) && !c.IsApply && obj.Document["metadata"]?["managedFields"] is not null)
+        {
+            // As in Kubernetes, the server's own bookkeeping must not make an object too large.
+            DocumentRules.SetManagedFields(obj, []);
+            return await PutAsync(c, obj, expected, cancellationToken);
+        }
         catch (RpcException e)
         {
             throw StoreErrors.ToStatus(e, write: true);

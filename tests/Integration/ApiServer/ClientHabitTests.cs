@@ -1,0 +1,118 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using MiniKube.Integration.Tests.Parts;
+
+namespace MiniKube.Integration.Tests.ApiServer;
+
+/// <summary>Unusual requests that kube-apiserver accepts, and that tools and the tests of operators rely on.</summary>
+public sealed class ClientHabitTests : IAsyncLifetime
+{
+    private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
+    private const string Definitions = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
+    private const string Things = "/apis/example.com/v1/namespaces/default/things";
+
+    private EtcdProcess _etcd = null!;
+    private RunningApiServer _server = null!;
+
+    public async Task InitializeAsync()
+    {
+        _etcd = await EtcdProcess.StartAsync();
+        _server = await RunningApiServer.StartAsync(_etcd.Address);
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _server.DisposeAsync();
+        await _etcd.DisposeAsync();
+    }
+
+    [Fact]
+    public async Task OwnersCanBeResetButNotThroughASubresource()
+    {
+        const string Path = "/api/v1/namespaces/a";
+        await PostAsync("/api/v1/namespaces", """{"apiVersion":"/v1","metadata":{"name":"a","labels":{"a":"b"}}}""");
+
+        Assert.NotNull((await PatchAsync($"{Path}/status", """{"metadata":{"managedFields":[{}]}}""")).Body["metadata"]!["managedFields"]);
+        Answer reset = await PatchAsync(Path, """{"metadata":{"managedFields":[]}}""");
+        Assert.Equal((200, null), (reset.Code, reset.Body["metadata"]!["managedFields"]));
+    }
+
+    [Fact]
+    public async Task AnExportedObjectPassesADryRun()
+    {
+        const string Exported = """{"metadata":{"name":"a","resourceVersion":"5"}}""";
+
+        Assert.Equal(201, (await PostAsync($"{ConfigMaps}?dryRun=All", Exported)).Code);
+        Assert.Equal(400, (await PostAsync(ConfigMaps, Exported)).Code);
+    }
+
+    [Fact]
+    public async Task AWebhookCanRunOnTheLoopbackAddress()
+    {
+        using var webhook = new TcpListener(IPAddress.Loopback, 0);
+        webhook.Start();
+        await PostAsync("/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations", $$"""
+            {"metadata":{"name":"w"},"webhooks":[{"name":"a.example.com","sideEffects":"None","admissionReviewVersions":["v1"],
+             "timeoutSeconds":1,"clientConfig":{"url":"https://{{webhook.LocalEndpoint}}/"},
+             "rules":[{"apiGroups":[""],"apiVersions":["v1"],"resources":["configmaps"],"operations":["CREATE"]}]}]}
+            """);
+
+        await UntilNotAsync(201, () => PostAsync($"{ConfigMaps}?dryRun=All", """{"metadata":{"name":"a"}}"""));
+
+        Assert.True(webhook.Pending());
+    }
+
+    [Fact]
+    public async Task AKeyedListThatBreaksANewRuleCanBeReordered()
+    {
+        await DefineAsync();
+        await PostAsync(Things, """{"apiVersion":"example.com/v1","kind":"Thing","metadata":{"name":"a"},"list":[{"k":"a"},{"k":"b"}]}""");
+        await _server.SendAsync(HttpMethod.Patch, $"{Definitions}/things.example.com", JsonNode.Parse("""
+            [{"op":"add","path":"/spec/versions/0/schema/openAPIV3Schema/properties/list/maxItems","value":1}]
+            """), "application/json-patch+json");
+
+        await UntilNotAsync(200, () => PatchAsync($"{Things}/a?dryRun=All", """{"list":[{"k":"a"},{"k":"c"}]}"""));
+
+        Assert.Equal(200, (await PatchAsync($"{Things}/a", """{"list":[{"k":"b"},{"k":"a"}]}""")).Code);
+    }
+
+    [Fact]
+    public async Task DiscoveryIsAvailableAsYamlAndOpenApiNamesSelectableFields()
+    {
+        await DefineAsync();
+        using var request = new HttpRequestMessage(HttpMethod.Get, "/apis/example.com/v1");
+        request.Headers.Accept.ParseAdd("application/yaml");
+        using HttpResponseMessage response = await _server.Http.SendAsync(request);
+
+        Assert.Contains("kind: APIResourceList\n", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("""
+            "x-kubernetes-selectable-fields":[{"fieldPath":"color"}]
+            """, await _server.ReadTextAsync("/openapi/v3/apis/example.com/v1"), StringComparison.Ordinal);
+    }
+
+    private async Task DefineAsync()
+    {
+        Assert.Equal(201, (await PostAsync(Definitions, """
+            {"metadata":{"name":"things.example.com"},"spec":{"group":"example.com","scope":"Namespaced",
+             "names":{"plural":"things","kind":"Thing"},"versions":[{"name":"v1","served":true,"storage":true,
+             "selectableFields":[{"jsonPath":".color"}],"schema":{"openAPIV3Schema":{"type":"object","properties":{"color":{"type":"string"},
+             "list":{"type":"array","x-kubernetes-list-type":"map","x-kubernetes-list-map-keys":["k"],
+                     "items":{"type":"object","required":["k"],"properties":{"k":{"type":"string"}}}}}}}}]}}
+            """)).Code);
+        await UntilNotAsync(404, () => _server.GetAsync(Things));
+    }
+
+    /// <summary>Waits for a change to reach the server's caches.</summary>
+    private static async Task UntilNotAsync(int code, Func<Task<Answer>> send)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        while ((await send()).Code == code)
+            await Task.Delay(20, patience.Token);
+    }
+
+    private Task<Answer> PostAsync(string path, string json) => _server.SendAsync(HttpMethod.Post, path, JsonNode.Parse(json));
+
+    private Task<Answer> PatchAsync(string path, string json) =>
+        _server.SendAsync(HttpMethod.Patch, path, JsonNode.Parse(json), "application/merge-patch+json");
+}
