@@ -22,6 +22,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public string SandboxAddress { get; init; } = "10.244.1.5";
 
+    public int StopExitCode { get; set; } = 143;
+
     public string? ExecError { get; set; }
 
     /// <summary>Gets the grace period. Its result, unless it is null, replaces that of the call.</summary>
@@ -190,7 +192,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         {
             var status = _containers.Single(c => c.Status.Id == id).Status;
             if (status.State == Cri.ContainerState.ContainerRunning)
-                (status.State, status.ExitCode, status.FinishedAt) = (Cri.ContainerState.ContainerExited, 143, Nanoseconds());
+                (status.State, status.ExitCode, status.FinishedAt) = (Cri.ContainerState.ContainerExited, StopExitCode, Nanoseconds());
             return true;
         });
 

@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Probes;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -50,6 +51,22 @@ public sealed class RestartPolicyTests : IAsyncLifetime
         await _world.SeeAsync(s => s.Phase == "Running");
         _world.HearExit(_world.Runtime.Exit("main", 0));
         Assert.Equal("Running", (await _world.SeeAsync(s => s.ContainerStatuses?[0] is { RestartCount: 1, State.Running: not null })).Phase);
+    }
+
+    [Fact]
+    public async Task A_container_that_exits_with_zero_when_a_probe_kills_it_has_not_succeeded()
+    {
+        var probed = Container("main") with { LivenessProbe = new Probe { Exec = new() { Command = ["false"] }, FailureThreshold = 1 } };
+        _world.Verdict = ProbeVerdict.Failure;
+        _world.Runtime.StopExitCode = 0;
+        _world.Start(Pod(probed).With(s => s with { RestartPolicy = "OnFailure" }));
+
+        var waiting = await _world.SeeAsync(s => s.ContainerStatuses?[0].State?.Waiting?.Reason == "CrashLoopBackOff");
+        Assert.Equal(("Running", 0), (waiting.Phase, waiting.ContainerStatuses![0].LastState!.Terminated!.ExitCode));
+
+        _world.Time.Advance(11);
+        _world.Worker.Wake();
+        await _world.SeeAsync(s => s.ContainerStatuses?[0].RestartCount == 2);
     }
 
     private void Start(Container init, params Container[] containers) =>

@@ -68,6 +68,9 @@ public sealed record ContainerRecord
     /// <summary>The requests and limits that the runtime has been given for it; null when unknown.</summary>
     public ResourceRequirements? Resources { get; init; }
 
+    /// <summary>The kubelet has killed it in order to start it again, so its exit code does not decide that.</summary>
+    public bool IsReplaced { get; init; }
+
     public bool IsRunning => Phase == ContainerPhase.Running;
 
     public bool Succeeded => Phase == ContainerPhase.Exited && ExitCode == 0;

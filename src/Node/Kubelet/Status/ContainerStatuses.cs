@@ -63,11 +63,11 @@ public static class ContainerStatuses
         {
             case ContainerPhase.Running:
                 return status with { State = new ContainerState { Running = new ContainerStateRunning { StartedAt = record.StartedAt } } };
-            case ContainerPhase.Exited when waiting is not null && !inputs.Terminated && inputs.Failure is null
+            case ContainerPhase.Exited when (waiting is not null || record.IsReplaced) && !inputs.Terminated && inputs.Failure is null
                 && PodPlanner.ShouldStart(inputs.Pod, container, record):
                 return status with
                 {
-                    State = Waiting(waiting.Reason, waiting.Message),
+                    State = Waiting(waiting?.Reason ?? "ContainerCreating", waiting?.Message),
                     LastState = new ContainerState { Terminated = Terminated(record) },
                 };
             case ContainerPhase.Exited:
@@ -82,7 +82,8 @@ public static class ContainerStatuses
     private static ContainerStatus WithoutRecord(PodStatusInputs inputs, Container container, ContainerStatus? previous)
     {
         var waiting = inputs.Waiting.Get(container.Name);
-        var state = Waiting(waiting?.Reason ?? DefaultReason(inputs, container), waiting?.Message);
+        var reason = inputs.Pod.Spec?.InitContainers is { Count: > 0 } ? "PodInitializing" : "ContainerCreating";
+        var state = Waiting(waiting?.Reason ?? reason, waiting?.Message);
         var last = previous?.State?.Terminated is { } ended ? new ContainerState { Terminated = ended } : previous?.LastState;
         var status = new ContainerStatus
         {
@@ -96,19 +97,8 @@ public static class ContainerStatuses
         };
         if (!inputs.Terminated || previous is null) return status;
         if (previous.State?.Terminated is not null) return previous with { Ready = false, Started = false };
-        return previous.State?.Running is null
-            ? status
-            : previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Vanished(previous) } };
-    }
-
-    // Before any init container is made, the main ones wait for them; a pod without init containers is just being created.
-    private static string DefaultReason(PodStatusInputs inputs, Container container)
-    {
-        var waitsForInit = inputs.Pod.Spec?.InitContainers is { Count: > 0 }
-            && inputs.Pod.Spec.EphemeralContainers?.Any(c => c.Name == container.Name) != true;
-        if (!waitsForInit) return "ContainerCreating";
-        return PodPlanner.IsInitialized(inputs.Pod, inputs.Runtime, inputs.Health) && inputs.Runtime.Sandbox is not null
-            && inputs.Pod.Spec!.Containers.Any(c => c.Name == container.Name) ? "ContainerCreating" : "PodInitializing";
+        if (previous.State?.Running is null) return last?.Terminated is null ? status : status with { State = last };
+        return previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Vanished(previous) } };
     }
 
     private static string IdOf(ContainerRecord record) => $"{RuntimeName}://{record.Id}";

@@ -36,7 +36,7 @@ public static class PodPhases
     /// <summary>A waiting container may have been killed by the kubelet, so its last exit code does not decide.</summary>
     private static bool RunsAgain(Pod pod, Container container, ContainerStatus status) => status.State?.Terminated is { } ended
         ? RestartRules.ShouldRestart(pod, container, ended.ExitCode)
-        : RestartRules.MayRestart(pod, container) || RestartRules.MayRestartAll(pod.Spec);
+        : status.ContainerID is not null || RestartRules.MayRestart(pod, container) || RestartRules.MayRestartAll(pod.Spec);
 
     private static (int Pending, int Failed) CountInit(Pod pod, IReadOnlyList<ContainerStatus> statuses)
     {
