@@ -251,6 +251,7 @@ public sealed class JobPlanTests
             new JobSpec { Completions = 1, Parallelism = 1, BackoffLimit = 0, PodFailurePolicy = new PodFailurePolicy { Rules = [rule] } });
         world.Step();
         world.End("Failed", condition: "DisruptionTarget");
+        world.Clock = world.Clock.AddSeconds(10);
         world.Settle();
         Assert.Equal(2, world.Pods.Count);
         world.End("Succeeded");
@@ -290,7 +291,7 @@ public sealed class JobPlanTests
         world.Step();
         world.Job = world.Job with { Spec = world.Job.Spec! with { Suspend = true } };
         world.Step();
-        Assert.Single(world.Last.Delete);
+        Assert.Equal([Assert.Single(world.Last.Delete)], world.Last.Release); // so that its end is not counted
         Assert.Null(world.Job.Status!.StartTime);
         Assert.Contains(("Normal", "Suspended", "Job suspended"), world.Events);
         world.Pods.Clear();
@@ -321,80 +322,5 @@ public sealed class JobPlanTests
         };
         Assert.Equal(Now.AddSeconds(60), TtlAfterFinishedController.ExpiryOf(job));
         Assert.Null(TtlAfterFinishedController.ExpiryOf(job with { Status = null }));
-    }
-
-    /// <summary>A world that does what plans ask for.</summary>
-    private sealed class JobWorld(JobSpec spec)
-    {
-        private readonly PodEndTimes _ends = new();
-        private int _names;
-
-        public Job Job { get; set; } = new()
-        {
-            Metadata = new ObjectMeta { Namespace = "default", Name = "job", Uid = "job" },
-            Spec = spec with { Template = Template("v1") },
-        };
-
-        public List<Pod> Pods { get; } = [];
-
-        public List<(string, string, string)> Events { get; } = [];
-
-        public DateTimeOffset Clock { get; set; } = Now;
-
-        public JobPlan Last { get; private set; } = null!;
-
-        public void Step(bool release = true)
-        {
-            foreach (var pod in Pods) _ends.Observe(pod, Clock);
-            Last = JobPlan.For(Job, [.. Pods.Select(AsKept)], _ends, settled: true, Clock);
-            Job = Job with { Status = Last.Status };
-            Events.AddRange(Last.Events);
-            foreach (var pod in Last.Release.Where(_ => release).Select(Whole))
-                Replace(pod with { Metadata = pod.Metadata! with { Finalizers = [] } });
-            foreach (var pod in Last.Delete) Replace(Whole(pod).Deleting());
-            foreach (var pod in Last.Create)
-            {
-                var name = $"p{++_names}";
-                Pods.Add(pod with
-                {
-                    Metadata = pod.Metadata! with { Name = name, Uid = name, CreationTimestamp = Clock },
-                    Status = new PodStatus { Phase = "Running" },
-                });
-            }
-        }
-
-        public void Settle()
-        {
-            for (var i = 0; i < 5; i++) Step();
-        }
-
-        public (string? Reason, string? Message) Verdict(string type) =>
-            Job.Status!.Conditions!.Where(c => c.Type == type).Select(c => (c.Reason, c.Message)).Single();
-
-        /// <summary>Ends all running pods, or that of one index.</summary>
-        public void End(string phase, int? index = null, int exitCode = 0, string? condition = null)
-        {
-            var main = new ContainerStatus
-            {
-                Name = "main",
-                State = new ContainerState { Terminated = new ContainerStateTerminated { ExitCode = exitCode, FinishedAt = Clock } },
-            };
-            foreach (var pod in Pods.Where(
-                p => p.Status!.Phase == "Running" && p.Metadata!.DeletionTimestamp is null
-                    && (index is null || JobPods.IndexOf(p) == index)).ToList())
-                Replace(pod with
-                {
-                    Status = pod.Status! with
-                    {
-                        Phase = phase,
-                        ContainerStatuses = [main],
-                        Conditions = condition is null ? null : [new PodCondition { Type = condition, Status = "True" }],
-                    }
-                });
-        }
-
-        private Pod Whole(Pod kept) => Pods.Single(p => p.Uid == kept.Uid);
-
-        private void Replace(Pod pod) => Pods[Pods.FindIndex(p => p.Metadata!.Uid == pod.Metadata!.Uid)] = pod;
     }
 }

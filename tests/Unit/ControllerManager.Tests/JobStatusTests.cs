@@ -34,7 +34,7 @@ public sealed class JobStatusTests
     {
         var labels = new Dictionary<string, string> { ["batch.kubernetes.io/job-completion-index"] = "9" };
         var pod = new Pod { Metadata = new ObjectMeta { Name = "p", Uid = "p", Labels = labels }, Status = new() { Phase = "Failed" } };
-        Assert.Null(Next(Indexed, new JobStatus(), pod).FailedIndexes);
+        Assert.Equal("", Next(Indexed, new JobStatus(), pod).FailedIndexes);
     }
 
     private static JobStatus Next(JobSpec spec, JobStatus status, params Pod[] pods)

@@ -45,7 +45,7 @@ internal static class JobRules
             WorkloadRules.Mismatch(spec.Template, errors);
     }
 
-    /// <summary>The old template with the scheduling directives of the new one.</summary>
+    /// <summary>The old template with the scheduling directives and the resources of the new one.</summary>
     public static PodTemplateSpec? WithPlacement(PodTemplateSpec? old, PodTemplateSpec? now)
     {
         if (old?.Spec is null || now?.Spec is null)
@@ -59,8 +59,13 @@ internal static class JobRules
                 Tolerations = now.Spec.Tolerations,
                 Affinity = now.Spec.Affinity,
                 SchedulingGates = now.Spec.SchedulingGates,
+                Containers = WithResources(old.Spec.Containers, now.Spec.Containers),
+                InitContainers = old.Spec.InitContainers is { } init ? WithResources(init, now.Spec.InitContainers ?? []) : null,
             },
         };
+
+        static Container[] WithResources(IReadOnlyList<Container> containers, IReadOnlyList<Container> from) =>
+            [.. containers.Select((c, i) => c with { Resources = from.ElementAtOrDefault(i)?.Resources })];
     }
 
     private static void Indexed(JobSpec spec, FieldPath path, FieldErrors errors)

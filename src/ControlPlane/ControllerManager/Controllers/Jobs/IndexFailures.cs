@@ -19,14 +19,16 @@ public sealed class IndexFailures
     /// <summary>The indexes that have failed too often and are not retried.</summary>
     public IndexSet Failed { get; private set; }
 
+    /// <param name="pods">Those that have the finalizer.</param>
     /// <param name="hasFailed">Whether a pod counts as failed.</param>
     /// <returns>Null if the Job has no such limit.</returns>
     public static IndexFailures? Of(Job job, IEnumerable<Pod> pods, Func<Pod, bool> hasFailed)
     {
         if (job.Spec?.BackoffLimitPerIndex is not { } limit || !JobPods.IsIndexed(job)) return null;
         var failures = new IndexFailures(IndexSet.Parse(job.Status?.FailedIndexes, job.Spec.Completions ?? 0));
+        if (JobVerdict.IsDecided(job.Status)) return failures; // the pods that are stopped now do not fail their indexes
         var given = new List<int>();
-        foreach (var index in pods.Where(p => JobPods.IndexOf(p) < job.Spec.Completions)
+        foreach (var index in pods.Where(p => JobPods.IsInRange(job, JobPods.IndexOf(p)))
             .GroupBy(p => JobPods.IndexOf(p)!.Value)
             .Where(g => !failures.Failed.Contains(g.Key)))
         {
@@ -54,7 +56,7 @@ public sealed class IndexFailures
 
     /// <summary>When the back-off of the index ends. Null if there is none.</summary>
     public DateTimeOffset? RetryAt(int index, Func<Pod, int, DateTimeOffset> backoff) =>
-        _last.TryGetValue(index, out var last) && last is { Failed: true, Failures: > 0 } ? backoff(last.Pod, last.Failures) : null;
+        _last.TryGetValue(index, out var last) && last.Failed ? backoff(last.Pod, last.Failures + last.Ignored) : null;
 
     /// <summary>Adds the number of failures of the index to a new pod.</summary>
     public Pod Remember(Pod pod, int index)

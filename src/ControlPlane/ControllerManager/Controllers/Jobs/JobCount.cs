@@ -8,6 +8,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 /// <summary>Counts each terminal pod exactly once, even after a crash. The uid of the pod is first recorded in the status, then its
 /// finalizer is removed, and then the pod is added to the count.</summary>
 /// <param name="Succeeded">All successful pods: counted, recorded and new ones.</param>
+/// <param name="Failed">The same for failed pods, including those that wait for their replacement.</param>
 /// <param name="Release">Pods whose finalizer is removed after <paramref name="Status"/> was written.</param>
 /// <param name="Indexes">The failures by index, or null if the Job does not limit them.</param>
 public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, JobStatus Status, IReadOnlyList<Pod> Release,
@@ -24,11 +25,11 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
         var (succeeded, notedSucceeded) = Settle(status.Succeeded ?? 0, status.UncountedTerminatedPods?.Succeeded, held);
         var (failed, notedFailed) = Settle(status.Failed ?? 0, status.UncountedTerminatedPods?.Failed, held);
         var completed = IndexSet.Parse(status.CompletedIndexes, indexed ? job.Spec?.Completions ?? 0 : 0);
-        var failures = IndexFailures.Of(job, pods, p => IsFailed(job, p) && !IsStopped(job, p));
+        var failures = IndexFailures.Of(job, held.Values, p => IsFailed(job, p));
         var over = job.IsBeingDeleted || JobVerdict.IsDecided(status);
         var release = held.Values.Where(p => notedSucceeded.Contains(p.Uid) || notedFailed.Contains(p.Uid)).ToList();
         var room = MaxNoted - notedSucceeded.Count - notedFailed.Count;
-        var indexes = new List<int>();
+        var (indexes, waiting) = (new List<int>(), 0);
         foreach (var pod in held.Values.Where(p => !notedSucceeded.Contains(p.Uid) && !notedFailed.Contains(p.Uid)).OrderBy(p => p.Name,
             StringComparer.Ordinal))
         {
@@ -45,9 +46,15 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
             }
             else if (IsFailed(job, pod))
             {
-                if (!over && failures?.Holds(pod) == true) continue;
+                var counts = PodFailure.Of(job, pod).Action != PodFailure.Ignore
+                    && (!indexed || JobPods.IsInRange(job, JobPods.IndexOf(pod)));
+                if (!over && failures?.Holds(pod) == true)
+                {
+                    if (counts) waiting++;
+                    continue;
+                }
                 release.Add(pod);
-                if (IsStopped(job, pod) || PodFailure.Of(job, pod).Action == PodFailure.Ignore) continue;
+                if (!counts) continue;
                 notedFailed.Add(pod.Uid);
             }
             else
@@ -64,10 +71,10 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
             Succeeded = succeeded == 0 ? null : succeeded,
             Failed = failed == 0 ? null : failed,
             CompletedIndexes = indexed && completed.Count > 0 ? completed.ToString() : null,
-            FailedIndexes = failures is { Failed.Count: > 0 } ? failures.Failed.ToString() : null,
+            FailedIndexes = failures?.Failed.ToString(),
             UncountedTerminatedPods = new UncountedTerminatedPods { Succeeded = OrNone(notedSucceeded), Failed = OrNone(notedFailed) },
         };
-        return new JobCount(succeeded + notedSucceeded.Count, failed + notedFailed.Count, completed, next, release, failures);
+        return new JobCount(succeeded + notedSucceeded.Count, failed + notedFailed.Count + waiting, completed, next, release, failures);
     }
 
     public bool IsSettled => Status.UncountedTerminatedPods is null or { Succeeded: null, Failed: null };
@@ -75,14 +82,9 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
     /// <summary>Whether a pod is replaced only after it has ended, not when it is being deleted.</summary>
     public static bool WaitsForEnd(Job job) => job.Spec is { PodReplacementPolicy: "Failed" } or { PodFailurePolicy: not null };
 
-    /// <summary>A pod that is being deleted counts as failed at once, unless only ended pods may be replaced. One whose grace is over has
-    /// ended, whatever its status says: nobody may be left to change it.</summary>
+    /// <summary>A pod that is being deleted counts as failed at once, unless only ended pods may be replaced.</summary>
     private static bool IsFailed(Job job, Pod pod) =>
-        pod.Phase == "Failed"
-            || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && (!WaitsForEnd(job) || pod.Metadata!.DeletionGracePeriodSeconds == 0));
-
-    /// <summary>Pods that were deleted because their Job was suspended have not failed.</summary>
-    private static bool IsStopped(Job job, Pod pod) => job.Spec?.Suspend == true && !pod.IsTerminal;
+        PodFailure.HasFailed(pod) || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && !WaitsForEnd(job));
 
     private static (int Counted, List<string> Noted) Settle(int counted, IReadOnlyList<string>? noted, Dictionary<string, Pod> held)
     {

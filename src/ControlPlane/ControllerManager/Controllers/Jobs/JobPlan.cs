@@ -49,8 +49,13 @@ public sealed record JobPlan
             CheckAgainAt = JobVerdict.Deadline(job with { Status = status }),
         };
         if (!settled || job.IsBeingDeleted) return plan;
-        return job.Spec?.Suspend == true ? plan with { Delete = active } : Manage(job, plan, count, pods, active, ends, now);
+        return job.Spec?.Suspend == true ? plan.Stopping(active) : Manage(job, plan, count, pods, active, ends, now);
     }
+
+    /// <summary>Pods that the Job no longer wants lose their finalizer before they are deleted, so that it does not count how they end.
+    /// </summary>
+    private JobPlan Stopping(Pod[] pods) =>
+        this with { Release = [.. Release, .. pods.Where(JobPods.HasTrackingFinalizer)], Delete = pods };
 
     private static JobPlan Manage(Job job, JobPlan plan, JobCount count, IReadOnlyCollection<Pod> pods, Pod[] active, PodEndTimes ends,
         DateTimeOffset now)
@@ -61,29 +66,37 @@ public sealed record JobPlan
             : count.Succeeded > 0
             ? active.Length
             : parallelism;
+        if (JobPods.IsIndexed(job) && Surplus(job, active, now) is { Length: > 0 } surplus) return plan.Stopping(surplus);
         if (active.Length > wanted)
-            return plan with { Delete = [.. PodRanking.ForDeletion(active, active, now).Take(active.Length - Math.Max(0, wanted))] };
-        var missing = wanted - active.Length;
-        if (JobCount.WaitsForEnd(job)) missing -= pods.Count(p => p.IsBeingDeleted && !p.IsTerminal);
+            return plan.Stopping([.. PodRanking.ForDeletion(active, active, now).Take(active.Length - Math.Max(0, wanted))]);
+        var present = JobCount.WaitsForEnd(job) ? [.. pods.Where(p => !p.IsTerminal)] : active;
+        var missing = wanted - present.Length;
         if (missing <= 0) return plan;
         missing = Math.Min(missing, Burst);
-        if (count.Indexes is { } failures) return Retry(job, plan, count, failures, active, missing, ends, now);
-        if (RetryAt(job, pods, ends, now) is { } retry && retry > now)
+        if (count.Indexes is { } failures) return Retry(job, plan, count, failures, present, missing, ends, now);
+        if (RetryAt(pods, ends, now) is { } retry && retry > now)
             return plan with { CheckAgainAt = Earlier(plan.CheckAgainAt, retry) };
         return plan with
         {
             Create = JobPods.IsIndexed(job)
-            ? new LazyPods<int>([.. FreeIndexes(job, count, active).Take(missing)], i => JobPods.Create(job, i))
+            ? new LazyPods<int>([.. FreeIndexes(job, count, present).Take(missing)], i => JobPods.Create(job, i))
             : Enumerable.Repeat(JobPods.Create(job, null), missing).ToList()
         };
     }
 
+    /// <summary>Pods whose index is missing or out of range, and all but one of each other index.</summary>
+    private static Pod[] Surplus(Job job, Pod[] active, DateTimeOffset now) =>
+    [
+        .. active.GroupBy(JobPods.IndexOf).SelectMany(same => !JobPods.IsInRange(job, same.Key) ? same
+            : same.Count() > 1 ? PodRanking.ForDeletion([.. same], active, now).SkipLast(1) : []),
+    ];
+
     /// <summary>Each index has its own back-off, which does not delay others.</summary>
-    private static JobPlan Retry(Job job, JobPlan plan, JobCount count, IndexFailures failures, Pod[] active, int missing,
+    private static JobPlan Retry(Job job, JobPlan plan, JobCount count, IndexFailures failures, Pod[] present, int missing,
         PodEndTimes ends, DateTimeOffset now)
     {
         var (create, checkAgainAt) = (new List<int>(), plan.CheckAgainAt);
-        foreach (var index in FreeIndexes(job, count, active).Where(i => !failures.Failed.Contains(i)))
+        foreach (var index in FreeIndexes(job, count, present).Where(i => !failures.Failed.Contains(i)))
         {
             if (create.Count == missing) break;
             if (failures.RetryAt(index, (pod, n) => ends.Of(pod, now).Plus(Pause(n))) is { } at && at > now)
@@ -96,21 +109,19 @@ public sealed record JobPlan
 
     private static DateTimeOffset Earlier(DateTimeOffset? a, DateTimeOffset b) => a < b ? a.Value : b;
 
-    private static IEnumerable<int> FreeIndexes(Job job, JobCount count, Pod[] active)
+    private static IEnumerable<int> FreeIndexes(Job job, JobCount count, Pod[] present)
     {
-        var taken = active.Select(JobPods.IndexOf).ToHashSet();
+        var taken = present.Select(JobPods.IndexOf).ToHashSet();
         return Enumerable.Range(0, job.Spec?.Completions ?? 0).Where(i => !count.Completed.Contains(i) && !taken.Contains(i));
     }
 
     /// <summary>
-    /// After failures, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes. A success resets the delay.
+    /// After failures, even ignored ones, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes. A success resets the delay.
     /// </summary>
-    private static DateTimeOffset? RetryAt(Job job, IReadOnlyCollection<Pod> pods, PodEndTimes ends, DateTimeOffset now)
+    private static DateTimeOffset? RetryAt(IReadOnlyCollection<Pod> pods, PodEndTimes ends, DateTimeOffset now)
     {
         var success = pods.Where(p => p.Phase == "Succeeded").Select(p => ends.Of(p, now)).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
-        DateTimeOffset[] failures = [.. pods.Where(p => p.Phase == "Failed" && PodFailure.Of(job, p).Action != PodFailure.Ignore)
-            .Select(p => ends.Of(p, now))
-            .Where(at => at > success)];
+        DateTimeOffset[] failures = [.. pods.Where(p => p.Phase == "Failed").Select(p => ends.Of(p, now)).Where(at => at > success)];
         if (failures.Length == 0) return null;
         return failures.Max().Plus(Pause(failures.Length));
     }
@@ -151,7 +162,11 @@ public sealed record JobPlan
         status = With(status, verdict.Success ? "SuccessCriteriaMet" : "FailureTarget", "True", verdict.Reason, verdict.Message, now);
         var over = active.Length == 0 && !pods.Any(p => p.IsBeingDeleted && !p.IsTerminal) && count.IsSettled
             && pods.All(p => !p.HasFinalizer(JobPods.TrackingFinalizer));
-        if (!over) return new JobPlan { Status = status, Release = count.Release, Delete = settled ? active : [], Events = events };
+        if (!over)
+        {
+            var plan = new JobPlan { Status = status, Release = count.Release, Events = events };
+            return !settled ? plan : verdict.Success ? plan.Stopping(active) : plan with { Delete = active };
+        }
         status = With(status, verdict.Success ? "Complete" : "Failed", "True", verdict.Reason, verdict.Message, now);
         // A suspended Job has no start time, and another controller manager's clock can be ahead. The API server refuses both.
         var start = (status.StartTime ?? job.Status?.StartTime)?.Value ?? now;

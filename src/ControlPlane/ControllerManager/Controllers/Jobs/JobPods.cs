@@ -22,6 +22,8 @@ public static class JobPods
         (pod.Labels.TryGetValue(IndexKey, out var text) || pod.Annotations.TryGetValue(IndexKey, out text))
             && int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var index) ? index : null;
 
+    public static bool IsInRange(Job job, int? index) => index < job.Spec?.Completions;
+
     public static Pod Create(Job job, int? index)
     {
         var pod = PodFromTemplate.Create(job.Spec?.Template, job);
@@ -56,7 +58,7 @@ public static class JobPods
         };
         return spec with
         {
-            Hostname = spec.Hostname is { Length: > 0 } ? spec.Hostname : $"{job.Name}-{index}",
+            Hostname = $"{job.Name}-{index}",
             Containers = [.. spec.Containers.Select(With)],
             InitContainers = spec.InitContainers is null ? null : [.. spec.InitContainers.Select(With)],
         };

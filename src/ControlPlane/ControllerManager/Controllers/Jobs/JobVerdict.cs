@@ -36,6 +36,7 @@ public sealed record JobVerdict(bool Success, string Reason, string Message)
     {
         var failed = count.Indexes?.Failed.Count ?? 0;
         if (failed > (job.Spec?.MaxFailedIndexes ?? int.MaxValue)) return TooManyFailedIndexes;
+        if (failed > 0 && failed + count.Completed.Count >= job.Spec?.Completions) return FailedIndexes;
         var rules = job.Spec?.SuccessPolicy?.Rules ?? [];
         for (var i = 0; i < rules.Count; i++)
         {
@@ -46,7 +47,7 @@ public sealed record JobVerdict(bool Success, string Reason, string Message)
             if (succeeded >= (rules[i].SucceededCount ?? wanted?.Count ?? int.MaxValue))
                 return new JobVerdict(true, "SuccessPolicy", $"Matched rules at index {i}");
         }
-        return failed > 0 && failed + count.Completed.Count >= job.Spec?.Completions ? FailedIndexes : null;
+        return null;
     }
 
     /// <summary>When the Job exceeds its active deadline. Null if it has none or is suspended.</summary>

@@ -17,13 +17,17 @@ public sealed record PodFailure(string Action, string Message)
     public static PodFailure Of(Job job, Pod pod)
     {
         var rules = job.Spec?.PodFailurePolicy?.Rules ?? [];
-        for (var i = 0; i < rules.Count && pod.Phase == "Failed"; i++)
+        for (var i = 0; i < rules.Count && HasFailed(pod); i++)
         {
             if (Match(rules[i], pod) is { } matched)
                 return new PodFailure(rules[i].Action, $"{matched} matching {rules[i].Action} rule at index {i}");
         }
         return new PodFailure(Count, "");
     }
+
+    /// <summary>A pod whose grace period is over has ended, whatever its status says: nobody may be left to change it.</summary>
+    public static bool HasFailed(Pod pod) =>
+        pod.Phase == "Failed" || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && pod.Metadata!.DeletionGracePeriodSeconds == 0);
 
     private static string? Match(PodFailurePolicyRule rule, Pod pod)
     {
