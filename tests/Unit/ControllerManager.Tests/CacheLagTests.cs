@@ -123,7 +123,7 @@ public sealed class CacheLagTests
         var owned = Named("db-0") with { Labels = App, OwnerReferences = [ControllerReference.To(set)] };
         var pod = await world.CreateAsync(WholePod("db-0", ready: false) with { Metadata = owned });
         await world.CreateAsync(new PodDisruptionBudget { Metadata = Named("db"), Spec = new() { Selector = Web, MaxUnavailable = 1 } });
-        await UntilExpectedAsync(1);
+        await world.UntilCachedAsync<PodDisruptionBudget>(b => b.Status is not null);
 
         world.Api.Lagging = null;
         await UntilExpectedAsync(3);
@@ -161,8 +161,7 @@ public sealed class CacheLagTests
             Spec = new() { Schedule = "* * * * *", ConcurrencyPolicy = "Forbid" },
             Status = new() { LastScheduleTime = last },
         });
-        await world.CreateAsync(
-            new Job { Metadata = Named(CronJobPlan.JobName(cron, last)) with { OwnerReferences = [ControllerReference.To(cron)] } });
+        await world.CreateAsync(CronJobPlan.For(cron with { Status = new() { LastScheduleTime = last.AddMinutes(-1) } }, [], last).Create!);
 
         world.Resume();
 

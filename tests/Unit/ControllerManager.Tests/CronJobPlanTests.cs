@@ -25,7 +25,7 @@ public sealed class CronJobPlanTests
 
     private static Job Run(int minutesAgo, string? condition = null) => new()
     {
-        Metadata = new ObjectMeta { Namespace = "default", Name = $"tick-{minutesAgo}", Uid = $"uid-{minutesAgo}" },
+        Metadata = CronJobPlan.For(Cron(), [], Now).Create!.Metadata! with { Name = $"tick-{minutesAgo}", Uid = $"uid-{minutesAgo}" },
         Status = new JobStatus
         {
             StartTime = Now.AddMinutes(-minutesAgo),
@@ -75,6 +75,8 @@ public sealed class CronJobPlanTests
         var replace = CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [Run(10)], Now);
         Assert.NotNull(replace.Create);
         Assert.Equal("tick-10", Assert.Single(replace.Delete).Metadata!.Name);
+        var manual = Run(10) with { Metadata = new ObjectMeta { Namespace = "default", Name = "manual", Uid = "manual" } };
+        Assert.Empty(CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [manual], Now).Delete);
     }
 
     [Fact]

@@ -66,7 +66,8 @@ public sealed class NodeLifecycleTests
         Assert.Equal(DateTimeOffset.MinValue, EvictionDeadline.For(With(), [taint], Now));
         Assert.Equal(Now.AddSeconds(300), EvictionDeadline.For(With(fiveMinutes), [taint], Now));
         Assert.Equal(Now.AddSeconds(300), EvictionDeadline.For(With(fiveMinutes, new Toleration { Operator = "Exists" }), [taint], Now));
-        Assert.Null(EvictionDeadline.For(With(new Toleration { Operator = "Exists" }), [taint], Now));
+        Assert.Null(EvictionDeadline.For(With(new Toleration { Operator = "Exists" }, fiveMinutes), [taint], Now));
+        Assert.Equal(Now.AddHours(1).AddSeconds(300), EvictionDeadline.For(With(fiveMinutes), [taint], boundAt: Now.AddHours(1)));
         Assert.Null(EvictionDeadline.For(With(), [taint with { Effect = "NoSchedule" }], Now));
         Assert.Equal(DateTimeOffset.MinValue,
             EvictionDeadline.For(With(new Toleration { Key = Taints.NotReady, Operator = "Exists" }), [taint], Now));

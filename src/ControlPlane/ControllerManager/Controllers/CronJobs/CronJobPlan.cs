@@ -12,6 +12,7 @@ public sealed record CronJobPlan
 {
     /// <summary>Missed start times are counted up to this number.</summary>
     private const int ManyMissed = 100;
+    private const string ScheduledKey = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
     public required CronJobStatus Status { get; init; }
 
@@ -48,7 +49,7 @@ public sealed record CronJobPlan
     private static CronJobPlan Start(CronJob cron, IReadOnlyCollection<Job> jobs, CronJobPlan plan, DateTimeOffset due,
         List<(string, string, string)> events)
     {
-        var active = jobs.Where(j => !JobVerdict.IsFinished(j.Status)).ToList();
+        var active = Active(cron, jobs).ToList();
         if (jobs.Any(j => j.Name == JobName(cron, due))) return plan with { Status = plan.Status with { LastScheduleTime = due } };
         if (cron.Spec?.ConcurrencyPolicy == "Forbid" && active.Count > 0)
         {
@@ -65,6 +66,10 @@ public sealed record CronJobPlan
             Status = plan.Status with { LastScheduleTime = due },
         };
     }
+
+    /// <summary>The concurrency policy does not apply to Jobs that a user has started, with <c>kubectl create job --from</c>.</summary>
+    private static IEnumerable<Job> Active(CronJob cron, IReadOnlyCollection<Job> jobs) => jobs.Where(j => !JobVerdict.IsFinished(j.Status)
+        && (j.Annotations.ContainsKey(ScheduledKey) || cron.Status?.Active?.Any(known => known.Uid == j.Uid) == true));
 
     private static bool HasMissedMany(CronSchedule schedule, DateTimeOffset from, DateTimeOffset due)
     {
@@ -93,9 +98,7 @@ public sealed record CronJobPlan
         var last = succeeded is { } at && (status.LastSuccessfulTime is not { } before || at > before.Value)
             ? (Time)at
             : status.LastSuccessfulTime;
-        IReadOnlyList<ObjectReference> active = [.. jobs.Where(j => !JobVerdict.IsFinished(j.Status))
-            .OrderBy(j => j.Name, StringComparer.Ordinal)
-            .Select(Reference)];
+        IReadOnlyList<ObjectReference> active = [.. Active(cron, jobs).OrderBy(j => j.Name, StringComparer.Ordinal).Select(Reference)];
         return status with { Active = active.Count == 0 ? null : active, LastSuccessfulTime = last };
     }
 
@@ -139,7 +142,7 @@ public sealed record CronJobPlan
                 Labels = template?.Metadata?.Labels,
                 Annotations = new Dictionary<string, string>(template?.Metadata?.Annotations ?? new Dictionary<string, string>(),
                     StringComparer.Ordinal)
-                { ["batch.kubernetes.io/cronjob-scheduled-timestamp"] = new Time(due).ToString() },
+                { [ScheduledKey] = new Time(due).ToString() },
                 OwnerReferences = [ControllerReference.To(cron)],
             },
             Spec = template?.Spec,

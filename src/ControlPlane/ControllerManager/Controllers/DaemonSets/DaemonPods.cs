@@ -44,17 +44,16 @@ public static class DaemonPods
         return (all is null, running is null);
     }
 
-    /// <summary>Daemon pods also tolerate the taints of unhealthy nodes.</summary>
+    /// <summary>Daemon pods also tolerate the taints of unhealthy nodes, without a time limit.</summary>
     private static IReadOnlyList<Toleration> TolerationsOf(PodSpec spec)
     {
-        List<Toleration> all =
+        List<Toleration> added =
         [
-            .. spec.Tolerations ?? [],
             .. Of(Taints.NoExecute, Taints.NotReady, Taints.Unreachable),
             .. Of(Taints.NoSchedule, Taints.DiskPressure, Taints.MemoryPressure, Taints.PidPressure, Taints.Unschedulable),
             .. spec.HostNetwork == true ? Of(Taints.NoSchedule, Taints.NetworkUnavailable) : [],
         ];
-        return [.. all.DistinctBy(t => (t.Key, t.Effect, t.Operator, t.Value))];
+        return [.. (spec.Tolerations ?? []).Concat(added).GroupBy(t => (t.Key, t.Effect, t.Operator, t.Value)).Select(same => same.Last())];
 
         static IEnumerable<Toleration> Of(string effect, params string[] keys) =>
             keys.Select(k => new Toleration { Key = k, Operator = "Exists", Effect = effect });

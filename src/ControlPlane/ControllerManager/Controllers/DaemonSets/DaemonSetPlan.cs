@@ -34,16 +34,17 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
                 .OrderByDescending(p => p.Spec?.NodeName is { Length: > 0 })
                 .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
                 .ToList();
-            if (!mayStay) delete.AddRange(running);
+            if (!mayStay) delete.AddRange(here);
             else if (running.Count > 1) delete.AddRange(surge?.Surplus(running) ?? running.Skip(1));
             // A new pod is not created before the old one has ended, because both may need the same host ports.
-            else if (running.Count == 0 && shouldRun && !byNode[node.Name].Any()) create.Add(node);
+            else if (running.Count == 0 && shouldRun && byNode[node.Name].All(p => p.IsTerminal && p.IsBeingDeleted)) create.Add(node);
         }
         var names = nodes.Select(n => n.Name).ToHashSet(StringComparer.Ordinal);
         delete.AddRange(
             pods.Where(p => !p.IsBeingDeleted && p.Spec?.NodeName is null or "" && DaemonPods.NodeOf(p) is { } node
                 && !names.Contains(node)));
         if (create.Count > 0 || delete.Count > 0) return plan;
+        delete.AddRange(Misplaced(set, nodes, byNode, hash, now));
         if (surge is null) delete.AddRange(Outdated(set, nodes, byNode, hash, now));
         else create.AddRange(surge.Next([.. nodes.Where(n => DaemonPods.Fits(set, n).ShouldRun).Select(n => (n, Running(n)))]));
         return plan;
@@ -82,6 +83,21 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
             UpdatedNumberScheduled = updated,
             ObservedGeneration = set.Metadata?.Generation,
         };
+    }
+
+    /// <summary>The pods of older templates on nodes that get no new one. Available ones go while more are available than desired.
+    /// </summary>
+    private static IEnumerable<Pod> Misplaced(DaemonSet set, IReadOnlyCollection<Node> nodes, ILookup<string, Pod> byNode, string hash,
+        DateTimeOffset now)
+    {
+        if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return [];
+        var others = nodes.Where(n => !DaemonPods.Fits(set, n).ShouldRun).ToList();
+        var old = others.SelectMany(n => byNode[n.Name])
+            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(DaemonPods.HashLabel) != hash).ToLookup(IsAvailable);
+        var spare = nodes.Count(n => byNode[n.Name].Any(IsAvailable)) - (nodes.Count - others.Count);
+        return old[false].Concat(old[true].Take(spare));
+
+        bool IsAvailable(Pod pod) => !pod.IsBeingDeleted && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);
     }
 
     /// <summary>

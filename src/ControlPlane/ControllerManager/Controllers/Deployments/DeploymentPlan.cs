@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Controllers.Ownership;
 
@@ -47,7 +48,7 @@ public static class DeploymentPlan
             Kind = "ReplicaSet",
             Metadata = new ObjectMeta
             {
-                Name = $"{deployment.Name}-{hash}",
+                Name = $"{deployment.Name[..Math.Min(deployment.Name.Length, NameRules.SubdomainMax - hash.Length - 1)].TrimEnd('.')}-{hash}",
                 Namespace = deployment.Namespace,
                 Labels = labels,
                 OwnerReferences = [ControllerReference.To(deployment)],

@@ -1,7 +1,10 @@
+using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Client.Informers;
@@ -10,8 +13,12 @@ using MiniKube.Machinery.Controllers;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 
 /// <summary>Maintains the status of PodDisruptionBudgets.</summary>
-public sealed class DisruptionController : KeyedController
+public sealed partial class DisruptionController : KeyedController
 {
+    /// <summary>Custom resources are not watched, so their scale is read again after this time.</summary>
+    private static readonly TimeSpan ScaleLasts = TimeSpan.FromSeconds(30);
+
+    private readonly ScaleClient _scales;
     private readonly ILister<PodDisruptionBudget> _budgets;
     private readonly ILister<Pod> _pods;
     private readonly ILister<ReplicaSet> _replicaSets;
@@ -27,45 +34,83 @@ public sealed class DisruptionController : KeyedController
         (_budgets, _pods) = (budgets.Lister, pods.Lister);
         (_replicaSets, _deployments) = (WatchScales<ReplicaSet>(), WatchScales<Deployment>());
         (_statefulSets, _replicationControllers) = (WatchScales<StatefulSet>(), WatchScales<ReplicationController>());
+        _scales = new ScaleClient(Client, context.Time);
         EnqueueOnChange(budgets);
         pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
+        pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod));
     }
 
-    protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
+    protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
+        key.StartsWith(StalePod, StringComparison.Ordinal)
+            ? ResetIfStaleAsync(key, cancellationToken)
+            : UpdateAsync(key, cancellationToken);
+
+    private async Task UpdateAsync(string key, CancellationToken cancellationToken)
     {
         if (_budgets.Get(key) is not { } budget) return;
         var selector = Selector.From(budget.Spec?.Selector);
         var pods = _pods.InNamespace(budget.Namespace).Where(p => selector.Matches(p.Labels) && !p.IsTerminal).ToList();
-        var status = DisruptionPlan.Status(budget, pods, Expected(pods), Now);
+        PodDisruptionBudgetStatus status;
+        try
+        {
+            var expected = DisruptionPlan.NeedsScale(budget) ? await ExpectedAsync(budget, pods, cancellationToken) : pods.Count;
+            status = DisruptionPlan.Status(budget, pods, expected, Now);
+        }
+        catch (StatusException e)
+        {
+            Events.Event(budget, "Warning", "CalculateExpectedPodCountFailed",
+                $"Failed to calculate the number of expected pods: {e.Message}");
+            status = DisruptionPlan.Failed(budget, pods, e.Message, Now);
+        }
         if (!Statuses.Same(budget.Status, status))
             await Client.Resource<PodDisruptionBudget>().UpdateStatusAsync(budget with { Status = status }, cancellationToken);
         if (status.DisruptedPods is { Count: > 0 } waiting)
             EnqueueAt(key, waiting.Values.Min().Value.Plus(DisruptionPlan.EvictionTimeout));
     }
 
-    /// <summary>The total number of pods that the controllers of these pods want, or null if one of them is unknown.</summary>
-    private int? Expected(IReadOnlyCollection<Pod> pods)
+    /// <summary>The total number of pods that the controllers of these pods want. The number of pods themselves would shrink with each
+    /// eviction.</summary>
+    /// <exception cref="StatusException">A controller does not exist, or has no scale.</exception>
+    private async Task<int> ExpectedAsync(PodDisruptionBudget budget, List<Pod> pods, CancellationToken cancellationToken)
     {
+        if (pods.Exists(p => p.ControllerRef is null))
+            Events.Event(budget, "Warning", "UnmanagedPods", "Pods selected by this PodDisruptionBudget were found to be unmanaged. "
+                + "To account for these pods please set \".spec.minAvailable\" field of the PDB to an integer value.");
         var scales = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach (var pod in pods)
+        foreach (var owner in pods.Select(p => p.ControllerRef).OfType<OwnerReference>().DistinctBy(o => o.Uid))
         {
-            if (ScaleOf(pod) is not { } scale) return null;
-            scales[scale.Uid] = scale.Replicas;
+            var (uid, replicas) = CachedScale(budget.Namespace, owner) ?? await ReadScaleAsync(budget, owner, cancellationToken);
+            scales[uid] = replicas;
         }
-        return scales.Values.Sum();
+        return (int)Math.Min(scales.Values.Sum(replicas => (long)replicas), int.MaxValue);
     }
 
-    private (string Uid, int Replicas)? ScaleOf(Pod pod)
+    private (string Uid, int Replicas)? CachedScale(string ns, OwnerReference owner) =>
+        Find(_statefulSets, ns, owner) is { } stateful ? (stateful.Uid, stateful.Spec?.Replicas ?? 1)
+        : Find(_replicationControllers, ns, owner) is { } old ? (old.Uid, old.Spec?.Replicas ?? 1)
+        : Find(_replicaSets, ns, owner) is not { } set ? null
+        : Find(_deployments, ns, set.ControllerRef) is { } deployment ? (deployment.Uid, deployment.Spec?.Replicas ?? 1)
+        : (set.Uid, set.Spec?.Replicas ?? 1);
+
+    private static T? Find<T>(ILister<T> objects, string ns, OwnerReference? owner)
+        where T : class, IKubeObject =>
+        owner is not null && objects.Get(ns, owner.Name) is { } found && found.Uid == owner.Uid ? found : null;
+
+    private async Task<(string Uid, int Replicas)> ReadScaleAsync(PodDisruptionBudget budget, OwnerReference owner,
+        CancellationToken cancellationToken)
     {
-        if (pod.ControllerRef is not { } owner) return null;
-        if (owner.Kind == "StatefulSet" && _statefulSets.Get(pod.Namespace, owner.Name) is { } stateful)
-            return (stateful.Uid, stateful.Spec?.Replicas ?? 1);
-        if (owner.Kind == "ReplicationController" && _replicationControllers.Get(pod.Namespace, owner.Name) is { } old)
-            return (old.Uid, old.Spec?.Replicas ?? 1);
-        if (owner.Kind != "ReplicaSet" || _replicaSets.Get(pod.Namespace, owner.Name) is not { } set) return null;
-        return set.ControllerRef is { Kind: "Deployment" } above && _deployments.Get(pod.Namespace, above.Name) is { } deployment
-            ? (deployment.Uid, deployment.Spec?.Replicas ?? 1)
-            : (set.Uid, set.Spec?.Replicas ?? 1);
+        EnqueueAt(budget.Key, Now + ScaleLasts);
+        var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
+        try
+        {
+            var scale = await _scales.GetAsync(budget.Namespace, target, cancellationToken);
+            if (scale.Metadata?.Uid == owner.Uid) return (owner.Uid, scale.Spec?.Replicas ?? 0);
+        }
+        catch (StatusException e) when (e.IsNotFound)
+        {
+            // The server answers alike for a missing object and a missing subresource.
+        }
+        throw ApiErrors.BadRequest($"{owner.Kind} \"{owner.Name}\" does not exist, or does not implement the scale subresource");
     }
 
     private ILister<T> WatchScales<T>()

@@ -12,8 +12,8 @@ public static class DisruptionPlan
     public static readonly TimeSpan EvictionTimeout = TimeSpan.FromMinutes(2);
 
     /// <param name="pods">The pods that the budget selects.</param>
-    /// <param name="expected">The number of pods that their controllers want, or null if a pod has no controller with a scale.</param>
-    public static PodDisruptionBudgetStatus Status(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, int? expected,
+    /// <param name="expected">The number of pods that there should be.</param>
+    public static PodDisruptionBudgetStatus Status(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, int expected,
         DateTimeOffset now)
     {
         var present = pods.Where(p => !p.IsBeingDeleted).Select(p => p.Name).ToHashSet(StringComparer.Ordinal);
@@ -21,32 +21,32 @@ public static class DisruptionPlan
             .Where(d => now - d.Value.Value < EvictionTimeout && present.Contains(d.Key))
             .ToDictionary(d => d.Key, d => d.Value, StringComparer.Ordinal);
         var healthy = pods.Count(p => !p.IsBeingDeleted && !disrupted.ContainsKey(p.Name) && p.IsReady);
-        var (total, desired) = Desired(budget.Spec ?? new PodDisruptionBudgetSpec(), pods.Count, expected);
-        var allowed = total > 0 ? Math.Max(0, healthy - desired) : 0;
+        var desired = budget.Spec?.MaxUnavailable is { } unavailable
+            ? Math.Max(0, expected - (unavailable.Resolve(expected, roundUp: true) ?? 0))
+            : budget.Spec?.MinAvailable?.Resolve(expected, roundUp: true) ?? 0;
+        var allowed = expected > 0 ? Math.Max(0, healthy - desired) : 0;
         return new PodDisruptionBudgetStatus
         {
             ObservedGeneration = budget.Metadata?.Generation,
             DisruptedPods = disrupted.Count == 0 ? null : disrupted,
             CurrentHealthy = healthy,
             DesiredHealthy = desired,
-            ExpectedPods = total,
+            ExpectedPods = expected,
             DisruptionsAllowed = allowed,
             Conditions = [Condition(budget, allowed, now)],
         };
     }
 
-    private static (int Expected, int Desired) Desired(PodDisruptionBudgetSpec spec, int pods, int? expected)
-    {
-        if (spec.MaxUnavailable is { } unavailable)
+    /// <summary>Whether the budget is relative to the number of pods that controllers want.</summary>
+    public static bool NeedsScale(PodDisruptionBudget budget) =>
+        budget.Spec is { MaxUnavailable: not null } or { MinAvailable.Text: not null };
+
+    /// <summary>No disruption is allowed while that number is unknown.</summary>
+    public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, string problem,
+        DateTimeOffset now) => Status(budget, pods, 0, now) with
         {
-            var total = expected ?? pods;
-            return (total, Math.Max(0, total - (unavailable.Resolve(total, roundUp: true) ?? 0)));
-        }
-        if (spec.MinAvailable is not { } available) return (pods, 0);
-        if (available.Text is null) return (pods, available.Int);
-        var all = expected ?? pods;
-        return (all, available.Resolve(all, roundUp: true) ?? 0);
-    }
+            Conditions = [Condition(budget, 0, now) with { Reason = "SyncFailed", Message = problem }],
+        };
 
     private static Condition Condition(PodDisruptionBudget budget, int allowed, DateTimeOffset now)
     {

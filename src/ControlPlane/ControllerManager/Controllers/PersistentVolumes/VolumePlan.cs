@@ -21,12 +21,12 @@ public static class VolumePlan
 
     private static BindingPlan Phase(PersistentVolume volume, string phase) => new() { VolumeStatus = volume.ChangePhase(phase) };
 
-    /// <summary>A released volume keeps its claim reference, so that nobody else gets the data. What was provisioned is deleted by its
-    /// provisioner, which watches for this phase; others have nobody who could delete or recycle them.</summary>
+    /// <summary>A released volume keeps its claim reference, so that nobody else gets the data. What was provisioned, or belongs to a
+    /// CSI driver, is deleted by a provisioner that watches for this phase; others have nobody who could delete or recycle them.</summary>
     private static BindingPlan Release(PersistentVolume volume) => volume.Spec?.PersistentVolumeReclaimPolicy switch
     {
         _ when volume.Status?.Phase == VolumePhase.Failed => BindingPlan.Nothing,
-        "Delete" when !volume.IsProvisioned => Fail(volume, "VolumeFailedDelete",
+        "Delete" when !volume.IsProvisioned && volume.Spec.Csi is null => Fail(volume, "VolumeFailedDelete",
             $"error getting deleter volume plugin for volume \"{volume.Name}\": no deletable volume plugin matched"),
         "Recycle" => Fail(volume, "VolumeFailedRecycle", "No recycler plugin found for the volume!"),
         _ => Phase(volume, VolumePhase.Released),

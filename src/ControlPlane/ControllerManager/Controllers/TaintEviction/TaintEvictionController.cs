@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -13,31 +14,29 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.TaintEviction;
 /// <summary>Evicts pods that do not, or no longer, tolerate the NoExecute taints of their node. Keys are pods.</summary>
 public sealed class TaintEvictionController : KeyedController
 {
-    private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
+
+    /// <summary>By node, its NoExecute taints. Those of <c>kubectl taint</c> have no time, so they get that when they were first seen.
+    /// </summary>
+    private readonly ConcurrentDictionary<string, Taint[]> _taints = new(StringComparer.Ordinal);
+
+    /// <summary>By UID, when pods were bound to a node that had such a taint already.</summary>
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _boundAt = new(StringComparer.Ordinal);
 
     public TaintEvictionController(ControllerContext context)
         : base(context, "taint-eviction-controller")
     {
-        var nodes = Watch<Node>();
         var pods = Watch<Pod>().IndexByNode();
-        (_nodes, _pods) = (nodes.Lister, pods.Lister);
-        nodes.AddHandler(EnqueuePods, (old, now) => { if (Text(old) != Text(now)) EnqueuePods(now); });
-        pods.AddHandler(p => EnqueueIfTainted(p),
-            (old, now) =>
-            {
-                if (old.Spec?.NodeName != now.Spec?.NodeName
-                    || !(old.Spec?.Tolerations ?? []).SequenceEqual(now.Spec?.Tolerations ?? []))
-                    EnqueueIfTainted(now);
-            });
+        _pods = pods.Lister;
+        Watch<Node>().AddHandler(Observe, (_, node) => Observe(node), node => _taints.TryRemove(node.Name, out _));
+        pods.AddHandler(EnqueueIfTainted, PodUpdated, pod => _boundAt.TryRemove(pod.Uid, out _));
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Get(key) is not { } pod || pod.IsBeingDeleted || pod.Spec?.NodeName is not { Length: > 0 } name
-            || _nodes.Get(null, name) is not { } node)
-            return;
-        if (EvictionDeadline.For(pod, NoExecute(node), Now) is not { } deadline) return;
+        if (_pods.Get(key) is not { IsBeingDeleted: false } pod) return;
+        var boundAt = _boundAt.TryGetValue(pod.Uid, out var seen) ? seen : pod.Metadata?.CreationTimestamp?.Value ?? Now;
+        if (EvictionDeadline.For(pod, TaintsOn(pod), boundAt) is not { } deadline) return;
         if (deadline > Now)
         {
             EnqueueAt(key, deadline);
@@ -74,18 +73,27 @@ public sealed class TaintEvictionController : KeyedController
         return Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, patch, "status", cancellationToken);
     }
 
-    private static IEnumerable<Taint> NoExecute(Node node) => (node.Spec?.Taints ?? []).Where(t => t.Effect == Taints.NoExecute);
+    private Taint[] TaintsOn(Pod pod) => _taints.GetValueOrDefault(pod.Spec?.NodeName ?? "", []);
 
-    private static string Text(Node node) => string.Join(';', NoExecute(node).Select(t => $"{t.Key}={t.Value}@{t.TimeAdded}"));
-
-    private void EnqueuePods(Node node)
+    private void Observe(Node node)
     {
-        if (!NoExecute(node).Any()) return;
+        var known = _taints.GetValueOrDefault(node.Name, []);
+        Taint[] taints = [.. (node.Spec?.Taints ?? []).Where(t => t.Effect == Taints.NoExecute)
+            .Select(t => t with { TimeAdded = t.TimeAdded ?? Array.Find(known, k => k.Key == t.Key)?.TimeAdded ?? Now })];
+        if (taints.SequenceEqual(known)) return;
+        _taints[node.Name] = taints;
         foreach (var pod in _pods.OnNode(node.Name)) Queue.Add(pod.Key);
+    }
+
+    private void PodUpdated(Pod old, Pod now)
+    {
+        var isBound = old.Spec?.NodeName != now.Spec?.NodeName;
+        if (isBound && TaintsOn(now).Length > 0) _boundAt[now.Uid] = Now;
+        if (isBound || !(old.Spec?.Tolerations ?? []).SequenceEqual(now.Spec?.Tolerations ?? [])) EnqueueIfTainted(now);
     }
 
     private void EnqueueIfTainted(Pod pod)
     {
-        if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && NoExecute(node).Any()) Queue.Add(pod.Key);
+        if (TaintsOn(pod).Length > 0) Queue.Add(pod.Key);
     }
 }

@@ -19,28 +19,34 @@ public sealed class ClaimProtectionController : KeyedController
         var (claims, pods) = (Watch<PersistentVolumeClaim>(), Watch<Pod>().IndexByClaim());
         (_claims, _pods) = (claims.Lister, pods.Lister);
         EnqueueOnChange(claims);
-        pods.AddHandler(deleted: p =>
-        {
-            foreach (var claim in PodClaim.Of(p)) Queue.Add($"{p.Namespace}/{claim.Name}");
-        });
+        pods.AddHandler(updated: (_, pod) => { if (IsShutDown(pod)) EnqueueClaims(pod); }, deleted: EnqueueClaims);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_claims.Get(key) is not { } claim) return;
-        var inUse = _pods.UsersOf(claim).Any(IsOnNode);
+        var inUse = _pods.UsersOf(claim).Any(p => Protects(p, claim));
         if (FinalizerPlan.For(claim, ProtectionFinalizers.Claim, inUse) is not { } metadata) return;
         if (claim.IsBeingDeleted && await IsInUseAsync(claim, cancellationToken)) return;
         await Client.Resource<PersistentVolumeClaim>().UpdateAsync(claim with { Metadata = metadata }, cancellationToken);
     }
 
-    private static bool IsOnNode(Pod pod) => !string.IsNullOrEmpty(pod.Spec?.NodeName);
+    /// <summary>A pod that is deleted in the foreground waits for its ephemeral claims, so these must not wait for it.</summary>
+    private static bool Protects(Pod pod, PersistentVolumeClaim claim) =>
+        !string.IsNullOrEmpty(pod.Spec?.NodeName) && !(IsShutDown(pod) && claim.ControllerRef?.Uid == pod.Uid);
+
+    private static bool IsShutDown(Pod pod) => pod.IsBeingDeleted && pod.Metadata!.DeletionGracePeriodSeconds == 0;
+
+    private void EnqueueClaims(Pod pod)
+    {
+        foreach (var claim in PodClaim.Of(pod)) Queue.Add($"{pod.Namespace}/{claim.Name}");
+    }
 
     /// <summary>Asks the API server, because the cache may not show yet that a pod was scheduled. The pod's deletion enqueues the claim
     /// again.</summary>
     private async Task<bool> IsInUseAsync(PersistentVolumeClaim claim, CancellationToken cancellationToken)
     {
         var pods = await Client.Resource<Pod>().ListAsync(claim.Namespace, null, cancellationToken);
-        return pods.Items.Any(p => IsOnNode(p) && p.Uses(claim));
+        return pods.Items.Any(p => p.Uses(claim) && Protects(p, claim));
     }
 }

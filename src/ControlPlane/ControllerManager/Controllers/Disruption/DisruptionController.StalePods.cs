@@ -1,0 +1,51 @@
+using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+
+namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
+
+/// <summary>Resets the condition <c>DisruptionTarget</c> of a pod whose eviction or preemption stopped before the deletion. Otherwise its
+/// Job would take a later failure for a disruption.</summary>
+public sealed partial class DisruptionController
+{
+    /// <summary>The prefix of the keys of such pods. The upper-case letter tells it from a namespace.</summary>
+    private const string StalePod = "Pod/";
+
+    protected override string NamespaceOf(string key) =>
+        base.NamespaceOf(key.StartsWith(StalePod, StringComparison.Ordinal) ? key[StalePod.Length..] : key);
+
+    private static DateTimeOffset? StaleAt(Pod pod) =>
+        pod.IsActive && pod.Condition("DisruptionTarget") is { Status: "True", Reason: not "TerminationByKubelet" } condition
+            ? (condition.LastTransitionTime?.Value ?? DateTimeOffset.MinValue).Plus(DisruptionPlan.EvictionTimeout)
+            : null;
+
+    private void EnqueueIfDisrupted(Pod pod)
+    {
+        if (StaleAt(pod) is not null) Queue.Add(StalePod + pod.Key);
+    }
+
+    private async Task ResetIfStaleAsync(string key, CancellationToken cancellationToken)
+    {
+        if (_pods.Get(key[StalePod.Length..]) is not { } pod || StaleAt(pod) is not { } at) return;
+        if (at > Now)
+        {
+            EnqueueAt(key, at);
+            return;
+        }
+        var reset = JsonNode.Parse($$"""
+            {"metadata":{"resourceVersion":"{{pod.ResourceVersion}}"},"status":{"conditions":[
+             {"type":"DisruptionTarget","status":"False","reason":null,"message":null,"lastTransitionTime":"{{new Time(Now)}}"}]} }
+            """)!.AsObject();
+        try
+        {
+            await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, reset, "status", cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
+        {
+            // The change that is not in the cache yet will enqueue the pod again.
+        }
+    }
+}
