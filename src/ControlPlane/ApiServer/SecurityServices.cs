@@ -34,7 +34,10 @@ public static class SecurityServices
             var key = TokenKey.FromFile(authentication.ServiceAccountSigningKeyFile)[0];
             services.AddSingleton(
                 s => new TokenIssuer(key, authentication.ServiceAccountIssuers[0], authentication.Audiences,
-                    authentication.MaxTokenExpiration, s.GetRequiredService<TimeProvider>()));
+                    authentication.MaxTokenExpiration, s.GetRequiredService<TimeProvider>())
+                {
+                    ExtendsPodTokens = authentication.ExtendTokenExpiration,
+                });
         }
 
         services.AddSingleton<RbacAuthorizer>();
@@ -78,8 +81,11 @@ public static class SecurityServices
         if (options.TokenAuthFile.Length > 0) chain.Add(new StaticTokens(File.ReadAllText(options.TokenAuthFile), options.Audiences));
         string[] keyFiles = options.ServiceAccountKeyFiles.Length > 0 ? options.ServiceAccountKeyFiles
             : options.ServiceAccountSigningKeyFile.Length > 0 ? [options.ServiceAccountSigningKeyFile] : [];
-        if (keyFiles.Length > 0)
-            chain.Add(new ServiceAccountTokens([.. keyFiles.SelectMany(TokenKey.FromFile)], options.ServiceAccountIssuers, objects, time));
+        if (keyFiles.SelectMany(TokenKey.FromFile).ToList() is { Count: > 0 } keys)
+        {
+            chain.Add(new ServiceAccountTokens(keys, options.ServiceAccountIssuers, objects, time));
+            chain.Add(new SecretTokens(keys, options.Audiences, objects));
+        }
         if (options.EnableBootstrapTokens) chain.Add(new BootstrapTokens(objects, options.Audiences, time));
         if (services.GetRequiredService<AuthenticationFile>().Tokens is { } issuers) chain.Add(issuers);
         if (options.WebhookConfigFile.Length > 0)

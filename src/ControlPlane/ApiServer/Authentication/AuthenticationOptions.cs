@@ -36,6 +36,10 @@ public sealed record AuthenticationOptions
         "The maximum validity duration of a token created by the service account token issuer. 0 for no limit.")]
     public TimeSpan MaxTokenExpiration { get; init; } = TimeSpan.Zero;
 
+    [Flag("service-account-extend-token-expiration",
+        "If true, the token that a pod gets by default is valid for a year instead of an hour, for programs that read it only once. It still ends with the pod.")]
+    public bool ExtendTokenExpiration { get; init; } = true;
+
     [Flag("token-auth-file",
         "If set, the CSV file with static tokens (token,user,uid,\"group1,group2\") that will be used to secure the secure port of the API server via token authentication.")]
     public string TokenAuthFile { get; init; } = "";

@@ -23,6 +23,41 @@ public class ServiceAccountTokensTests
         .With("", "nodes", """{"metadata":{"name":"n1","uid":"node-1"}}""");
 
     [Theory]
+    [InlineData(3607, Issuer, true, true)]
+    [InlineData(3600, Issuer, true, false)]
+    [InlineData(3607, "vault", true, false)]
+    [InlineData(3607, Issuer, false, false)]
+    public async Task Only_the_default_token_of_a_pod_outlasts_its_replacement(int seconds, string audience, bool ofPod, bool outlasts)
+    {
+        var issued = new TokenIssuer(Rsa, Issuer, [Issuer], TimeSpan.Zero, _time) { ExtendsPodTokens = true }.Issue("default",
+            new BoundRef("web", "sa-1"), [audience], TimeSpan.FromSeconds(seconds), c => c with { Pod = ofPod ? new("p", "pod-1") : null });
+        var later = new ServiceAccountTokens([Rsa], [Issuer], _objects, new FixedTime(Requests.Now.AddDays(300)));
+
+        Assert.Equal(Requests.Now.AddSeconds(seconds), issued.Expires);
+        Assert.Equal(outlasts, (await later.AuthenticateTokenAsync(issued.Token, [audience], default)).User is not null);
+    }
+
+    [Theory]
+    [InlineData("sa-1", true, true, "system:serviceaccount:default:web")]
+    [InlineData("sa-0", true, true, null)]
+    [InlineData("sa-1", false, true, null)]
+    [InlineData("sa-1", true, false, null)]
+    public async Task A_token_of_kube_controller_manager_is_valid_while_its_Secret_has_it(string uid, bool isStored, bool isSigned,
+        string? user)
+    {
+        var token = SignedToken.Write(Requests.Json($$"""
+            {"iss":"kubernetes/serviceaccount","kubernetes.io/serviceaccount/namespace":"default","kubernetes.io/serviceaccount/secret.name":"s",
+             "kubernetes.io/serviceaccount/service-account.name":"web","kubernetes.io/serviceaccount/service-account.uid":"{{uid}}"}
+            """), isSigned ? Rsa : NewEcdsa());
+        var stored = Convert.ToBase64String(Encoding.UTF8.GetBytes(isStored ? token : "other"));
+        _objects.With("", "secrets", $$"""{"metadata":{"name":"s","namespace":"default"},"data":{"token":"{{stored}}"} }""");
+        var tokens = new SecretTokens([Rsa], [Issuer], _objects);
+
+        Assert.Equal(user, (await tokens.AuthenticateTokenAsync(token, [Issuer], default)).User?.Name);
+        Assert.Null((await tokens.AuthenticateTokenAsync(token, ["vault"], default)).User);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_fresh_token_names_its_account_whatever_the_key(bool rsa)

@@ -49,14 +49,15 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
         if (claims.Id.Length > 0) extra[UserInfo.CredentialId] = [$"JTI={claims.Id}"];
         Add(extra, "pod", claims.Pod);
         Add(extra, "node", claims.Node);
-        return new UserInfo
-        {
-            Name = claims.Subject,
-            Uid = claims.ServiceAccount.Uid,
-            Groups = ["system:serviceaccounts", $"system:serviceaccounts:{claims.Namespace}"],
-            Extra = extra,
-        };
+        return UserOf(claims.Namespace, claims.ServiceAccount) with { Extra = extra };
     }
+
+    internal static UserInfo UserOf(string ns, BoundRef account) => new()
+    {
+        Name = $"system:serviceaccount:{ns}:{account.Name}",
+        Uid = account.Uid,
+        Groups = ["system:serviceaccounts", $"system:serviceaccounts:{ns}"],
+    };
 
     private static void Add(Dictionary<string, IReadOnlyList<string>> extra, string what, BoundRef? reference)
     {

@@ -7,6 +7,13 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
     public static readonly TimeSpan MinLifetime = TimeSpan.FromMinutes(10);
     public static readonly TimeSpan DefaultLifetime = TimeSpan.FromHours(1);
 
+    /// <summary>The lifetime by which the token that admission adds to each pod is recognized.</summary>
+    private static readonly TimeSpan LifetimeInPods = TimeSpan.FromSeconds(3607);
+    private static readonly TimeSpan ExtendedLifetime = TimeSpan.FromDays(365);
+
+    /// <summary>Whether such a token stays valid after the time at which the kubelet is told to replace it.</summary>
+    public bool ExtendsPodTokens { get; init; }
+
     /// <summary>The audiences of a token if the request names none.</summary>
     public IReadOnlyList<string> DefaultAudiences => defaultAudiences;
 
@@ -16,19 +23,23 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
         Func<TokenClaims, TokenClaims>? fill = null)
     {
         var now = time.GetUtcNow();
-        if (maxLifetime > TimeSpan.Zero && lifetime > maxLifetime) lifetime = maxLifetime;
         var claims = new TokenClaims
         {
             Issuer = issuer,
             Audiences = audiences.Count > 0 ? audiences : defaultAudiences,
-            Expires = now + lifetime,
+            Expires = now + Limited(lifetime),
             NotBefore = now,
             Namespace = ns,
             ServiceAccount = account,
             Id = Guid.NewGuid().ToString(),
         };
-        return new IssuedToken(SignedToken.Write((fill?.Invoke(claims) ?? claims).ToJson(now), key), claims.Expires, claims.Id);
+        var bound = fill?.Invoke(claims) ?? claims;
+        if (ExtendsPodTokens && lifetime == LifetimeInPods && bound.Pod is not null && bound.Audiences.All(defaultAudiences.Contains))
+            bound = bound with { Expires = now + Limited(ExtendedLifetime) };
+        return new IssuedToken(SignedToken.Write(bound.ToJson(now), key), claims.Expires, claims.Id);
     }
+
+    private TimeSpan Limited(TimeSpan lifetime) => maxLifetime > TimeSpan.Zero && lifetime > maxLifetime ? maxLifetime : lifetime;
 }
 
 /// <summary>A new token. It is returned to the client and never stored or logged.</summary>

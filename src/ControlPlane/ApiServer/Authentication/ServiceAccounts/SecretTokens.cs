@@ -1,0 +1,32 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
+
+/// <summary>Verifies the tokens that kube-controller-manager writes into Secrets. They do not expire: one is valid while its Secret
+/// contains it and its account exists.</summary>
+/// <param name="own">The audiences of the API server. The tokens are valid for no others.</param>
+public sealed class SecretTokens(IReadOnlyList<TokenKey> keys, IReadOnlyList<string> own, IObjectReader objects) : ITokenAuthenticator
+{
+    private const string Issuer = "kubernetes/serviceaccount", Prefix = "kubernetes.io/serviceaccount/";
+
+    public async ValueTask<TokenResult> AuthenticateTokenAsync(string token, IReadOnlyList<string> audiences,
+        CancellationToken cancellationToken)
+    {
+        if (SignedToken.Peek(token) is not { } claims || Text("iss") != Issuer) return TokenResult.None;
+        if (!SignedToken.IsSignedBy(token, keys)) return TokenResult.Failure("service account token has an invalid signature");
+        var (ns, name, uid) = (Text(Prefix + "namespace"), Text(Prefix + "service-account.name"), Text(Prefix + "service-account.uid"));
+        var secret = await objects.FindAsync(objects.Resource("", "secrets"), ns, Text(Prefix + "secret.name"), cancellationToken);
+        var account = await objects.FindAsync(objects.Resource("", "serviceaccounts"), ns, name, cancellationToken);
+        var stored = secret is { DeletionTimestamp: null } ? secret.As<Secret>().Data?.GetValueOrDefault("token") : null;
+        if (account is not { DeletionTimestamp: null } || account.Uid != uid
+            || !CryptographicOperations.FixedTimeEquals(stored, Encoding.UTF8.GetBytes(token)))
+            return TokenResult.Failure("service account token has been invalidated");
+        return TokenResult.Success(ServiceAccountTokens.UserOf(ns, new BoundRef(name, uid)), own).For(audiences);
+
+        string Text(string claim) => claims[claim] is JsonValue value && value.TryGetValue(out string? text) ? text : "";
+    }
+}
