@@ -39,6 +39,61 @@ public sealed class ClientHabitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AFieldThatIsAppliedAsNullIsOwned()
+    {
+        const string Role = "/apis/rbac.authorization.k8s.io/v1/namespaces/default/roles/a";
+        string version = (await ApplyAsync()).Version;
+        Assert.Equal(version, (await ApplyAsync()).Version);
+        await PatchAsync(Role, """{"metadata":{"labels":{"a":"b"}},"rules":[{"apiGroups":[""],"resources":["pods"],"verbs":["get"]}]}""");
+
+        Assert.Equal(409, (await ApplyAsync()).Code);
+        JsonObject forced = (await ApplyAsync("&force=true")).Body;
+        Assert.Equal((null, "b"), (forced["rules"], (string?)forced["metadata"]!["labels"]!["a"]));
+
+        Task<Answer> ApplyAsync(string query = "") =>
+            _server.SendAsync(HttpMethod.Patch, $"{Role}?fieldManager=helm{query}", JsonNode.Parse("""
+            {"apiVersion":"rbac.authorization.k8s.io/v1","kind":"Role","metadata":{"name":"a","labels":null,"uid":null},"rules":null}
+            """), "application/apply-patch+yaml");
+    }
+
+    [Fact]
+    public async Task APatchForAReplacedObjectIsInvalid()
+    {
+        await _server.CreateConfigMapAsync("a");
+
+        Answer refused = await PatchAsync($"{ConfigMaps}/a", """{"metadata":{"uid":"old"}}""");
+
+        Assert.Equal((422, "metadata.uid"), (refused.Code, (string?)refused.Body["details"]!["causes"]![0]!["field"]));
+    }
+
+    [Fact]
+    public async Task ABoundPodHasTheZoneOfItsNode()
+    {
+        const string Pods = "/api/v1/namespaces/default/pods";
+        await PostAsync("/api/v1/namespaces/default/serviceaccounts", """{"metadata":{"name":"default"}}""");
+        await PostAsync("/api/v1/nodes", """{"metadata":{"name":"n","labels":{"topology.kubernetes.io/zone":"a","other":"b"}}}""");
+        await _server.GetAsync("/api/v1/nodes/n"); // the cache has it from here on
+        await PostAsync(Pods, """{"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}""");
+
+        await PostAsync($"{Pods}/p/binding", """{"metadata":{"name":"p"},"target":{"name":"n"}}""");
+
+        Assert.Equal("""{"topology.kubernetes.io/zone":"a"}""",
+            (await _server.GetAsync($"{Pods}/p")).Body["metadata"]!["labels"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task EndpointsThatAUserHasWrittenGoWithTheirService()
+    {
+        const string Namespace = "/api/v1/namespaces/default";
+        await PostAsync($"{Namespace}/services", """{"metadata":{"name":"a"},"spec":{"ports":[{"port":80}]}}""");
+        Assert.Equal(201, (await PostAsync($"{Namespace}/endpoints", """{"metadata":{"name":"a"}}""")).Code);
+
+        await _server.SendAsync(HttpMethod.Delete, $"{Namespace}/services/a");
+
+        Assert.Equal(404, (await _server.GetAsync($"{Namespace}/endpoints/a")).Code);
+    }
+
+    [Fact]
     public async Task AnExportedObjectPassesADryRun()
     {
         const string Exported = """{"metadata":{"name":"a","resourceVersion":"5"}}""";

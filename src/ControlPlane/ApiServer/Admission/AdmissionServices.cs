@@ -22,6 +22,7 @@ public static class AdmissionServices
         (PriorityPlugin.PluginName, _ => new PriorityPlugin()),
         (DefaultTolerationSeconds.PluginName, _ => new DefaultTolerationSeconds()),
         (RuntimeClassPlugin.PluginName, _ => new RuntimeClassPlugin()),
+        (PodTopologyLabels.PluginName, _ => new PodTopologyLabels()),
         (DefaultStorageClass.PluginName, _ => new DefaultStorageClass()),
         (StorageObjectInUseProtection.PluginName, _ => new StorageObjectInUseProtection()),
         (PersistentVolumeClaimResize.PluginName, _ => new PersistentVolumeClaimResize()),

@@ -30,8 +30,10 @@ public sealed class StatusException : Exception
 
     public bool IsAlreadyExists => Reason == StatusReason.AlreadyExists;
 
-    /// <summary>The write was based on an old resourceVersion, or apply met fields of another manager.</summary>
-    public bool IsConflict => Is(StatusReason.Conflict, HttpStatusCode.Conflict);
+    /// <summary>The write was based on an old resourceVersion, apply met fields of another manager, or the object has been replaced.
+    /// For a patch with the UID of a replaced object, the server answers that the UID is immutable.</summary>
+    public bool IsConflict => Is(StatusReason.Conflict, HttpStatusCode.Conflict)
+        || (IsInvalid && Status.Details?.Causes?.Any(cause => cause.Field == "metadata.uid") == true);
 
     public bool IsInvalid => Is(StatusReason.Invalid, HttpStatusCode.UnprocessableEntity);
 

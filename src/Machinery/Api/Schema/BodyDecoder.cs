@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -46,8 +47,9 @@ public static class BodyDecoder
     /// <summary>The same for the configuration of an apply. Nobody can own an unknown field, so it is refused whatever the
     /// validation.</summary>
     /// <exception cref="StatusException">400, as for a body.</exception>
+    /// <param name="keepNulls">Whether members that are null stay in the result. See <see cref="AppliedNulls"/>.</param>
     public static JsonObject DecodeApplied(ReadOnlySpan<byte> yaml, SchemaNode schema, FieldValidation validation,
-        Action<string>? warn = null)
+        Action<string>? warn = null, bool keepNulls = false)
     {
         const string Unknown = "unknown field \"";
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
@@ -64,6 +66,7 @@ public static class BodyDecoder
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
         if (Peek(json) is ("", _) or (_, "")) throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
         if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
+        if (keepNulls && json.IndexOf("null"u8) >= 0) RestoreNulls(json, config);
         return config;
     }
 
@@ -77,6 +80,18 @@ public static class BodyDecoder
         _ => throw ApiErrors.Invalid(options, "",
             [FieldError.NotSupported(FieldPath.Of("fieldValidation"), text, ["", "Ignore", "Strict", "Warn"])]),
     };
+
+    private static void RestoreNulls(ReadOnlySpan<byte> json, JsonObject config)
+    {
+        try
+        {
+            AppliedNulls.Restore(JsonTree.Parse(json, repeated: [])!.AsObject(), config);
+        }
+        catch (JsonException e)
+        {
+            throw ApiErrors.BadRequest($"error decoding patch: {e.Message}", e); // the decoder does not count nulls toward its limits
+        }
+    }
 
     private static Decoded Read(ReadOnlySpan<byte> body, SchemaNode schema, ApiKindAttribute kind, string dataVersion, string dataKind)
     {

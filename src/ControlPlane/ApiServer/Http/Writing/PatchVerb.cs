@@ -60,7 +60,8 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private UpdateRequest Apply(ApiRequest request, WriteQuery query)
     {
         SchemaNode schema = request.Resource.Schema;
-        var config = new ApiObject(BodyDecoder.DecodeApplied(request.Body, schema, query.Validation, request.Context.AddWarning));
+        var config = new ApiObject(
+            BodyDecoder.DecodeApplied(request.Body, schema, query.Validation, request.Context.AddWarning, keepNulls: true));
         ObjectBody.CheckIdentity(request, config, named: true);
         string wanted = config.Metadata.ResourceVersion;
         FieldWrite write = fields.Write(request.Context);
@@ -78,9 +79,11 @@ public sealed class PatchVerb(ObjectRegistry registry, IAdmissionGate admission,
     private static async ValueTask<ApiObject> AppliedAsync(ApiRequest request, ApiObject? old, JsonObject config, FieldWrite write,
         bool force, string wanted)
     {
-        var merged = new ApiObject(old is not null && request.Resource.OtherVersions(request.Context.Hold, request.Aborted) is { } versions
+        JsonObject document = old is not null && request.Resource.OtherVersions(request.Context.Hold, request.Aborted) is { } versions
             ? await FieldManager.ApplyAsync(old.Document, config, write, force, versions)
-            : FieldManager.Apply(old?.Document, config, write, force));
+            : FieldManager.Apply(old?.Document, config, write, force);
+        AppliedNulls.Drop(document, write.Schema);
+        var merged = new ApiObject(document);
         if (old is not null && wanted.Length == 0)
             merged.Metadata.ResourceVersion = old.Metadata.ResourceVersion;
         return merged;

@@ -119,8 +119,11 @@ internal sealed class PodState
                 Ready++;
             }
         }
-        if (Reason == "Completed" && hasRunning)
-            Reason = _pod.IsReady ? "Running" : "NotReady";
+        if (Reason != "Completed")
+            return;
+        ContainerStateTerminated? failed = _pod.Status?.ContainerStatuses?.Select(s => s.State?.Terminated)
+            .FirstOrDefault(ended => ended is { ExitCode: not 0 });
+        Reason = hasRunning && _pod.IsReady ? "Running" : failed is not null ? Ended(failed) : hasRunning ? "NotReady" : Reason;
     }
 
     private void ApplyDeletion()

@@ -64,6 +64,15 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         var allocation = new ServiceAllocation(c, service.Namespace, service.Name);
         allocation.Drop(service.Spec);
         await allocation.FinishAsync(written: true, cancellationToken);
+        try
+        {
+            // The controller deletes only its own Endpoints. Others would give their addresses to the next Service of this name.
+            await c.Writer.DeleteAsync(null, EndpointsResource.Descriptor, service.Namespace, service.Name, null, cancellationToken);
+        }
+        catch (StatusException)
+        {
+            // There are none, or the store is away. The Service has been deleted in any case.
+        }
     }
 
     public override JsonObject CreateStatus(RequestContext c) =>

@@ -28,6 +28,8 @@ internal static class ServiceDefaults
             spec = spec with { ExternalTrafficPolicy = "Cluster" };
         if (spec.InternalTrafficPolicy is null && ServiceTypes.NeedsClusterIp(spec))
             spec = spec with { InternalTrafficPolicy = "Cluster" };
+        if (spec is { Type: "ExternalName", InternalTrafficPolicy: "Cluster" or "Local" })
+            spec = spec with { InternalTrafficPolicy = null };
         if (spec is { Type: "LoadBalancer", AllocateLoadBalancerNodePorts: null })
             spec = spec with { AllocateLoadBalancerNodePorts = true };
         return spec;

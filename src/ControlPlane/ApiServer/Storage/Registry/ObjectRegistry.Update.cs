@@ -100,6 +100,9 @@ public sealed partial class ObjectRegistry
     {
         ObjectMetadata now = obj.Metadata;
         ObjectMetadata was = old.Metadata;
+        if (now.Uid.Length > 0 && now.Uid != was.Uid && c.Verb == "patch" && now.ResourceVersion == was.ResourceVersion)
+            throw ApiErrors.Invalid(new GroupKind(c.Resource.Group, c.Resource.Kind), request.Name,
+                [FieldError.Invalid(FieldPath.Of("metadata", "uid"), now.Uid, "field is immutable")]);
         if (now.Uid.Length > 0 && now.Uid != was.Uid)
             throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), request.Name,
                 $"StorageError: invalid object, Code: 4, Key: {keys.Key(c.Resource, request.Namespace, request.Name)}, ResourceVersion: 0, "

@@ -73,10 +73,15 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
 
     private int PortStart => Host.LastIndexOf(':') is var colon && colon > Host.LastIndexOf(']') ? colon : -1;
 
-    /// <summary>Returns an error, or null.</summary>
-    public static string? TryParse(string text, out UrlParts url)
+    /// <summary>Returns an error, or null. Kubernetes checks the text as the URL of a request, in which <c>#</c> has no meaning, and then
+    /// takes it apart without its fragment.</summary>
+    public static string? TryParse(string text, out UrlParts url) => TryParseRequest(text, out url)
+        ?? (text.IndexOf('#', StringComparison.Ordinal) is >= 0 and var fragment ? TryParseRequest(text[..fragment], out url) : null);
+
+    private static string? TryParseRequest(string text, out UrlParts url)
     {
-        url = new UrlParts("", "", "", "");
+        url = new UrlParts("", "", text == "*" ? text : "", "");
+        if (text == "*") return null;
         if (text.Length == 0) return "empty url";
         if (text.AsSpan().ContainsAnyInRange('\0', '\u001f') || text.Contains('\u007f', StringComparison.Ordinal))
             return "net/url: invalid control character in URL";
@@ -85,8 +90,6 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
         if (length == 0) return "missing protocol scheme";
         if (length > 0) (url, rest) = (url with { Scheme = text[..length].ToLowerInvariant() }, text[(length + 1)..]);
         if (!rest.StartsWith('/')) return length > 0 ? null : "invalid URI for request";
-        var fragment = rest.IndexOf('#', StringComparison.Ordinal);
-        if (fragment >= 0) rest = rest[..fragment];
         var query = rest.IndexOf('?', StringComparison.Ordinal);
         if (query >= 0) (url, rest) = (url with { Query = rest[(query + 1)..] }, rest[..query]);
         if (rest.StartsWith("//", StringComparison.Ordinal) && (url.Scheme.Length > 0 || rest is not [_, _, '/', ..]))
@@ -124,7 +127,7 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
         if (url.Host.AsSpan().ContainsAny('[', ']') && !IsIPv6(url.PortStart < 0 ? url.Host : url.Host[..url.PortStart]))
             return "invalid IP-literal";
         if (InvalidEscapeInHost().IsMatch(url.Host)) return "invalid URL escape";
-        return url.Host.AsSpan().ContainsAny(" <>\"\\^`{|}") ? "invalid character in host name" : null;
+        return url.Host.AsSpan().ContainsAny(" #<>\"\\^`{|}") ? "invalid character in host name" : null;
     }
 
     private static bool IsIPv6(string host) => host is ['[', .. var inner, ']'] && !inner.AsSpan().ContainsAny('[', ']')

@@ -1,0 +1,34 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+
+namespace MiniKube.ControlPlane.ApiServer.Admission;
+
+/// <summary>Copies the zone and the region of a node to the pods that are bound to it, so that they can read them with the downward API.
+/// Mirror pods keep the labels of their manifest.</summary>
+public sealed class PodTopologyLabels : IMutatingAdmission
+{
+    public const string PluginName = "PodTopologyLabels";
+
+    private static readonly string[] Keys = [WellKnownLabels.Zone, WellKnownLabels.Region];
+
+    public string Name => PluginName;
+
+    public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create;
+
+    public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
+    {
+        if (NodeOf(attributes) is not { Length: > 0 } name) return;
+        var objects = attributes.Context.Objects;
+        if (await objects.FindAsync(objects.Resource("", "nodes"), "", name, cancellationToken) is not { } node) return;
+        foreach (var key in Keys)
+        {
+            if (node.Labels.TryGetValue(key, out var value)) attributes.Object!.Metadata.SetLabel(key, value);
+        }
+    }
+
+    private static string? NodeOf(AdmissionAttributes a) =>
+        a.Is("", "pods", "binding") || a.Is("", "bindings") ? a.Object?.As<Binding>().Target?.Name
+        : a.Is("", "pods") && a.Object?.As<Pod>() is { } pod && !pod.Annotations.ContainsKey(MirrorPod.Annotation) ? pod.Spec?.NodeName
+        : null;
+}
