@@ -17,6 +17,9 @@ namespace MiniKube.Machinery.Controllers;
 /// for each, because a webhook or an aggregated server can keep workers waiting. With 1, there is only one worker.</param>
 public abstract class KeyedController(ControllerContext context, string name, int workers = 5) : IController
 {
+    /// <summary>Marks the key of a pod among keys of another kind. Its upper-case letter tells it from a namespace.</summary>
+    protected const string PodPrefix = "Pod/";
+
     private readonly List<Func<CancellationToken, Task>> _synced = [];
     private WorkQueue<string>? _queue;
     private Action? _resync;
@@ -47,7 +50,9 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected abstract Task ReconcileAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Empty if the key does not belong to a namespace. It must not use the queue.</summary>
-    protected virtual string NamespaceOf(string key) => key[..Math.Max(0, key.IndexOf('/', StringComparison.Ordinal))];
+    protected virtual string NamespaceOf(string key) => key.StartsWith(PodPrefix, StringComparison.Ordinal)
+        ? NamespaceOf(key[PodPrefix.Length..])
+        : key[..Math.Max(0, key.IndexOf('/', StringComparison.Ordinal))];
 
     /// <summary>Work of the controller besides reconciling keys; it ends when cancelled.</summary>
     protected virtual Task RunInBackgroundAsync(CancellationToken cancellationToken) => Task.CompletedTask;

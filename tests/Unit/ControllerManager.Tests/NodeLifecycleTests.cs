@@ -81,7 +81,9 @@ public sealed class NodeLifecycleTests
         Pod[] pods = [Pod("a", phase: "Failed"), old, Pod("running")];
         Assert.Equal(["old"], PodGcPlan.Surplus(pods, 1).Select(p => p.Metadata!.Name));
         Assert.Empty(PodGcPlan.Surplus(pods, 0));
-        Assert.True(PodGcPlan.IsUnscheduledTerminating(Pod("p", node: null).Deleting()));
-        Assert.False(PodGcPlan.IsUnscheduledTerminating(Pod("p").Deleting()));
+        Assert.True(PodGcPlan.IsAbandoned(Pod("p", node: null).Deleting(), null));
+        Assert.False(PodGcPlan.IsAbandoned(Pod("p").Deleting(), new Node()));
+        var off = new Node { Spec = new() { Taints = [new() { Key = Taints.OutOfService, Effect = "NoExecute" }] } };
+        Assert.Equal((true, false), (PodGcPlan.IsAbandoned(Pod("p").Deleting(), off), PodGcPlan.IsAbandoned(Pod("p"), off)));
     }
 }

@@ -109,6 +109,18 @@ public sealed class PodPlannerTests
     }
 
     [Fact]
+    public void A_dead_sandbox_is_replaced_only_for_the_containers_that_may_restart()
+    {
+        var again = Container("again") with { RestartPolicy = "OnFailure" };
+        IReadOnlyList<SandboxRecord> dead = [new SandboxRecord { Id = "s-1" }];
+        var beside = Pod(Main, again).With(s => s with { RestartPolicy = "Never" });
+        var before = Pod(Main).With(s => s with { RestartPolicy = "Never", InitContainers = [again] });
+
+        Assert.Equal([again], PodPlanner.Plan(beside, State(Running(Main), Running(again)) with { Sandboxes = dead }, Healthy).Start);
+        Assert.Equal([again], PodPlanner.Plan(before, State(Running(again)) with { Sandboxes = dead }, Healthy).StartInit);
+    }
+
+    [Fact]
     public void A_dead_sandbox_of_a_pod_that_never_restarts_stays_dead()
     {
         var pod = Pod(Main).With(s => s with { RestartPolicy = "Never" });

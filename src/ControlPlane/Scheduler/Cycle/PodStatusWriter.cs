@@ -51,7 +51,8 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
                 await client.Resource<Pod>().PatchAsync(wanted.Pod.Namespace, wanted.Pod.Name, PatchKind.StrategicMerge, patch, "status",
                     cancellationToken);
             }
-            catch (StatusException e) when (e.IsNotFound || e.IsConflict || e.IsInvalid)
+            catch (StatusException e) when (e.IsNotFound || e.IsConflict
+                || e.Status.Details?.Causes is [{ Field: "status.nominatedNodeName" }])
             {
                 // The pod was deleted or replaced, or it was bound and can no longer be nominated.
             }

@@ -20,6 +20,9 @@ public static class NodeState
         /// <summary>Whether the node's network plugin ignores <c>podCIDRs</c>.</summary>
         public bool AllowsAnyPodAddress => node.Labels.GetValueOrDefault(WellKnownLabels.AnyPodAddress) == "true";
 
+        /// <summary>An administrator has confirmed that the machine is off, so that its pods and volumes can move.</summary>
+        public bool IsOutOfService => node.Spec?.Taints?.Any(t => t.Key == Taints.OutOfService) == true;
+
         public IEnumerable<string> InternalIPs => (node.Status?.Addresses ?? []).Where(a => a.Type == "InternalIP").Select(a => a.Address);
     }
 }

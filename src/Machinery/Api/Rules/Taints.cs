@@ -8,6 +8,7 @@ public static class Taints
     public const string NoExecute = "NoExecute";
 
     public const string NotReady = "node.kubernetes.io/not-ready";
+    public const string OutOfService = "node.kubernetes.io/out-of-service";
     public const string Unreachable = "node.kubernetes.io/unreachable";
     public const string Unschedulable = "node.kubernetes.io/unschedulable";
     public const string MemoryPressure = "node.kubernetes.io/memory-pressure";

@@ -96,8 +96,8 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
         errors.Same(Spec.Child("managedBy"), now.ManagedBy, was.ManagedBy);
         if (now.BackoffLimitPerIndex != was.BackoffLimitPerIndex)
             errors.Invalid(Spec.Child("backoffLimitPerIndex"), now.BackoffLimitPerIndex, FieldErrors.Immutable);
-        bool mayMove = was.Suspend == true && old.Status is null or { StartTime: null, Active: null or 0 };
-        if (!JsonEquality.Same(now.Template, mayMove ? JobRules.WithPlacement(was.Template, now.Template) : was.Template))
+        bool mayChange = was.Suspend == true && old.Status is null or { StartTime: null, Active: null or 0 };
+        if (!JsonEquality.Same(now.Template, mayChange ? JobRules.WithMutableFields(was.Template, now.Template) : was.Template))
             errors.Invalid(Spec.Child("template"), InternalValue.Of(now.Template), FieldErrors.Immutable);
     }
 }

@@ -46,7 +46,7 @@ internal static class JobRules
     }
 
     /// <summary>The old template with the scheduling directives and the resources of the new one.</summary>
-    public static PodTemplateSpec? WithPlacement(PodTemplateSpec? old, PodTemplateSpec? now)
+    public static PodTemplateSpec? WithMutableFields(PodTemplateSpec? old, PodTemplateSpec? now)
     {
         if (old?.Spec is null || now?.Spec is null)
             return old;

@@ -63,7 +63,6 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         Service service = obj.As<Service>();
         var allocation = new ServiceAllocation(c, service.Namespace, service.Name);
         allocation.Drop(service.Spec);
-        await allocation.FinishAsync(written: true, cancellationToken);
         try
         {
             // The controller deletes only its own Endpoints. Others would give their addresses to the next Service of this name.
@@ -71,8 +70,9 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         }
         catch (StatusException)
         {
-            // There are none, or the store is away. The Service has been deleted in any case.
+            // There are none, or the store is unavailable. The Service has been deleted in any case.
         }
+        await allocation.FinishAsync(written: true, cancellationToken);
     }
 
     public override JsonObject CreateStatus(RequestContext c) =>

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
 
@@ -12,8 +13,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.AttachDetach;
 public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IReadOnlyList<PersistentVolume> Blocked,
     IReadOnlyList<VolumeAttachment> Detach, IReadOnlyList<VolumeAttachment> Mounted)
 {
-    private const string OutOfService = "node.kubernetes.io/out-of-service";
-
     /// <param name="node">The node, or what was last seen of it if it does not exist any more. If null, its volumes may be mounted.</param>
     /// <param name="needed">The volumes of the node's pods.</param>
     /// <param name="attached">The attachments to this node.</param>
@@ -25,7 +24,7 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
         // An attachment that is being deleted must be gone before there can be a new one of the same name.
         var missing = needed.Where(v => attached.All(a => VolumeOf(a) != v.Name)).ToLookup(v => IsExclusive(v) && isElsewhere(v));
         var surplus = attached.Where(a => !a.IsBeingDeleted && needed.All(v => v.Name != VolumeOf(a)))
-            .ToLookup(a => node is null || (!IsOutOfService(node) && node.Status?.VolumesInUse?.Contains(nameInUse(a)) == true));
+            .ToLookup(a => node is null || (!node.IsOutOfService && node.Status?.VolumesInUse?.Contains(nameInUse(a)) == true));
         return new AttachmentPlan([.. missing[false]], [.. missing[true]], [.. surplus[false]], [.. surplus[true]]);
     }
 
@@ -34,7 +33,4 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     /// <summary>Whether the volume can be attached to one node only.</summary>
     public static bool IsExclusive(PersistentVolume volume) =>
         volume.Spec?.AccessModes?.Any(m => m is "ReadWriteMany" or "ReadOnlyMany") != true;
-
-    /// <summary>Such a node is known to run nothing, whatever it said last.</summary>
-    private static bool IsOutOfService(Node node) => node.Spec?.Taints?.Any(t => t.Key == OutOfService) == true;
 }

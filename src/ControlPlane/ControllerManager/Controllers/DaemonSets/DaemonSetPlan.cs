@@ -85,8 +85,8 @@ public sealed record DaemonSetPlan(IReadOnlyList<Pod> Create, IReadOnlyList<Pod>
         };
     }
 
-    /// <summary>The pods of older templates on nodes that get no new one. Available ones go while more are available than desired.
-    /// </summary>
+    /// <summary>The pods of older templates on nodes that get no new one. Available pods are deleted only while more are
+    /// available than desired.</summary>
     private static IEnumerable<Pod> Misplaced(DaemonSet set, IReadOnlyCollection<Node> nodes, ILookup<string, Pod> byNode, string hash,
         DateTimeOffset now)
     {

@@ -48,7 +48,7 @@ public static class DeploymentPlan
             Kind = "ReplicaSet",
             Metadata = new ObjectMeta
             {
-                Name = $"{deployment.Name[..Math.Min(deployment.Name.Length, NameRules.SubdomainMax - hash.Length - 1)].TrimEnd('.')}-{hash}",
+                Name = ReplicaSetName(deployment.Name, hash),
                 Namespace = deployment.Namespace,
                 Labels = labels,
                 OwnerReferences = [ControllerReference.To(deployment)],
@@ -200,4 +200,7 @@ public static class DeploymentPlan
             $"Found new replica set \"{current.Name}\"", now)
         };
     }
+
+    private static string ReplicaSetName(string deployment, string hash) =>
+        $"{deployment[..Math.Min(deployment.Length, NameRules.SubdomainMax - hash.Length - 1)].TrimEnd('.')}-{hash}";
 }

@@ -11,12 +11,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 /// Job would take a later failure for a disruption.</summary>
 public sealed partial class DisruptionController
 {
-    /// <summary>The prefix of the keys of such pods. The upper-case letter tells it from a namespace.</summary>
-    private const string StalePod = "Pod/";
-
-    protected override string NamespaceOf(string key) =>
-        base.NamespaceOf(key.StartsWith(StalePod, StringComparison.Ordinal) ? key[StalePod.Length..] : key);
-
     private static DateTimeOffset? StaleAt(Pod pod) =>
         pod.IsActive && pod.Condition("DisruptionTarget") is { Status: "True", Reason: not "TerminationByKubelet" } condition
             ? (condition.LastTransitionTime?.Value ?? DateTimeOffset.MinValue).Plus(DisruptionPlan.EvictionTimeout)
@@ -24,12 +18,12 @@ public sealed partial class DisruptionController
 
     private void EnqueueIfDisrupted(Pod pod)
     {
-        if (StaleAt(pod) is not null) Queue.Add(StalePod + pod.Key);
+        if (StaleAt(pod) is not null) Queue.Add(PodPrefix + pod.Key);
     }
 
     private async Task ResetIfStaleAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Get(key[StalePod.Length..]) is not { } pod || StaleAt(pod) is not { } at) return;
+        if (_pods.Get(key[PodPrefix.Length..]) is not { } pod || StaleAt(pod) is not { } at) return;
         if (at > Now)
         {
             EnqueueAt(key, at);

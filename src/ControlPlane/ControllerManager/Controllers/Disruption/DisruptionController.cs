@@ -16,7 +16,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 public sealed partial class DisruptionController : KeyedController
 {
     /// <summary>Custom resources are not watched, so their scale is read again after this time.</summary>
-    private static readonly TimeSpan ScaleLasts = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ScaleRefreshInterval = TimeSpan.FromSeconds(30);
 
     private readonly ScaleClient _scales;
     private readonly ILister<PodDisruptionBudget> _budgets;
@@ -41,7 +41,7 @@ public sealed partial class DisruptionController : KeyedController
     }
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>
-        key.StartsWith(StalePod, StringComparison.Ordinal)
+        key.StartsWith(PodPrefix, StringComparison.Ordinal)
             ? ResetIfStaleAsync(key, cancellationToken)
             : UpdateAsync(key, cancellationToken);
 
@@ -99,7 +99,7 @@ public sealed partial class DisruptionController : KeyedController
     private async Task<(string Uid, int Replicas)> ReadScaleAsync(PodDisruptionBudget budget, OwnerReference owner,
         CancellationToken cancellationToken)
     {
-        EnqueueAt(budget.Key, Now + ScaleLasts);
+        EnqueueAt(budget.Key, Now + ScaleRefreshInterval);
         var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
         try
         {

@@ -16,9 +16,6 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 /// that still have the tracking finalizer.</summary>
 public sealed class JobController : KeyedController
 {
-    /// <summary>The upper-case letter tells it from the keys of Jobs, which begin with a namespace.</summary>
-    private const string OrphanPod = "Pod/";
-
     private readonly ILister<Job> _jobs;
     private readonly OwnedObjects<Job, Pod> _pods;
     private readonly PodEndTimes _ends = new();
@@ -37,9 +34,9 @@ public sealed class JobController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (key.StartsWith(OrphanPod, StringComparison.Ordinal))
+        if (key.StartsWith(PodPrefix, StringComparison.Ordinal))
         {
-            await ReleaseOrphanAsync(key[OrphanPod.Length..], cancellationToken);
+            await ReleaseOrphanAsync(key[PodPrefix.Length..], cancellationToken);
             return;
         }
         if (_jobs.Get(key) is not { } job || !IsManagedHere(job)) return;
@@ -87,12 +84,9 @@ public sealed class JobController : KeyedController
         foreach (var pod in _pods.Lister.ClaimableBy(deleted)) EnqueueIfOrphan(pod);
     }
 
-    protected override string NamespaceOf(string key) =>
-        base.NamespaceOf(key.StartsWith(OrphanPod, StringComparison.Ordinal) ? key[OrphanPod.Length..] : key);
-
     private void EnqueueIfOrphan(Pod pod)
     {
-        if (HasNoJob(pod)) Queue.Add(OrphanPod + pod.Key);
+        if (HasNoJob(pod)) Queue.Add(PodPrefix + pod.Key);
     }
 
     private bool HasNoJob(Pod pod) => JobPods.HasTrackingFinalizer(pod) && _pods.OwnerOf(pod) is null;

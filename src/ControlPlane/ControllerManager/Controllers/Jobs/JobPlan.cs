@@ -69,7 +69,7 @@ public sealed record JobPlan
         if (JobPods.IsIndexed(job) && Surplus(job, active, now) is { Length: > 0 } surplus) return plan.Stopping(surplus);
         if (active.Length > wanted)
             return plan.Stopping([.. PodRanking.ForDeletion(active, active, now).Take(active.Length - Math.Max(0, wanted))]);
-        var present = JobCount.WaitsForEnd(job) ? [.. pods.Where(p => !p.IsTerminal)] : active;
+        var present = JobCount.WaitsForEnd(job) ? [.. pods.Where(p => !p.IsTerminal && !PodFailure.HasFailed(p))] : active;
         var missing = wanted - present.Length;
         if (missing <= 0) return plan;
         missing = Math.Min(missing, Burst);
@@ -116,12 +116,14 @@ public sealed record JobPlan
     }
 
     /// <summary>
-    /// After failures, even ignored ones, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes. A success resets the delay.
+    /// After failures, even ignored ones, the next pod is delayed by 10 s, 20 s, 40 s and so on, up to 10 minutes.
+    /// A success resets the delay.
     /// </summary>
     private static DateTimeOffset? RetryAt(IReadOnlyCollection<Pod> pods, PodEndTimes ends, DateTimeOffset now)
     {
         var success = pods.Where(p => p.Phase == "Succeeded").Select(p => ends.Of(p, now)).DefaultIfEmpty(DateTimeOffset.MinValue).Max();
-        DateTimeOffset[] failures = [.. pods.Where(p => p.Phase == "Failed").Select(p => ends.Of(p, now)).Where(at => at > success)];
+        DateTimeOffset[] failures =
+            [.. pods.Where(p => p.Phase == "Failed").Select(p => ends.Of(p, now)).Where(at => at > success)];
         if (failures.Length == 0) return null;
         return failures.Max().Plus(Pause(failures.Length));
     }

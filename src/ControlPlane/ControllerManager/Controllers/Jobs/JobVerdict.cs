@@ -20,7 +20,8 @@ public sealed record JobVerdict(bool Success, string Reason, string Message)
     {
         if (Find(job.Status, "FailureTarget") is { } failing) return new JobVerdict(false, failing.Reason ?? "", failing.Message ?? "");
         if (Find(job.Status, "SuccessCriteriaMet") is { } met) return new JobVerdict(true, met.Reason ?? "", met.Message ?? "");
-        if (pods.Select(p => PodFailure.Of(job, p)).FirstOrDefault(f => f.Action == PodFailure.FailJob) is { } fatal)
+        var failures = pods.Where(JobPods.HasTrackingFinalizer).Select(p => PodFailure.Of(job, p)); // not those that the Job has stopped
+        if (failures.FirstOrDefault(f => f.Action == PodFailure.FailJob) is { } fatal)
             return new JobVerdict(false, "PodFailurePolicy", fatal.Message);
         var limit = job.Spec?.BackoffLimit ?? (count.Indexes is null ? 6 : int.MaxValue);
         if (count.Failed > limit || RestartsExceed(job, active, limit))

@@ -51,7 +51,7 @@ internal sealed class NamespaceContentDeleter(KubeClient client)
             if (items.Any(i => !i.IsBeingDeleted)) await DeleteAllAsync(objects, ns, items, cancellationToken);
             items = await ListAsync(objects, ns, cancellationToken);
             if (items.Count == 0) return;
-            progress.Remaining[resource.GroupResource + "."] = items.Count;
+            progress.Remaining[$"{resource.Plural}.{resource.Group}"] = items.Count;
             foreach (var finalizer in items.SelectMany(i => i.Finalizers).Where(f => f.Length <= LongestFinalizer))
             {
                 if (progress.Finalizers.TryGetValue(finalizer, out var count) || progress.Finalizers.Count < MostFinalizers)

@@ -10,8 +10,9 @@ using MiniKube.Machinery.Controllers.Pods;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 
-/// <summary>Deletes pods that no kubelet can delete: pods of nodes that do not exist, pods without a node, and terminal pods above the
-/// threshold. Keys are pods, missing nodes with the prefix <c>Node/</c>, and the empty key for terminal pods.</summary>
+/// <summary>Deletes pods that no kubelet can delete: pods without a node or whose node is missing or out of service, and terminal
+/// pods above the threshold. Keys are pods, missing nodes with the prefix <c>Node/</c>, and the empty key for terminal pods.
+/// </summary>
 public sealed class PodGcController : KeyedController
 {
     private const string Count = "";
@@ -35,6 +36,7 @@ public sealed class PodGcController : KeyedController
         (_pods, _nodes) = (pods.Lister, nodes.Lister);
         pods.AddHandler(PodChanged, (_, now) => PodChanged(now), p => _ended.Remove(p.Uid));
         nodes.AddHandler(deleted: n => Queue.AddAfter(MissingNode + n.Name, Quarantine));
+        nodes.AddHandler(NodeChanged, (_, now) => NodeChanged(now));
         Resync(pods, EnqueueMissingNode);
     }
 
@@ -48,15 +50,23 @@ public sealed class PodGcController : KeyedController
         {
             await CollectFromAsync(key[MissingNode.Length..], cancellationToken);
         }
-        else if (_pods.Get(key) is { } pod && PodGcPlan.IsUnscheduledTerminating(pod))
+        else if (_pods.Get(key) is { } pod && IsAbandoned(pod))
         {
             await EndAsync(pod, [], cancellationToken);
         }
     }
 
+    private bool IsAbandoned(Pod pod) => pod.IsBeingDeleted && PodGcPlan.IsAbandoned(pod, _nodes.Get(null, pod.Spec?.NodeName ?? ""));
+
+    private void NodeChanged(Node node)
+    {
+        if (!node.IsOutOfService) return;
+        foreach (var pod in _pods.OnNode(node.Name).Where(p => PodGcPlan.IsAbandoned(p, node))) Queue.Add(pod.Key);
+    }
+
     private void PodChanged(Pod pod)
     {
-        if (PodGcPlan.IsUnscheduledTerminating(pod)) Queue.Add(pod.Key);
+        if (IsAbandoned(pod)) Queue.Add(pod.Key);
         else EnqueueMissingNode(pod);
         if (pod.IsTerminal && _ended.Add(pod.Uid) && _threshold > 0 && _ended.Count > _threshold) Queue.Add(Count);
     }

@@ -17,6 +17,9 @@ public static class PodGcPlan
             .Take(Math.Max(0, ended.Length - threshold))];
     }
 
-    /// <summary>Whether the pod is being deleted but has no node, so that no kubelet can complete the deletion.</summary>
-    public static bool IsUnscheduledTerminating(Pod pod) => pod.IsBeingDeleted && string.IsNullOrEmpty(pod.Spec?.NodeName);
+    /// <summary>Whether the pod is being deleted, but has no node or one that is out of service, so that nobody completes that.
+    /// </summary>
+    /// <param name="node">That of the pod, if it is known.</param>
+    public static bool IsAbandoned(Pod pod, Node? node) =>
+        pod.IsBeingDeleted && (string.IsNullOrEmpty(pod.Spec?.NodeName) || node is { IsOutOfService: true, IsReady: false });
 }

@@ -16,8 +16,8 @@ public sealed class TaintEvictionController : KeyedController
 {
     private readonly ILister<Pod> _pods;
 
-    /// <summary>By node, its NoExecute taints. Those of <c>kubectl taint</c> have no time, so they get that when they were first seen.
-    /// </summary>
+    /// <summary>By node, its NoExecute taints. Those of <c>kubectl taint</c> have no time, so the time when they were first seen
+    /// is used.</summary>
     private readonly ConcurrentDictionary<string, Taint[]> _taints = new(StringComparer.Ordinal);
 
     /// <summary>By UID, when pods were bound to a node that had such a taint already.</summary>

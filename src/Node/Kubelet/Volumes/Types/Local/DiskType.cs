@@ -18,9 +18,11 @@ public sealed class DiskType(KubeletPaths paths) : IVolumeType
         if [ $code = 2 ]; then
           head -c 1M "$disk" >/dev/null
           [ "$access" = rw ] || { echo "cannot mount unformatted disk $disk as it is read-only" >&2; exit 1; }
-          case $type in ext?) mkfs -t "$type" -q -m 0 "$disk" ;; *) mkfs -t "$type" "$disk" ;; esac </dev/null >&2
-        elif [ "$access" = rw ]; then
-          code=0; output=$(fsck -a "$disk" 2>&1) || code=$?
+          case $type in ext?) "mkfs.$type" -q -m 0 "$disk" ;; *) "mkfs.$type" "$disk" ;; esac </dev/null >&2
+        elif [ $code != 0 ]; then
+          echo "blkid cannot tell what is on $disk (exit code $code)" >&2; exit 1
+        elif [ "$access" = rw ] && command -v "fsck.$type" >/dev/null; then
+          code=0; output=$("fsck.$type" -a "$disk" 2>&1) || code=$?
           [ $((code & 4)) = 0 ] || { echo "fsck found errors on $disk but could not correct them: $output" >&2; exit 1; }
         fi
         mount -t "$type" -o "$options" "$disk" "$target"
