@@ -71,14 +71,18 @@ public sealed class ClientHabitTests : IAsyncLifetime
     {
         const string Pods = "/api/v1/namespaces/default/pods";
         await PostAsync("/api/v1/namespaces/default/serviceaccounts", """{"metadata":{"name":"default"}}""");
-        await PostAsync("/api/v1/nodes", """{"metadata":{"name":"n","labels":{"topology.kubernetes.io/zone":"a","other":"b"}}}""");
+        await PostAsync("/api/v1/nodes", """
+            {"metadata":{"name":"n","labels":{"topology.kubernetes.io/zone":"a","topology.kubernetes.io/region":"b","other":"c"}}}
+            """);
         await _server.GetAsync("/api/v1/nodes/n"); // the cache has it from here on
-        await PostAsync(Pods, """{"metadata":{"name":"p"},"spec":{"containers":[{"name":"c","image":"i"}]}}""");
+        await PostAsync(Pods, """
+            {"metadata":{"name":"p","labels":{"topology.kubernetes.io/region":"own"}},"spec":{"containers":[{"name":"c","image":"i"}]}}
+            """);
 
         await PostAsync($"{Pods}/p/binding", """{"metadata":{"name":"p"},"target":{"name":"n"}}""");
 
-        Assert.Equal("""{"topology.kubernetes.io/zone":"a"}""",
-            (await _server.GetAsync($"{Pods}/p")).Body["metadata"]!["labels"]!.ToJsonString());
+        Assert.Equal(["a", "own"],
+            (await _server.GetAsync($"{Pods}/p")).Body["metadata"]!["labels"]!.AsObject().Select(label => (string?)label.Value).Order());
     }
 
     [Fact]

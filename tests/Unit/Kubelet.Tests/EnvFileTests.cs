@@ -29,6 +29,7 @@ public sealed class EnvFileTests : IDisposable
     [InlineData("B='x'\nA=secret", 1, "couldn't parse env file \"env\": line 2 must have the form NAME='value'")]
     [InlineData("A='never closed", 1, "line 1 must have the form NAME='value'")]
     [InlineData("\n", 2_000_000, "can have at most 1048576 bytes")]
+    [InlineData("\n", 10_001, "can have at most 10000 lines")]
     public void Problems_are_named(string text, int times, string problem)
     {
         File.WriteAllText(Path.Combine(_folder, "env"), string.Concat(Enumerable.Repeat(text, times)));

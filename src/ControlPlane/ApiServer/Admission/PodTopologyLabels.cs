@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -5,12 +6,10 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Copies the zone and the region of a node to the pods that are bound to it, so that they can read them with the downward API.
-/// Mirror pods keep the labels of their manifest.</summary>
+/// A label that the pod has already is kept, or a node could take pods away from their controllers. Mirror pods get none.</summary>
 public sealed class PodTopologyLabels : IMutatingAdmission
 {
     public const string PluginName = "PodTopologyLabels";
-
-    private static readonly string[] Keys = [WellKnownLabels.Zone, WellKnownLabels.Region];
 
     public string Name => PluginName;
 
@@ -21,9 +20,10 @@ public sealed class PodTopologyLabels : IMutatingAdmission
         if (NodeOf(attributes) is not { Length: > 0 } name) return;
         var objects = attributes.Context.Objects;
         if (await objects.FindAsync(objects.Resource("", "nodes"), "", name, cancellationToken) is not { } node) return;
-        foreach (var key in Keys)
+        var metadata = attributes.Object!.Metadata;
+        foreach (var key in PodBinding.TopologyKeys.Where(key => !metadata.Labels.ContainsKey(key)))
         {
-            if (node.Labels.TryGetValue(key, out var value)) attributes.Object!.Metadata.SetLabel(key, value);
+            if (node.Labels.TryGetValue(key, out var value)) metadata.SetLabel(key, value);
         }
     }
 

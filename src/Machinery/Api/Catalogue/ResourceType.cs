@@ -79,7 +79,8 @@ public sealed record ResourceType
         return subresource is null ? path : $"{path}/{subresource}";
     }
 
-    /// <summary>A reference to <c>..</c> must not lead to the namespace. Escaping it twice yields a name that no object can have.</summary>
-    private static string Escape(string name) =>
-        Uri.EscapeDataString(name is "." or ".." ? name.Replace(".", "%2E", StringComparison.Ordinal) : name);
+    /// <summary>A reference to <c>..</c> must not lead to the namespace, and servers reset a request whose path has a zero byte.
+    /// Escaping these twice yields a name that no object can have.</summary>
+    private static string Escape(string name) => Uri.EscapeDataString(
+        name is "." or ".." ? name.Replace(".", "%2E", StringComparison.Ordinal) : name.Replace("\0", "%00", StringComparison.Ordinal));
 }

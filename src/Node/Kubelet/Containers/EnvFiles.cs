@@ -8,10 +8,11 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <param name="folderOf">The folder of an <c>emptyDir</c> volume of the pod, or null if there is no such volume.</param>
 public sealed partial class EnvFiles(Func<string, string?> folderOf)
 {
-    private const int MaxFiles = 32, MaxBytes = 1024 * 1024;
+    private const int MaxFiles = 32, MaxBytes = 1024 * 1024, MaxLines = 10_000;
 
     private readonly Dictionary<(string Volume, string Path), Dictionary<string, string>> _files = [];
     private long _bytes;
+    private int _lines;
 
     /// <returns>Null if the selector is optional, and the file or the key is missing.</returns>
     /// <exception cref="ContainerConfigException">The value cannot be read.</exception>
@@ -39,7 +40,10 @@ public sealed partial class EnvFiles(Func<string, string?> folderOf)
             _bytes += length;
             if (_bytes > MaxBytes) throw new IOException($"the env files of a container can have at most {MaxBytes} bytes");
             var content = new byte[length];
-            return Encoding.UTF8.GetString(content, 0, file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false));
+            var read = file.ReadAtLeast(content, content.Length, throwOnEndOfStream: false);
+            _lines += content.AsSpan().Count((byte)'\n');
+            if (_lines > MaxLines) throw new IOException($"the env files of a container can have at most {MaxLines} lines");
+            return Encoding.UTF8.GetString(content, 0, read);
         }
         catch (FileNotFoundException)
         {

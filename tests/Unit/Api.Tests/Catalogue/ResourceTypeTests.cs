@@ -39,6 +39,7 @@ public sealed class ResourceTypeTests
         var pods = BuiltInResources.Of<Pod>();
         Assert.Equal("/api/v1/namespaces/a%2Fb/pods/c%3Fd/log", pods.Path("a/b", "c?d", "log"));
         Assert.Equal("/api/v1/namespaces/ns/pods/%252E%252E", pods.Path("ns", ".."));
+        Assert.Equal("/api/v1/namespaces/ns/pods/%2500", pods.Path("ns", "\0"));
         Assert.Throws<ArgumentException>(() => pods.Path("ns", ""));
         Assert.Throws<InvalidOperationException>(() => BuiltInResources.Of<ObjectMeta>());
     }

@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 public sealed partial class DisruptionController
 {
     private static DateTimeOffset? StaleAt(Pod pod) =>
-        pod.IsActive && pod.Condition("DisruptionTarget") is { Status: "True", Reason: not "TerminationByKubelet" } condition
+        pod.IsActive && pod.Condition(DisruptionTarget.Type) is { Status: "True", Reason: not "TerminationByKubelet" } condition
             ? (condition.LastTransitionTime?.Value ?? DateTimeOffset.MinValue).Plus(DisruptionPlan.EvictionTimeout)
             : null;
 
@@ -29,10 +29,11 @@ public sealed partial class DisruptionController
             EnqueueAt(key, at);
             return;
         }
-        var reset = JsonNode.Parse($$"""
-            {"metadata":{"resourceVersion":"{{pod.ResourceVersion}}"},"status":{"conditions":[
-             {"type":"DisruptionTarget","status":"False","reason":null,"message":null,"lastTransitionTime":"{{new Time(Now)}}"}]} }
-            """)!.AsObject();
+        var reset = new JsonObject
+        {
+            ["metadata"] = new JsonObject { ["resourceVersion"] = pod.ResourceVersion },
+            ["status"] = new JsonObject { ["conditions"] = new JsonArray(DisruptionTarget.Patch(pod, null, null, Now)) },
+        };
         try
         {
             await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.StrategicMerge, reset, "status", cancellationToken);

@@ -56,7 +56,7 @@ public sealed partial class DisruptionController : KeyedController
             var expected = DisruptionPlan.NeedsScale(budget) ? await ExpectedAsync(budget, pods, cancellationToken) : pods.Count;
             status = DisruptionPlan.Status(budget, pods, expected, Now);
         }
-        catch (StatusException e)
+        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or TimeoutException)
         {
             Events.Event(budget, "Warning", "CalculateExpectedPodCountFailed",
                 $"Failed to calculate the number of expected pods: {e.Message}");

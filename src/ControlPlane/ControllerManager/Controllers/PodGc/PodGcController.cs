@@ -80,15 +80,8 @@ public sealed class PodGcController : KeyedController
     private async Task CollectFromAsync(string node, CancellationToken cancellationToken)
     {
         if ((_nodes.Get(null, node) ?? await Client.Resource<Node>().FindAsync(null, node, cancellationToken)) is not null) return;
-        var condition = new JsonObject
-        {
-            ["type"] = "DisruptionTarget",
-            ["status"] = "True",
-            ["reason"] = "DeletionByPodGC",
-            ["message"] = "PodGC: node no longer exists",
-            ["lastTransitionTime"] = new Time(Now).ToString(),
-        };
-        await ForEachAsync(_pods.OnNode(node), pod => EndAsync(pod, [condition.DeepClone()], cancellationToken));
+        await ForEachAsync(_pods.OnNode(node),
+            pod => EndAsync(pod, [DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)], cancellationToken));
     }
 
     /// <summary>Sets the phase of the pod to Failed before deleting it, because its controller may wait for that.</summary>

@@ -57,14 +57,7 @@ public sealed class TaintEvictionController : KeyedController
 
     private Task AddDisruptionTargetAsync(Pod pod, CancellationToken cancellationToken)
     {
-        var condition = new JsonObject
-        {
-            ["type"] = "DisruptionTarget",
-            ["status"] = "True",
-            ["reason"] = "DeletionByTaintManager",
-            ["message"] = "Taint manager: deleting due to NoExecute taint",
-            ["lastTransitionTime"] = new Time(Now).ToString(),
-        };
+        var condition = DisruptionTarget.Patch(pod, "DeletionByTaintManager", "Taint manager: deleting due to NoExecute taint", Now);
         var patch = new JsonObject
         {
             ["metadata"] = new JsonObject { ["uid"] = pod.Uid },
