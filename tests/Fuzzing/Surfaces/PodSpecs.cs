@@ -63,7 +63,7 @@ internal sealed class PodSpecs : ISurface
         {
             if (PodAdmission.Check(pod, [], Allocatable, null) is { } failure) return Refusal.Of(failure.ToString());
             SandboxConfig.Build(pod, 1, Node);
-            HostsFile.ForPod(pod, ["10.1.1.1"], PodHostname.For(pod, "cluster.local"), "cluster.local");
+            HostsFile.ForPod(pod, ["10.1.1.1"], "cluster.local");
             foreach (var container in pod.Spec!.Containers.Concat(pod.Spec.InitContainers ?? [])) Make(pod, container);
             var inputs = new PodStatusInputs
             {

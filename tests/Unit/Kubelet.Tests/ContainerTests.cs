@@ -216,8 +216,9 @@ public sealed class ContainerTests
     public void The_hosts_file_names_the_pod_and_its_aliases()
     {
         var pod = Pod().With(s => s with { HostAliases = [new HostAlias { Ip = "1.2.3.4", Hostnames = ["a", "b"] }], Subdomain = "sub" });
-        var text = HostsFile.ForPod(pod, ["10.244.1.5"], "web", "cluster.local");
+        var text = HostsFile.ForPod(pod, ["10.244.1.5"], "cluster.local");
         Assert.Contains("10.244.1.5\tweb.sub.shop.svc.cluster.local\tweb\n", text, StringComparison.Ordinal);
+        Assert.Equal(text, HostsFile.ForPod(pod.With(s => s with { SetHostnameAsFQDN = true }), ["10.244.1.5"], "cluster.local"));
         Assert.Contains("1.2.3.4\ta\tb\n", text, StringComparison.Ordinal);
     }
 

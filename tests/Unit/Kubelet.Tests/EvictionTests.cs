@@ -17,6 +17,7 @@ public sealed class EvictionTests
             .With(s => s with { Volumes = [volume] });
         Assert.True(EvictionPlan.LimitsDisk(pod));
         Assert.Null(EvictionPlan.OverLimit(Using(pod, layer: 1024, volume: 1024)));
+        Assert.False(EvictionPlan.OverLimit(Using(pod, 0, 1025))!.IsDisruption);
         Assert.Equal("Usage of EmptyDir volume \"tmp\" exceeds the limit \"1Ki\". ", EvictionPlan.OverLimit(Using(pod, 0, 1025))?.Message);
         Assert.Equal("Container main exceeded its local ephemeral storage limit \"2Ki\". ",
             EvictionPlan.OverLimit(Using(pod, 2049, 0))?.Message);
@@ -36,6 +37,7 @@ public sealed class EvictionTests
         Assert.Equal("idle", EvictionPlan.First(writing, new NodePressures(false, false, false, Files: true))!.Value.Pod.Name);
         var (pod, failure) = EvictionPlan.First(pods, new NodePressures(Memory: true, Disk: false, Pids: false))!.Value;
         Assert.Equal(("low", "Evicted", "The node was low on resource: memory. "), (pod.Name, failure.Reason, failure.Message));
+        Assert.True(failure.IsDisruption);
     }
 
     [Fact]

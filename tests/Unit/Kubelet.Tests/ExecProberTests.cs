@@ -17,4 +17,19 @@ public sealed class ExecProberTests
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, size);
         Assert.Equal(ExecProber.MaxOutput, (await probe).Output.Length);
     }
+
+    [Fact]
+    public async Task References_to_variables_are_expanded_in_a_probe()
+    {
+        await using var world = new WorkerWorld();
+        var container = Samples.Container("main") with { Env = [new() { Name = "PORT", Value = "5432" }] };
+        var pod = Samples.Pod(container);
+        world.Start(pod);
+        var id = (await world.SeeAsync(s => s.Phase == "Running")).ContainerStatuses![0].ContainerID!.Split("://")[1];
+
+        await new ExecProber(world.Runtime).ProbeAsync(new ProbeTarget(pod, container, id, ""),
+            new Probe { Exec = new() { Command = ["ready", "-p", "$(PORT)", "$(date)"] } }, TimeSpan.Zero, default);
+
+        Assert.Contains("exec main ready -p 5432 $(date)", world.Runtime.Calls);
+    }
 }

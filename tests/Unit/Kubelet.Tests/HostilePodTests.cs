@@ -117,8 +117,7 @@ public sealed class HostilePodTests : IAsyncLifetime
                             Items = [new KeyToPath { Key = "k", Path = $"{i}" }],
                         }
                     });
-        var pod = Pod().With(
-            s => s with { Volumes = [new Volume { Name = "v", Projected = new ProjectedVolumeSource { Sources = [.. sources] } }] });
+        var pod = Pod().Mounting(new Volume { Name = "v", Projected = new ProjectedVolumeSource { Sources = [.. sources] } });
         var paths = new KubeletPaths(Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString()), "");
         var volumes =
             TestVolumes.Manager(paths,
@@ -135,8 +134,7 @@ public sealed class HostilePodTests : IAsyncLifetime
         var all = new ObjectFieldSelector { FieldPath = "metadata.annotations" };
         var items = Enumerable.Range(0, 1000).Select(i => new DownwardAPIVolumeFile { Path = $"{i}", FieldRef = all });
         var last = new DownwardAPIVolumeFile { Path = "last", FieldRef = new ObjectFieldSelector { FieldPath = "none" } };
-        var pod = Pod().With(
-            s => s with { Volumes = [new Volume { Name = "v", DownwardAPI = new DownwardAPIVolumeSource { Items = [.. items, last] } }] });
+        var pod = Pod().Mounting(new Volume { Name = "v", DownwardAPI = new DownwardAPIVolumeSource { Items = [.. items, last] } });
         pod = pod with { Metadata = pod.Metadata! with { Annotations = new Dictionary<string, string> { ["a"] = new('x', 256 * 1024) } } };
         var paths = new KubeletPaths(Path.Combine(Path.GetTempPath(), Guid.NewGuid().ToString()), "");
         var volumes =

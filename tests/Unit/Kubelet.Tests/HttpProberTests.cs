@@ -7,7 +7,7 @@ using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
 
-/// <summary>A container answers its probe by sending the kubelet elsewhere.</summary>
+/// <summary>Probes and hooks against a real HTTP server.</summary>
 public sealed class HttpProberTests
 {
     [Theory]
@@ -39,4 +39,35 @@ public sealed class HttpProberTests
         Assert.Equal((verdict, asked), (outcome.Verdict, string.Join(' ', paths)));
         Assert.Equal(asked == "/" ? "Probe terminated redirects, Response body: " : null, outcome.Warning);
     }
+
+    [Fact]
+    public async Task All_headers_are_sent_and_an_error_status_does_not_fail_a_hook()
+    {
+        var seen = "";
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var app = builder.Build();
+        app.Run(http =>
+        {
+            var headers = http.Request.Headers;
+            (seen, http.Response.StatusCode) = ($"{headers.ContentType}|{headers["X-A"]}|{headers.Accept}|{headers.UserAgent}", 503);
+            return Task.CompletedTask;
+        });
+        await app.StartAsync();
+        var action = new HTTPGetAction
+        {
+            Port = new IntOrString(new Uri(app.Urls.First()).Port),
+            HttpHeaders = [Header("Content-Type", "application/json"), Header("X-A", "1"), Header("X-A", "2"), Header("Accept", "a/b")],
+        };
+        using var prober = new HttpProber();
+        var time = new TestTime();
+        var hooks = new HookRunner(new Probers(prober, new TcpProber(), new ExecProber(new FakeRuntime(time)), new GrpcProber(time)), time);
+
+        var problem = await hooks.RunAsync(Pod(), Container("main"), "id", new() { HttpGet = action }, "127.0.0.1",
+            TimeSpan.FromSeconds(30), default);
+
+        Assert.Equal(("application/json|1, 2|a/b|kube-probe/1.36", null), (seen, problem));
+    }
+
+    private static HTTPHeader Header(string name, string value) => new() { Name = name, Value = value };
 }

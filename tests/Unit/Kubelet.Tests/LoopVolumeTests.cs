@@ -71,7 +71,7 @@ public sealed class LoopVolumeTests : IDisposable
 
     private async Task<string> SetUpAsync(string uid)
     {
-        var pod = Pod().With(s => s with { Volumes = [Volume.Volume] });
+        var pod = Pod().Mounting(Volume.Volume);
         var facts = new PodFacts([], [], new Dictionary<string, Quantity>());
         return (await Kubelet.SetUpAsync(pod with { Metadata = pod.Metadata! with { Uid = uid } }, facts, default)).ByName["v"].HostPath;
     }

@@ -142,7 +142,7 @@ public sealed class PodDiskTests : IAsyncLifetime
     [Fact]
     public async Task A_disk_that_cannot_be_discarded_does_not_delay_the_other_unmounts()
     {
-        var pod = Small.With(s => s with { Volumes = [new Volume { Name = "memory", EmptyDir = new() { Medium = "Memory" } }] });
+        var pod = Small.Mounting(new Volume { Name = "memory", EmptyDir = new() { Medium = "Memory" } });
         var records = new VolumeRecords(Paths, NullLogger.Instance);
         var volumes = new VolumeManager([new EmptyDirType(Paths)], new(new StoredObjects(), () => null), records, Paths, _world.Time);
         await Disks.SetUpAsync(pod);

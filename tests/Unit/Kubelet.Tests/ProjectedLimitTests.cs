@@ -54,7 +54,7 @@ public sealed class ProjectedLimitTests
         var (paths, api) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new RefusingSources(isDeleted));
         var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(api, api), new AtomicWriter(TimeProvider.System)));
         VolumeProjection[] sources = [new() { ConfigMap = new() { Name = "m" } }, new() { ServiceAccountToken = new() { Path = "t" } }];
-        var pod = Pod().With(s => s with { Volumes = [new() { Name = "v", Projected = new() { Sources = sources } }] });
+        var pod = Pod().Mounting(new Volume { Name = "v", Projected = new() { Sources = sources } });
         await volumes.SetUpAsync(pod, Facts, default);
 
         var volume = (await volumes.SetUpAsync(pod, Facts, default)).ByName["v"];
@@ -88,7 +88,7 @@ public sealed class ProjectedLimitTests
     {
         static Volume Of(string name) => new() { Name = name, DownwardAPI = new() { Items = [Item($"metadata.annotations['{name}']")] } };
         var annotations = new Dictionary<string, string> { ["a"] = new('x', a), ["b"] = new('x', b) };
-        var pod = Pod().With(s => s with { Volumes = [Of("a"), Of("b")] });
+        var pod = Pod().Mounting(Of("a"), Of("b"));
         return pod with { Metadata = pod.Metadata! with { Uid = uid, Annotations = annotations } };
     }
 }

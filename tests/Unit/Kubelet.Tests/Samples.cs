@@ -33,6 +33,13 @@ internal static class Samples
 
     public static Pod With(this Pod pod, Func<PodSpec, PodSpec> change) => pod with { Spec = change(pod.Spec!) };
 
+    /// <summary>The pod with these volumes, which its containers mount.</summary>
+    public static Pod Mounting(this Pod pod, params Volume[] volumes)
+    {
+        VolumeMount[] mounts = [.. volumes.Select(v => new VolumeMount { Name = v.Name, MountPath = "/" + v.Name })];
+        return pod.With(s => s with { Volumes = volumes, Containers = [.. s.Containers!.Select(c => c with { VolumeMounts = mounts })] });
+    }
+
     public static ContainerRecord Running(Container container, string id = "") => new()
     {
         Id = id.Length > 0 ? id : container.Name + "-1",

@@ -26,6 +26,25 @@ public sealed class VolumeTests : IDisposable
     }
 
     [Fact]
+    public void An_update_keeps_the_mount_points_of_nested_volumes()
+    {
+        var writer = new AtomicWriter(_time);
+        writer.Write(_folder, Files(("a", "1")), null);
+        Directory.CreateDirectory(Path.Combine(_folder, "certs"));
+        File.WriteAllText(Path.Combine(_folder, "x.conf"), "");
+        writer.Write(_folder, Files(("a", "2")), null);
+        Assert.True(Directory.Exists(Path.Combine(_folder, "certs")) && File.Exists(Path.Combine(_folder, "x.conf")));
+    }
+
+    [Fact]
+    public async Task A_volume_that_no_container_uses_needs_no_source()
+    {
+        await using var world = new WorkerWorld();
+        world.Start(Samples.Pod().With(s => s with { Volumes = [new() { Name = "tls", Secret = new() { SecretName = "absent" } }] }));
+        await world.SeeAsync(s => s.Phase == "Running");
+    }
+
+    [Fact]
     public void Modes_are_set()
     {
         new AtomicWriter(_time).Write(_folder, new Dictionary<string, VolumeFile> { ["k"] = VolumeFile.Text("x", 0b100_000_000) }, null);

@@ -60,6 +60,6 @@ public sealed class VolumeTurnTests : IVolumeType, IDisposable
     }
 
     private Task<PodVolumes> SetUpAsync(string ns, string uid) => _volumes.SetUpAsync(
-        new Pod { Metadata = new() { Namespace = ns, Uid = uid }, Spec = new() { Volumes = [new() { Name = "v", EmptyDir = new() }] } },
+        Samples.Pod().Mounting(new Volume { Name = "v", EmptyDir = new() }) with { Metadata = new() { Namespace = ns, Uid = uid } },
         null!, default);
 }

@@ -85,7 +85,7 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
     public async Task An_inline_volume_does_not_take_the_place_of_a_PersistentVolume_of_its_name()
     {
         var (volume, pod) = Sample("csi by claim");
-        pod = pod.With(s => s with { Volumes = [Sample("csi in the pod").Volume.Volume with { Name = volume.SpecName }, volume.Volume] });
+        pod = pod.Mounting(Sample("csi in the pod").Volume.Volume with { Name = volume.SpecName }, volume.Volume);
         var kubelet = Kubelet(volume);
         var refusal = await Assert.ThrowsAsync<VolumeException>(() => kubelet.SetUpAsync(pod, Facts, CancellationToken.None));
         Assert.EndsWith("rename the inline volume", refusal.Message, StringComparison.Ordinal);
@@ -176,7 +176,7 @@ public sealed class VolumeTypeSuite : IAsyncLifetime
     private (ResolvedVolume Volume, Pod Pod) Sample(string name)
     {
         var volume = VolumeSamples.All[name](Path.Combine(Data, "disk"));
-        return (volume, Pod().With(s => s with { Volumes = [volume.Volume] }));
+        return (volume, Pod().Mounting(volume.Volume));
     }
 
     private static async Task<bool> DiesAsync(VolumeManager kubelet, Pod pod)

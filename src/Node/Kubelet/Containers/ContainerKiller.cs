@@ -11,20 +11,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
 {
     /// <summary>Ends one container. The hook's time counts against the grace, of which two seconds always remain.</summary>
     /// <param name="spec">Null when the pod has no such container any more.</param>
-    public async Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds,
-        CancellationToken cancellationToken)
-    {
-        events.Event(pod, "Normal", "Killing", message);
-        var remaining = TimeArithmetic.WaitOfSeconds(graceSeconds);
-        if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0)
-        {
-            var started = time.GetTimestamp();
-            await RunPreStopAsync(pod, spec, record, hook, remaining, cancellationToken);
-            remaining -= time.GetElapsedTime(started);
-        }
-        var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));
-        await StopAsync(runtime, record.Id, remaining > least ? remaining : least, cancellationToken);
-    }
+    public Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds,
+        CancellationToken cancellationToken) => KillAsync(pod, spec, record, message, graceSeconds, Task.CompletedTask, cancellationToken);
 
     /// <summary>Kills the container if the runtime fails twice to ask it to stop. An image can cause that with an invalid stop signal.
     /// </summary>
@@ -48,26 +36,38 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     public async Task KillPodAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken)
     {
         var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToArray();
-        var deadline = time.GetUtcNow().PlusSeconds(graceSeconds);
         var running = state.Containers.Where(c => c.Phase is ContainerPhase.Running or ContainerPhase.Unknown).ToArray();
-        await Task.WhenAll(
-            running.Where(c => !sidecars.Contains(c.Name)).Select(c => KillOneAsync(pod, c, graceSeconds, cancellationToken)));
-        List<Task> stopping = [];
-        foreach (var name in sidecars.Reverse())
-        {
-            var left = Math.Max(PodTarget.MinimumGrace, (long)(deadline - time.GetUtcNow()).TotalSeconds);
-            foreach (var record in running.Where(c => c.Name == name))
-                stopping.Add(KillOneAsync(pod, record, Math.Min(left, graceSeconds), cancellationToken));
-            // After the deadline they stop together. Otherwise each would extend the life of a pod that quotas no longer count.
-            if (time.GetUtcNow() < deadline) await Task.WhenAll(stopping);
-        }
+        Task KillAfterAsync(Task others, ContainerRecord record) => KillAsync(pod, pod.Spec.FindContainer(record.Name), record,
+            $"Stopping container {record.Name}", graceSeconds, others, cancellationToken);
+        List<Task> stopping = [.. running.Where(c => !sidecars.Contains(c.Name)).Select(c => KillAfterAsync(Task.CompletedTask, c))];
+        foreach (var record in sidecars.Reverse().SelectMany(name => running.Where(c => c.Name == name)))
+            stopping.Add(KillAfterAsync(Task.WhenAll(stopping), record));
         await Task.WhenAll(stopping);
         // A sandbox whose process has died keeps its address until it is stopped.
         foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
 
-    private Task KillOneAsync(Pod pod, ContainerRecord record, long graceSeconds, CancellationToken cancellationToken) =>
-        KillAsync(pod, pod.Spec.FindContainer(record.Name), record, $"Stopping container {record.Name}", graceSeconds, cancellationToken);
+    /// <param name="others">The hook runs at once, but the signal waits for these. It does not wait beyond the grace period: each sidecar
+    /// would otherwise extend the life of a pod that quotas no longer count.</param>
+    private async Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds, Task others,
+        CancellationToken cancellationToken)
+    {
+        events.Event(pod, "Normal", "Killing", message);
+        var (started, grace) = (time.GetTimestamp(), TimeArithmetic.WaitOfSeconds(graceSeconds));
+        var remaining = grace;
+        if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0)
+        {
+            await RunPreStopAsync(pod, spec, record, hook, grace, cancellationToken);
+            remaining = grace - time.GetElapsedTime(started);
+        }
+        if (remaining > TimeSpan.Zero && !others.IsCompleted)
+        {
+            await others.WaitAsync(remaining, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            remaining = grace - time.GetElapsedTime(started);
+        }
+        var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));
+        await StopAsync(runtime, record.Id, remaining > least ? remaining : least, cancellationToken);
+    }
 
     private async Task RunPreStopAsync(Pod pod, Container spec, ContainerRecord record, LifecycleHandler hook, TimeSpan timeout,
         CancellationToken cancellationToken)

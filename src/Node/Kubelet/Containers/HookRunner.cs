@@ -38,5 +38,7 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
         return null;
     }
 
-    private static string? Failure(ProbeOutcome outcome) => outcome.Verdict == ProbeVerdict.Success ? null : outcome.Output;
+    // An HTTP hook only has to be delivered. Its status does not matter.
+    private static string? Failure(ProbeOutcome outcome) =>
+        outcome.Verdict == ProbeVerdict.Success || outcome.HasResponse ? null : outcome.Output;
 }

@@ -7,12 +7,17 @@ public static class PodHostname
 
     public static string For(Pod pod, string clusterDomain)
     {
+        var (name, qualified) = Names(pod, clusterDomain);
+        return pod.Spec?.SetHostnameAsFQDN == true ? qualified ?? name : name;
+    }
+
+    /// <summary>The short name, and the fully qualified one if the pod has a subdomain.</summary>
+    public static (string Name, string? Qualified) Names(Pod pod, string clusterDomain)
+    {
         var spec = pod.Spec;
-        if (spec?.HostnameOverride is { Length: > 0 } forced) return forced;
+        if (spec?.HostnameOverride is { Length: > 0 } forced) return (forced, null);
         var name = Truncate(spec?.Hostname is { Length: > 0 } wanted ? wanted : pod.Name);
-        return spec?.SetHostnameAsFQDN == true && !string.IsNullOrEmpty(spec.Subdomain)
-            ? $"{name}.{spec.Subdomain}.{pod.Namespace}.svc.{clusterDomain}"
-            : name;
+        return (name, string.IsNullOrEmpty(spec?.Subdomain) ? null : $"{name}.{spec.Subdomain}.{pod.Namespace}.svc.{clusterDomain}");
     }
 
     private static string Truncate(string name) => name.Length <= MaxLength ? name : name[..MaxLength].TrimEnd('-', '.');

@@ -56,7 +56,7 @@ public sealed class SystemFiles(KubeletPaths paths, NodeEnvironment node)
             yield break;
         }
 
-        yield return (Hosts, HostsFile.ForPod(pod, context.PodAddresses, PodHostname.For(pod, domain), domain));
+        yield return (Hosts, HostsFile.ForPod(pod, context.PodAddresses, domain));
         yield return ("/etc/hostname", context.Sandbox.Hostname + "\n");
         if (ResolverText(context.Sandbox.DnsConfig) is { Length: > 0 } resolver) yield return ("/etc/resolv.conf", resolver);
     }

@@ -69,7 +69,7 @@ public static class EvictionPlan
         var namespaces = pods.ToLookup(u => u.Pod.Namespace, u => resource == "pids" ? u.Tasks : 0, StringComparer.Ordinal);
         var first = pods.OrderByDescending(u => Excess(u) > 0).ThenBy(u => u.Pod.Spec?.Priority ?? 0)
             .ThenByDescending(u => namespaces[u.Pod.Namespace].Sum()).ThenByDescending(Excess).FirstOrDefault();
-        return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. "));
+        return first is null ? null : (first.Pod, Evicted($"The node was low on resource: {resource}. ") with { IsDisruption = true });
     }
 
     private static long Requested(PodUsage usage, string resource) => Amount.Units(PodResources.Requests(usage.Pod), resource) ?? 0;

@@ -48,6 +48,7 @@ public sealed class NodeShutdown(PodManager pods, TimeSpan grace, TimeSpan criti
         var failure = new PodFailure(PodFailure.Terminated, "Pod was terminated in response to imminent node shutdown.")
         {
             MaxGraceSeconds = (long)limit.TotalSeconds,
+            IsDisruption = true,
         };
         foreach (var pod in pods.List().Where(p => includes(p) && !p.IsTerminal)) pods.Evict(pod, failure);
         await UntilAsync(() => !pods.List().Any(p => includes(p) && Runs(p)), limit + Allowance, cancellationToken);

@@ -1,4 +1,5 @@
 using System.Text;
+using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Probes;
@@ -8,8 +9,21 @@ public sealed class ExecProber(IContainerCommands commands) : IProber
 {
     public const int MaxOutput = IContainerCommands.MaxOutput;
 
-    public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        RunAsync(target.Pod, target.ContainerId, probe.Exec?.Command ?? [], timeout, cancellationToken);
+    /// <summary>References in the command are expanded with the literal values of the container's variables, as in Kubernetes.</summary>
+    public async Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var values = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var variable in target.Container.Env ?? []) values[variable.Name] = variable.Value ?? "";
+        var command = new List<string>();
+        var length = 0;
+        foreach (var argument in probe.Exec?.Command ?? [])
+        {
+            command.Add(VariableExpansion.Expand(argument, values.GetValueOrDefault));
+            length += command[^1].Length - argument.Length;
+            if (length > VariableExpansion.MaxLength) return ProbeOutcome.Unknown("the expansion of variable references is too long");
+        }
+        return await RunAsync(target.Pod, target.ContainerId, command, timeout, cancellationToken);
+    }
 
     /// <summary>Also serves lifecycle hooks.</summary>
     public async Task<ProbeOutcome> RunAsync(Pod pod, string containerId, IReadOnlyList<string> command, TimeSpan timeout,

@@ -39,7 +39,7 @@ public sealed class HttpProber : IProber, IDisposable
             {
                 >= 200 and < 300 => ProbeOutcome.Success(body),
                 >= 300 and < 400 => ProbeOutcome.Success(body) with { Warning = $"Probe terminated redirects, Response body: {body}" },
-                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}"),
+                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}") with { HasResponse = true },
             };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -84,17 +84,15 @@ public sealed class HttpProber : IProber, IDisposable
     {
         var request = new HttpRequestMessage(HttpMethod.Get, url);
         request.Headers.ConnectionClose = true;
-        request.Headers.TryAddWithoutValidation("User-Agent", "kube-probe/1.36");
-        request.Headers.TryAddWithoutValidation("Accept", "*/*");
         foreach (var header in action.HttpHeaders ?? [])
         {
             if (header.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)) request.Headers.Host = header.Value;
-            else
-            {
-                request.Headers.Remove(header.Name);
-                request.Headers.TryAddWithoutValidation(header.Name, header.Value);
-            }
+            // .NET only sends headers such as Content-Type as a part of a body.
+            else if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value))
+                (request.Content ??= new ByteArrayContent([])).Headers.TryAddWithoutValidation(header.Name, header.Value);
         }
+        if (!request.Headers.NonValidated.Contains("User-Agent")) request.Headers.TryAddWithoutValidation("User-Agent", "kube-probe/1.36");
+        if (!request.Headers.NonValidated.Contains("Accept")) request.Headers.TryAddWithoutValidation("Accept", "*/*");
         return request;
     }
 

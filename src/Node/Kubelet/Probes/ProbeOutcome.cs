@@ -21,6 +21,9 @@ public sealed record ProbeOutcome(ProbeVerdict Verdict, string Output)
     /// <summary>Why a success may be misleading.</summary>
     public string? Warning { get; init; }
 
+    /// <summary>Whether a failure is an HTTP response with an error status.</summary>
+    public bool HasResponse { get; init; }
+
     public static ProbeOutcome Success(string output = "") => new(ProbeVerdict.Success, output);
 
     public static ProbeOutcome Failure(string output) => new(ProbeVerdict.Failure, output);

@@ -51,7 +51,7 @@ public static class PodConditions
         if (!inputs.Terminated && (PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new Verdict(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
-        if (inputs.Failure is { Reason: PodFailure.Evicted or PodFailure.Terminated } eviction)
+        if (inputs.Failure is { IsDisruption: true } eviction)
             own.Add(Make("DisruptionTarget", new Verdict(true, ByKubelet, eviction.Message)));
         own.AddRange((inputs.Pod.Status?.Conditions ?? previous)
             .Where(c => !OfResizing.Contains(c.Type) && own.TrueForAll(o => o.Type != c.Type)));

@@ -50,6 +50,9 @@ public sealed record PodFailure(string Reason, string Message)
 
     /// <summary>The longest grace period that the pod gets.</summary>
     public long MaxGraceSeconds { get; init; } = long.MaxValue;
+
+    /// <summary>Whether the node is the cause, not the pod. Jobs can choose not to count such failures.</summary>
+    public bool IsDisruption { get; init; }
 }
 
 /// <summary>Probe verdicts, for the plan and for the status.</summary>

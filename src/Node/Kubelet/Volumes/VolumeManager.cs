@@ -21,7 +21,7 @@ public sealed class VolumeManager(
     {
         var mounted = new Dictionary<string, MountedVolume>(StringComparer.Ordinal);
         DateTimeOffset? refresh = null;
-        foreach (var volume in pod.Spec?.Volumes ?? [])
+        foreach (var volume in UsedVolumes(pod))
         {
             var context = new VolumeContext(pod, await ResolveAsync(pod, volume, cancellationToken), facts) { Now = time.GetUtcNow() };
             var result = await _turns.RunAsync(pod.Namespace, () => _lifecycle.SetUpAsync(context, cancellationToken), cancellationToken);
@@ -88,6 +88,17 @@ public sealed class VolumeManager(
         }
         // Also where an older kubelet mounted it.
         KubeletPaths.MakePrivate(paths.Memory);
+    }
+
+    // The source of a volume that no container uses does not have to exist.
+    private static IEnumerable<Volume> UsedVolumes(Pod pod)
+    {
+        var used = pod.Spec.AllContainers()
+            .SelectMany(c => (c.Env ?? []).Select(e => e.ValueFrom?.FileKeyRef?.VolumeName)
+                .Concat((c.VolumeMounts ?? []).Select(m => m.Name))
+                .Concat((c.VolumeDevices ?? []).Select(d => d.Name)))
+            .ToHashSet(StringComparer.Ordinal);
+        return (pod.Spec?.Volumes ?? []).Where(v => used.Contains(v.Name));
     }
 
     // What a claim led to is kept: it cannot change, and the API server may be away.

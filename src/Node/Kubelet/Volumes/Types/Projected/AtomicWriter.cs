@@ -120,9 +120,10 @@ public sealed class AtomicWriter(TimeProvider time)
             var visible = new FileInfo(Path.Combine(folder, name));
             if (visible.LinkTarget is null) File.CreateSymbolicLink(visible.FullName, Path.Combine(Data, name));
         }
+        // Other entries are the mount points of nested volumes. Deleting one would unmount its volume in the container.
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos())
         {
-            if (!entry.Name.StartsWith("..", StringComparison.Ordinal) && !wanted.Contains(entry.Name)) entry.Delete();
+            if (entry.LinkTarget == Path.Combine(Data, entry.Name) && !wanted.Contains(entry.Name)) entry.Delete();
         }
     }
 }

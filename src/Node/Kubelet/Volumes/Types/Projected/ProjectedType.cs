@@ -33,7 +33,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         catch (ObjectUnavailableException e) when (!e.IsOverLimit && Directory.Exists(folder))
         {
             // What is on disk was right when it was last seen: a pod must be able to restart without the API server.
-            return mounted;
+            return mounted with { RefreshAt = context.Now + RetryInterval };
         }
     }
 

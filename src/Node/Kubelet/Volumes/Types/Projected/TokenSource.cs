@@ -11,6 +11,7 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 public sealed class TokenSource(KubeClient client, Func<bool> serverSeen, TimeProvider time) : ITokenSource
 {
     private static readonly TimeSpan LongestUse = TimeSpan.FromHours(24);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(10);
     private readonly ConcurrentDictionary<(string Uid, string Audience, long Seconds), BoundToken> _tokens = new();
 
     public async Task<BoundToken> GetAsync(Pod pod, string? audience, long expirationSeconds, CancellationToken cancellationToken)
@@ -43,7 +44,8 @@ public sealed class TokenSource(KubeClient client, Func<bool> serverSeen, TimePr
         catch (Exception e) when (e is HttpRequestException or IOException or StatusException or TimeoutException)
         {
             // An old token is better than none while the server is away.
-            return cached ?? throw new ObjectUnavailableException($"failed to fetch token: {e.Message}", e);
+            if (cached is null) throw new ObjectUnavailableException($"failed to fetch token: {e.Message}", e);
+            return cached with { RefreshAt = time.GetUtcNow() + RetryInterval };
         }
     }
 
