@@ -191,7 +191,7 @@ public sealed class PluginTests
         var pod = Make.Info(Make.Pod("q", cpu: "1", memory: "2Gi"));
         Assert.Equal(100, plugin.Score(State, pod, Make.Info(Make.Node("b"))));
         Assert.Equal(62, plugin.Score(State, pod, lopsided));
-        Assert.True(plugin.PreScore(State, Make.Info(Make.Pod("r")), []).IsSkip);
+        Assert.True(plugin.PreScore(State, Make.Info(Make.Pod("r")), [], ClusterSnapshot.Empty).IsSkip);
     }
 
     [Fact]

@@ -33,6 +33,21 @@ public sealed class TopologyTests
         Assert.Equal(node, await world.ScheduleAsync(Replica("r2")));
     }
 
+    [Theory]
+    [InlineData(true, "b")]
+    [InlineData(false, "c")]
+    public async Task The_pods_of_a_full_node_count_for_its_zone(bool attracts, string node)
+    {
+        using var world = new World().Nodes(InZone("full", "1", cpu: "100m"), InZone("b", "1"), InZone("c", "2"));
+        world.Watch.PodAdded(Labelled("w1", null, "full"));
+        world.Watch.PodAdded(Make.Pod("load", cpu: "500m", node: node));
+        var term = new WeightedPodAffinityTerm { Weight = 1, PodAffinityTerm = Term(Zone) };
+        var pod = attracts
+            ? Labelled("w2", new() { PodAffinity = new() { PreferredDuringSchedulingIgnoredDuringExecution = [term] } })
+            : Spread("w2", Hard with { WhenUnsatisfiable = "ScheduleAnyway" });
+        Assert.Equal(node, await world.ScheduleAsync(pod));
+    }
+
     [Fact]
     public async Task Pods_that_avoid_each_other_get_a_node_each_and_no_more()
     {

@@ -23,7 +23,7 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         if (broken is not null) return new NodeChoice(null, null, broken);
         if (feasible.Count == 0) return new NodeChoice(null, diagnosis, null, evaluated);
         if (feasible.Count == 1) return new NodeChoice(feasible[0].Name, null, null, evaluated, 1);
-        return Best(profile, state, pod, feasible) with { Evaluated = evaluated, Feasible = feasible.Count };
+        return Best(profile, state, pod, feasible, snapshot) with { Evaluated = evaluated, Feasible = feasible.Count };
     }
 
     private static (FilterDiagnosis Diagnosis, IReadOnlyList<NodeInfo> Nodes, PluginStatus? Fault) PreFilter(Profile profile,
@@ -124,11 +124,11 @@ public sealed class NodeSearch(NominatedPods nominated, int percentageOfNodes, R
         return percentage >= 100 ? nodes : Math.Max(FewNodes, nodes * percentage / 100);
     }
 
-    private NodeChoice Best(Profile profile, CycleState state, PodInfo pod, List<NodeInfo> nodes)
+    private NodeChoice Best(Profile profile, CycleState state, PodInfo pod, List<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
         foreach (var plugin in profile.PreScore)
         {
-            var status = plugin.PreScore(state, pod, nodes);
+            var status = plugin.PreScore(state, pod, nodes, snapshot);
             if (status.IsSkip) state.SkippedScores.Add(plugin.Name);
             else if (!status.IsSuccess) return new NodeChoice(null, null, status with { Plugin = plugin.Name });
         }

@@ -66,7 +66,8 @@ public sealed record PostFilterResult(PluginStatus Status, string? NominatedNode
 /// <summary>Prepares the scoring of the nodes that can run the pod.</summary>
 public interface IPreScorePlugin : IPlugin
 {
-    PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes);
+    /// <param name="snapshot">All nodes. The pods of a full node still count for its zone.</param>
+    PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot);
 }
 
 /// <summary>Scores the nodes that can run the pod.</summary>

@@ -11,7 +11,7 @@ public sealed class ImageLocality : IPreScorePlugin, IScorePlugin
 
     public string Name => PluginName;
 
-    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
         var wanted = Images(pod)
             .Select(name => new Image(name, (double)nodes.Count(n => n.Images.ContainsKey(name)) / nodes.Count))

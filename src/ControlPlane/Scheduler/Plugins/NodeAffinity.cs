@@ -45,7 +45,7 @@ public sealed class NodeAffinity(CoreNodeAffinity added) : IPreFilterPlugin, IFi
         return pod.Spec.Selects(found) ? PluginStatus.Success : PluginStatus.Unresolvable(Reason);
     }
 
-    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes) =>
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
         !Preferred(pod).Any() ? PluginStatus.Skip : PluginStatus.Success;
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node)

@@ -18,7 +18,7 @@ public sealed class NodeResourcesBalancedAllocation(IReadOnlyList<string> resour
         [.. arguments.List("resources").Select(r => r.Text("name") ?? "")];
 
     // A pod that requests nothing does not change the balance.
-    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes) =>
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot) =>
         _resources.Any(r => pod.Requests.Get(r) > 0) ? PluginStatus.Success : PluginStatus.Skip;
 
     public long Score(CycleState state, PodInfo pod, NodeInfo node)

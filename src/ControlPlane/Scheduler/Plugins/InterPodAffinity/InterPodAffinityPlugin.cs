@@ -20,7 +20,7 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
     public IReadOnlyList<EventHint> Hints { get; } =
     [
         new(ClusterEvent.PodAssigned | ClusterEvent.PodDeleted | ClusterEvent.PodLabel | ClusterEvent.PodUpdated),
-        new(ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
+        new(ClusterEvent.NodeAdd | ClusterEvent.NodeDelete | ClusterEvent.NodeLabel),
     ];
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
@@ -39,12 +39,12 @@ public sealed class InterPodAffinityPlugin(NamespaceLabels labelsOf, AffinityArg
         return counts.IsForbidden(node) ? PluginStatus.Unschedulable(ExistingReason) : PluginStatus.Success;
     }
 
-    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
         var own = AffinityTerm.Preferred(pod, pod.Spec);
         if (own.Count == 0 && arguments.IgnoresPreferredOfOthers) return PluginStatus.Skip;
         var weights = new Dictionary<(string Key, string Value), long>();
-        foreach (var node in nodes)
+        foreach (var node in own.Count > 0 ? snapshot.Nodes : snapshot.NodesWithAffinity)
         {
             var others = own.Count > 0 ? node.Pods : node.PodsWithAffinity;
             if (others.Count == 0) continue;

@@ -62,11 +62,11 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
         return PluginStatus.Success;
     }
 
-    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
+    public PluginStatus PreScore(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
         var constraints = SpreadConstraint.Of(pod, pod.Spec, "ScheduleAnyway");
-        if (constraints.Count == 0) return SpreadByDefault(state, pod, nodes);
-        state.Write(ScoreNote, new SpreadCounts(pod, constraints, new ClusterSnapshot(nodes)));
+        if (constraints.Count == 0) return SpreadByDefault(state, pod, nodes, snapshot);
+        state.Write(ScoreNote, new SpreadCounts(pod, constraints, snapshot));
         return PluginStatus.Success;
     }
 
@@ -96,11 +96,11 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
         foreach (ref var score in scores) score = score < 0 ? 0 : most == 0 ? Scores.Max : Scores.Max * (most + least - score) / most;
     }
 
-    private PluginStatus SpreadByDefault(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes)
+    private PluginStatus SpreadByDefault(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, ClusterSnapshot snapshot)
     {
         if (nodes.Count > spreadsUpTo || pod.Owner is null || pod.Spec.TopologySpreadConstraints is { Count: > 0 })
             return PluginStatus.Skip;
-        state.Write(ScoreNote, new DefaultSpread(pod.Owner, nodes));
+        state.Write(ScoreNote, new DefaultSpread(pod.Owner, snapshot.Nodes.Count > spreadsUpTo ? nodes : snapshot.Nodes));
         return PluginStatus.Success;
     }
 }

@@ -17,6 +17,7 @@ public sealed class VolumeRestrictions : IPreFilterPlugin, IFilterPlugin, IEvent
         new(ClusterEvent.PodDeleted,
             (pod, change) => change.Pod is { } gone && gone.Namespace == pod.Namespace && gone.Claims.Any(pod.Claims.Contains)),
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
+        new(ClusterEvent.NodeDelete),
     ];
 
     public PreFilterResult PreFilter(CycleState state, PodInfo pod, ClusterSnapshot snapshot)
