@@ -91,10 +91,16 @@ public sealed class WorkloadTests(LocalClusterFixture cluster)
                 var autoscaler = await cluster.KubectlAsync("describe hpa web");
                 return (autoscaler.Output.Contains("ValidMetricFound", StringComparison.Ordinal), autoscaler.Output);
             });
+            (await cluster.KubectlAsync("autoscale deployment web --name=rival --cpu-percent=90 --min=3 --max=3")).MustSucceed();
+            await Shell.UntilAsync("the refusal of a second autoscaler", async () =>
+            {
+                var autoscaler = await cluster.KubectlAsync("describe hpa rival");
+                return (autoscaler.Output.Contains("AmbiguousSelector", StringComparison.Ordinal), autoscaler.Output);
+            });
         }
         finally
         {
-            await cluster.KubectlAsync("delete hpa web");
+            await cluster.KubectlAsync("delete hpa web rival --ignore-not-found");
         }
     }
 

@@ -1,4 +1,5 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -52,5 +53,21 @@ public sealed class DisruptionFlowTests
             """, "status");
 
         await world.UntilCachedAsync<Pod>(p => p.Condition("DisruptionTarget")?.Status == "False");
+    }
+
+    [Fact]
+    public async Task No_node_evicts_its_pods_after_the_last_ready_node_has_failed()
+    {
+        static string Ready(string status) => $$$"""{"status":{"conditions":[{"type":"Ready","status":"{{{status}}}"}]}}""";
+        await using var world = new ControllerWorld();
+        var first = await world.CreateAsync(new Node { Metadata = new() { Name = "first" } });
+        var last = await world.CreateAsync(new Node { Metadata = new() { Name = "last" } });
+        await world.PatchAsync(last, Ready("True"), "status");
+        await world.PatchAsync(first, Ready("False"), "status");
+        await world.UntilCachedAsync<Node>(n => n.Name == "first" && NodeTaintPlan.HasNoExecute(n));
+
+        await world.PatchAsync(last, Ready("False"), "status");
+
+        await world.Api.UntilAsync(() => !world.All<Node>().Any(NodeTaintPlan.HasNoExecute), "the removal of the taint");
     }
 }

@@ -80,6 +80,18 @@ public sealed class StatefulSetPlanTests
     }
 
     [Fact]
+    public void MaxUnavailableUpdatesSeveralPodsAtOnce()
+    {
+        var set = Set(4, "Parallel");
+        set = set with { Spec = set.Spec! with { UpdateStrategy = new() { RollingUpdate = new() { MaxUnavailable = 2 } } } };
+        string Plan(params Pod[] pods) => Text(StatefulSetPlan.For(set, pods, "r1", "r2", Now));
+        Assert.Equal("-db-3 -db-2", Plan(Member(0), Member(1), Member(2), Member(3)));
+        Assert.Equal("", Plan(Member(0), Member(1), Member(2).Deleting(), Member(3, "r2", ready: false)));
+        Assert.Equal("-db-1", Plan(Member(0), Member(1), Member(2, "r2", ready: false), Member(3, "r2")));
+        Assert.Equal("-db-0 -db-3", Plan(Member(0, ready: false), Member(1), Member(2), Member(3)));
+    }
+
+    [Fact]
     public void FinishedUpdateBecomesTheCurrentRevision()
     {
         var half = StatefulSetPlan.Status(Set(2), [Member(0), Member(1, "r2")], "r1", "r2", Now);

@@ -10,10 +10,10 @@ using MiniKube.Machinery.Controllers.Pods;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 
 /// <summary>Detects nodes that no longer report, updates their conditions and those of their pods, and taints nodes according to their
-/// conditions. Keys are nodes. The empty key stands for all nodes whose pods wait to be evicted.</summary>
+/// conditions. Keys are nodes. The empty key stands for all nodes that are not ready.</summary>
 public sealed class NodeLifecycleController : KeyedController
 {
-    private const string Waiting = "";
+    private const string NotReady = "";
     private readonly ControllerManagerOptions _options;
     private readonly ILister<Node> _nodes;
     private readonly ILister<Pod> _pods;
@@ -41,9 +41,9 @@ public sealed class NodeLifecycleController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (key == Waiting)
+        if (key == NotReady)
         {
-            foreach (var other in _nodes.List().Where(n => !n.IsReady && !NodeTaintPlan.HasNoExecute(n))) Queue.Add(other.Name);
+            foreach (var other in _nodes.List().Where(n => !n.IsReady)) Queue.Add(other.Name);
             return;
         }
         if (_nodes.Get(null, key) is not { } node)
@@ -127,14 +127,15 @@ public sealed class NodeLifecycleController : KeyedController
     {
         _health.Reported(node, Grace);
         Queue.Add(node.Name);
-        // The recovery of a node may allow evictions from others again.
-        if (node.IsReady && (old is null || !old.IsReady)) Queue.Add(Waiting);
+        // The health of the cluster decides whether pods are evicted from the other nodes.
+        if (node.IsReady != old?.IsReady) Queue.Add(NotReady);
     }
 
     private void NodeGone(Node node)
     {
         Events.Event(node, "Normal", "RemovingNode", $"Node {node.Name} event: Removing Node {node.Name} from Controller");
         Queue.Add(node.Name);
+        Queue.Add(NotReady);
     }
 
     private void EnqueueIfNodeNotReady(Pod pod)

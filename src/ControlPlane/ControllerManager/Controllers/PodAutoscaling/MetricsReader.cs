@@ -81,18 +81,24 @@ public sealed class MetricsReader(KubeClient client)
     {
         var query = $"?metricLabelSelector={SelectorOf(metric)}"
             + (selector is null ? "" : $"&labelSelector={Uri.EscapeDataString(selector)}");
-        var answer = await GetAsync($"/apis/custom.metrics.k8s.io/v1beta2/{path}{query}", "custom metrics API", cancellationToken);
+        // Many adapters are registered only for v1beta1. The fields that are read here are the same, except for the window.
+        var answer = await GetAsync($"/apis/custom.metrics.k8s.io/v1beta2/{path}{query}", "custom metrics API", cancellationToken,
+            fallback: $"/apis/custom.metrics.k8s.io/v1beta1/{path}{query}");
         return JsonDocument.Parse(answer, ApiJson.ReadingDocuments);
     }
 
     private static string SelectorOf(MetricIdentifier metric) =>
         metric.Selector is null ? "" : Uri.EscapeDataString(Selector.From(metric.Selector).ToString());
 
-    private async Task<byte[]> GetAsync(string path, string api, CancellationToken cancellationToken)
+    private async Task<byte[]> GetAsync(string path, string api, CancellationToken cancellationToken, string? fallback = null)
     {
         try
         {
             return (await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken)).EnsureSuccess().Body;
+        }
+        catch (StatusException e) when (e.IsNotFound && fallback is not null)
+        {
+            return await GetAsync(fallback, api, cancellationToken);
         }
         catch (StatusException e)
         {

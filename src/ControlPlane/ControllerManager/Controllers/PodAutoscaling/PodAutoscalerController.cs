@@ -20,6 +20,7 @@ public sealed class PodAutoscalerController : KeyedController
     private readonly ScaleClient _scales;
     private readonly MetricEvaluation _metrics;
     private readonly ConcurrentDictionary<string, ScalingHistory> _histories = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Selector> _selectors = new(StringComparer.Ordinal);
 
     public PodAutoscalerController(ControllerContext context, AutoscalerFlags flags)
         : base(context, "horizontal-pod-autoscaler", workers: 5)
@@ -42,6 +43,7 @@ public sealed class PodAutoscalerController : KeyedController
         if (_autoscalers.Get(key) is not { IsBeingDeleted: false, Spec: { ScaleTargetRef: not null } spec } autoscaler)
         {
             _histories.TryRemove(key, out _);
+            _selectors.TryRemove(key, out _);
             return;
         }
         try
@@ -73,6 +75,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         catch (StatusException e)
         {
+            _selectors.TryRemove(key, out _);
             Warn(round, "FailedGetScale", e.Message);
             return round.Status.With(AutoscalerStatus.AbleToScale, false,
                 new Reason("FailedGetScale", $"the HPA controller was unable to get the target's current scale: {e.Message}"), Now);
@@ -105,9 +108,14 @@ public sealed class PodAutoscalerController : KeyedController
             return status.With(AutoscalerStatus.ScalingActive, false,
                 new Reason("InvalidSelector", "the HPA target's scale is missing a selector"), Now);
         }
-        var selector = Selector.Parse(scale.Status.Selector);
+        var selector = _selectors[key] = Selector.Parse(scale.Status.Selector);
         var target = new ScaledTarget(round.Autoscaler.Namespace, current, scale.Status.Replicas, scale.Status.Selector,
             [.. _pods.InNamespace(round.Autoscaler.Namespace).Where(p => MeasuredPods.IsReplica(p, selector))]);
+        if (Ambiguity(round.Autoscaler, target) is { } problem)
+        {
+            Warn(round, "AmbiguousSelector", problem);
+            return status.With(AutoscalerStatus.ScalingActive, false, new Reason("AmbiguousSelector", problem), Now);
+        }
         var (wanted, metrics, active) = await EvaluateAsync(round, target, cancellationToken);
         status = (status with { CurrentMetrics = metrics }).With(AutoscalerStatus.ScalingActive, wanted is not null, active, Now);
         if (wanted is null) return status;
@@ -120,6 +128,15 @@ public sealed class PodAutoscalerController : KeyedController
         if (limited.Replicas == current) return status with { DesiredReplicas = current };
         return await RescaleAsync(key, round, scale, status, limited.Replicas,
             limited.Replicas > current ? $"{wanted.Name} above target" : "All metrics below target", cancellationToken);
+    }
+
+    /// <summary>Autoscalers of the same pods would undo each other's work, so none of them scales.</summary>
+    private string? Ambiguity(HorizontalPodAutoscaler autoscaler, ScaledTarget target)
+    {
+        var rival = _autoscalers.InNamespace(autoscaler.Namespace).Where(a => a.Name != autoscaler.Name
+            && _selectors.TryGetValue(a.Key, out var selector) && target.Pods.Any(p => MeasuredPods.IsReplica(p, selector)))
+            .Select(a => a.Key).Min(StringComparer.Ordinal);
+        return rival is null ? null : $"pods by selector {target.Selector} are controlled by multiple HPAs: [{autoscaler.Key} {rival}]";
     }
 
     /// <summary>The highest proposal of all metrics. If some cannot be read, the others can only add replicas.</summary>

@@ -20,7 +20,7 @@ public sealed record ScalingHistory(IReadOnlyList<ReplicasAt> Recommendations, I
     public ScalingHistory Change(int from, int to, DateTimeOffset now) =>
         this with { Changes = [.. Changes.Where(c => now - c.Time <= Longest), new ReplicasAt(to - from, now)] };
 
-    /// <summary>The replicas that were added, or removed, within the last seconds.</summary>
-    public int Changed(bool up, int seconds, DateTimeOffset now) =>
-        Changes.Where(c => c.Replicas > 0 == up && now - c.Time < TimeSpan.FromSeconds(seconds)).Sum(c => Math.Abs(c.Replicas));
+    /// <summary>The replicas that were added within the last seconds, less those that were removed.</summary>
+    public int Added(int seconds, DateTimeOffset now) =>
+        Changes.Where(c => now - c.Time < TimeSpan.FromSeconds(seconds)).Sum(c => c.Replicas);
 }

@@ -70,7 +70,7 @@ public sealed class ScalingLimits(HorizontalPodAutoscalerSpec spec, TimeSpan dow
         if (rules.SelectPolicy == "Disabled") return current;
         var limits = policies.Select(p =>
         {
-            double start = current - history.Changed(up: true, p.PeriodSeconds, now);
+            double start = current - history.Added(p.PeriodSeconds, now);
             return p.Type == "Pods" ? start + p.Value : Math.Ceiling(start * (1 + (p.Value / 100.0)));
         });
         return (int)Math.Clamp(rules.SelectPolicy == "Min" ? limits.Min() : limits.Max(), 0, int.MaxValue);
@@ -82,7 +82,7 @@ public sealed class ScalingLimits(HorizontalPodAutoscalerSpec spec, TimeSpan dow
         if (rules.SelectPolicy == "Disabled") return current;
         var limits = policies.Select(p =>
         {
-            double start = current + history.Changed(up: false, p.PeriodSeconds, now);
+            double start = current - history.Added(p.PeriodSeconds, now);
             return p.Type == "Pods" ? start - p.Value : Math.Truncate(start * (1 - (p.Value / 100.0)));
         });
         return (int)Math.Clamp(rules.SelectPolicy == "Min" ? limits.Max() : limits.Min(), 0, int.MaxValue);

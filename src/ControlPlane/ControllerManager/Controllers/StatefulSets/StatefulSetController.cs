@@ -52,15 +52,22 @@ public sealed class StatefulSetController : KeyedController
         var update = revisions.Current.Name;
         var current = set.Status?.CurrentRevision is { Length: > 0 } named && known.Any(r => r.Name == named) ? named : update;
         var plan = StatefulSetPlan.For(set, pods, current, update, Now);
-        if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
-        foreach (var (ordinal, revision) in plan.Create)
-            await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
-        var (delete, retryAt) = _backoff.Admit(key, plan.Delete, Now);
-        EnqueueAt(key, retryAt);
-        foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
-        var status = StatefulSetPlan.Status(set, pods, current, update, Now);
-        if (!Statuses.Same(set.Status, status))
-            await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
+        try
+        {
+            if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
+            foreach (var (ordinal, revision) in plan.Create)
+                await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
+            var (delete, retryAt) = _backoff.Admit(key, plan.Delete, Now);
+            EnqueueAt(key, retryAt);
+            foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
+        }
+        finally
+        {
+            // The status must follow the existing pods even while a quota or a policy refuses the next one.
+            var status = StatefulSetPlan.Status(set, pods, current, update, Now);
+            if (!Statuses.Same(set.Status, status))
+                await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
+        }
         EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > Now).Min());
     }
 

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 
 /// <summary>The next step of a StatefulSet. With OrderedReady it creates or deletes one pod at a time, and only if all pods before it are
-/// available. With Parallel it creates and deletes pods at once, but still updates them one by one.</summary>
+/// available. With Parallel it creates and deletes pods at once, except in updates.</summary>
 /// <param name="Create">The ordinals to create, with the revisions of their pods.</param>
 public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision)> Create, IReadOnlyList<Pod> Delete)
 {
@@ -40,7 +40,10 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
             .Select(p => p.Value)
             .ToList();
         if (surplus.Count > 0) return ScaleDown(set, surplus, byOrdinal, ordered, now);
-        return set.Spec?.UpdateStrategy?.Type == "OnDelete" ? Wait : Update(set, byOrdinal, partition, first + count, update, now);
+        if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return Wait;
+        return set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable?.Resolve(count, roundUp: false) is > 1 and var most
+            ? UpdateSeveral(set, byOrdinal, partition, most, update, now)
+            : Update(set, byOrdinal, partition, first + count, update, now);
     }
 
     public static StatefulSetStatus Status(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update,
@@ -94,6 +97,16 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
             if (!IsAvailable(set, pod, now)) return Wait;
         }
         return Wait;
+    }
+
+    /// <summary>Updates as many pods as <c>maxUnavailable</c> allows, and those that are not available anyway.</summary>
+    private static StatefulSetPlan UpdateSeveral(StatefulSet set, Dictionary<int, Pod> pods, int partition, int most, string update,
+        DateTimeOffset now)
+    {
+        var old = pods.Where(p => p.Key >= partition).OrderByDescending(p => p.Key).Select(p => p.Value)
+            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) != update)
+            .ToLookup(p => IsAvailable(set, p, now));
+        return new StatefulSetPlan([], [.. old[false], .. old[true].Take(most - pods.Values.Count(p => !IsAvailable(set, p, now)))]);
     }
 
     private static bool IsAvailable(StatefulSet set, Pod pod, DateTimeOffset now) =>
