@@ -46,14 +46,6 @@ public sealed class NodeLifecycleTests
             Keys(NodeTaintPlan.For(cordoned with { Spec = cordoned.Spec! with { Unschedulable = true } }, false, Now)));
     }
 
-    [Fact]
-    public void TolerationsDoNotStartAgainWhenTheNodeBecomesUnreachable()
-    {
-        var node = Node("Unknown", [.. NodeTaintPlan.For(Node("False"), evict: true, Now)]);
-        var taint = Assert.Single(NodeTaintPlan.For(node, evict: true, Now.AddMinutes(4)), t => t.Effect == "NoExecute");
-        Assert.Equal((Taints.Unreachable, Now), (taint.Key, taint.TimeAdded!.Value.Value));
-    }
-
     [Theory]
     [InlineData(3, 0, 0.1)]
     [InlineData(2, 1, 0.1)]

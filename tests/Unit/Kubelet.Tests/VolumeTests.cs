@@ -32,7 +32,8 @@ public sealed class VolumeTests : IDisposable
         writer.Write(_folder, Files(("a", "1")), null);
         Directory.CreateDirectory(Path.Combine(_folder, "certs"));
         File.WriteAllText(Path.Combine(_folder, "x.conf"), "");
-        writer.Write(_folder, Files(("a", "2")), null);
+        writer.Write(_folder, Files(("x.conf", "hidden"), ("b", "2")), null);
+        Assert.Equal("2", Read("b"));
         Assert.True(Directory.Exists(Path.Combine(_folder, "certs")) && File.Exists(Path.Combine(_folder, "x.conf")));
     }
 

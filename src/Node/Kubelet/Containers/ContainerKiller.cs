@@ -47,8 +47,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
 
-    /// <param name="others">The hook runs at once, but the signal waits for these. It does not wait beyond the grace period: each sidecar
-    /// would otherwise extend the life of a pod that quotas no longer count.</param>
+    /// <param name="others">Completes when the containers that must stop first have stopped. The hook does not wait for it, and the
+    /// signal only within the grace period: each sidecar would otherwise extend the life of a pod that quotas no longer count.</param>
     private async Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds, Task others,
         CancellationToken cancellationToken)
     {
@@ -63,6 +63,9 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         if (remaining > TimeSpan.Zero && !others.IsCompleted)
         {
             await others.WaitAsync(remaining, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellationToken.ThrowIfCancellationRequested();
+            // A container that could not be stopped still needs its sidecars.
+            if (others.IsFaulted) await others;
             remaining = grace - time.GetElapsedTime(started);
         }
         var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));

@@ -40,5 +40,5 @@ public sealed class HookRunner(Probers probers, TimeProvider time)
 
     // An HTTP hook only has to be delivered. Its status does not matter.
     private static string? Failure(ProbeOutcome outcome) =>
-        outcome.Verdict == ProbeVerdict.Success || outcome.HasResponse ? null : outcome.Output;
+        outcome.Verdict == ProbeVerdict.Success || outcome.IsErrorStatus ? null : outcome.Output;
 }

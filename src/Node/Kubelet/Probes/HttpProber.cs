@@ -39,7 +39,7 @@ public sealed class HttpProber : IProber, IDisposable
             {
                 >= 200 and < 300 => ProbeOutcome.Success(body),
                 >= 300 and < 400 => ProbeOutcome.Success(body) with { Warning = $"Probe terminated redirects, Response body: {body}" },
-                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}") with { HasResponse = true },
+                _ => ProbeOutcome.Failure($"HTTP probe failed with statuscode: {code}") with { IsErrorStatus = true },
             };
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
@@ -83,14 +83,14 @@ public sealed class HttpProber : IProber, IDisposable
     private static HttpRequestMessage Request(HTTPGetAction action, Uri url)
     {
         var request = new HttpRequestMessage(HttpMethod.Get, url);
-        request.Headers.ConnectionClose = true;
-        foreach (var header in action.HttpHeaders ?? [])
+        foreach (var header in (action.HttpHeaders ?? []).Where(h => !h.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
         {
             if (header.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)) request.Headers.Host = header.Value;
             // .NET only sends headers such as Content-Type as a part of a body.
             else if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value))
                 (request.Content ??= new ByteArrayContent([])).Headers.TryAddWithoutValidation(header.Name, header.Value);
         }
+        if (!request.Headers.NonValidated.Contains("Connection")) request.Headers.ConnectionClose = true;
         if (!request.Headers.NonValidated.Contains("User-Agent")) request.Headers.TryAddWithoutValidation("User-Agent", "kube-probe/1.36");
         if (!request.Headers.NonValidated.Contains("Accept")) request.Headers.TryAddWithoutValidation("Accept", "*/*");
         return request;

@@ -22,7 +22,7 @@ public sealed record ProbeOutcome(ProbeVerdict Verdict, string Output)
     public string? Warning { get; init; }
 
     /// <summary>Whether a failure is an HTTP response with an error status.</summary>
-    public bool HasResponse { get; init; }
+    public bool IsErrorStatus { get; init; }
 
     public static ProbeOutcome Success(string output = "") => new(ProbeVerdict.Success, output);
 

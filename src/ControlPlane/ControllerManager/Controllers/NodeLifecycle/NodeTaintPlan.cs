@@ -30,9 +30,8 @@ public static class NodeTaintPlan
         }
         if (node.Spec?.Unschedulable == true)
             wanted.Add(new Taint { Key = Taints.Unschedulable, Effect = Taints.NoSchedule, TimeAdded = now });
-        // The tolerations of pods must not start again when a node goes from not ready to unreachable.
         if (evict && wanted.FirstOrDefault(t => t.Key is Taints.NotReady or Taints.Unreachable) is { } reason)
-            wanted.Add(reason with { Effect = Taints.NoExecute, TimeAdded = NoExecuteOf(node)?.TimeAdded ?? now });
+            wanted.Add(reason with { Effect = Taints.NoExecute });
         var present = node.Spec?.Taints ?? [];
         var kept = present.Where(t => !IsManaged(t) || wanted.Any(w => Same(w, t)));
         return [.. kept, .. wanted.Where(w => !present.Any(t => Same(w, t)))];
@@ -41,9 +40,8 @@ public static class NodeTaintPlan
     public static bool SameAs(this IReadOnlyList<Taint> a, IReadOnlyList<Taint>? b) =>
         a.Count == (b?.Count ?? 0) && a.All(t => b!.Any(o => Same(t, o)));
 
-    public static bool HasNoExecute(Node node) => NoExecuteOf(node) is not null;
-
-    private static Taint? NoExecuteOf(Node node) => node.Spec?.Taints?.FirstOrDefault(t => t.Effect == Taints.NoExecute && IsManaged(t));
+    public static bool HasNoExecute(Node node) =>
+        node.Spec?.Taints?.Any(t => t.Effect == Taints.NoExecute && t.Key is Taints.NotReady or Taints.Unreachable) == true;
 
     private static bool IsManaged(Taint taint) => taint.Effect switch
     {

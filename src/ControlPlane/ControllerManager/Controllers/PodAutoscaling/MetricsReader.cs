@@ -96,7 +96,8 @@ public sealed class MetricsReader(KubeClient client)
         {
             return (await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken)).EnsureSuccess().Body;
         }
-        catch (StatusException e) when (e.IsNotFound && fallback is not null)
+        // An adapter's own message, about a metric that it does not have, is passed on.
+        catch (StatusException e) when (e.IsNotFound && fallback is not null && !e.Message.Contains(" metric ", StringComparison.Ordinal))
         {
             return await GetAsync(fallback, api, cancellationToken);
         }

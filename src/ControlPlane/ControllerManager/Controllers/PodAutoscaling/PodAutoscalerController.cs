@@ -81,6 +81,7 @@ public sealed class PodAutoscalerController : KeyedController
                 new Reason("FailedGetScale", $"the HPA controller was unable to get the target's current scale: {e.Message}"), Now);
         }
         var current = scale.Spec?.Replicas ?? 0;
+        if (current == 0 || string.IsNullOrEmpty(scale.Status?.Selector)) _selectors.TryRemove(key, out _);
         _histories.TryAdd(key, ScalingHistory.Start(current, Now));
         var status = (round.Status with { CurrentReplicas = current }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
@@ -130,7 +131,7 @@ public sealed class PodAutoscalerController : KeyedController
             limited.Replicas > current ? $"{wanted.Name} above target" : "All metrics below target", cancellationToken);
     }
 
-    /// <summary>Autoscalers of the same pods would undo each other's work, so none of them scales.</summary>
+    /// <summary>Autoscalers of the same pods would undo each other's work, so none of them follows its metrics.</summary>
     private string? Ambiguity(HorizontalPodAutoscaler autoscaler, ScaledTarget target)
     {
         var rival = _autoscalers.InNamespace(autoscaler.Namespace).Where(a => a.Name != autoscaler.Name

@@ -52,6 +52,7 @@ public sealed class StatefulSetController : KeyedController
         var update = revisions.Current.Name;
         var current = set.Status?.CurrentRevision is { Length: > 0 } named && known.Any(r => r.Name == named) ? named : update;
         var plan = StatefulSetPlan.For(set, pods, current, update, Now);
+        EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > Now).Min());
         try
         {
             if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
@@ -68,7 +69,6 @@ public sealed class StatefulSetController : KeyedController
             if (!Statuses.Same(set.Status, status))
                 await Client.Resource<StatefulSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         }
-        EnqueueAt(key, pods.Select(p => p.AvailableAt(set.Spec.MinReadySeconds ?? 0)).Where(at => at > Now).Min());
     }
 
     private void EnqueueSets(PersistentVolumeClaim claim)

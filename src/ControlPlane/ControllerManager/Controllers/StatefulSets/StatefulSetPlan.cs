@@ -6,7 +6,8 @@ using MiniKube.Machinery.Api.Types.Core;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 
 /// <summary>The next step of a StatefulSet. With OrderedReady it creates or deletes one pod at a time, and only if all pods before it are
-/// available. With Parallel it creates and deletes pods at once, except in updates.</summary>
+/// available. With Parallel it creates and deletes pods at once. An update replaces up to <c>maxUnavailable</c> pods at a time.
+/// </summary>
 /// <param name="Create">The ordinals to create, with the revisions of their pods.</param>
 public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision)> Create, IReadOnlyList<Pod> Delete)
 {
@@ -41,9 +42,12 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
             .ToList();
         if (surplus.Count > 0) return ScaleDown(set, surplus, byOrdinal, ordered, now);
         if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return Wait;
-        return set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable?.Resolve(count, roundUp: false) is > 1 and var most
-            ? UpdateSeveral(set, byOrdinal, partition, most, update, now)
-            : Update(set, byOrdinal, partition, first + count, update, now);
+        var next = Update(set, byOrdinal, partition, first + count, update, now);
+        if (set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable?.Resolve(count, roundUp: false) is not (> 1 and var most)) return next;
+        var room = most - byOrdinal.Values.Count(p => !IsAvailable(set, p, now));
+        // Without room, the next pod is still replaced if it is not ready. A broken update could otherwise not be undone.
+        return new StatefulSetPlan([],
+            [.. room > 0 ? Outdated(byOrdinal, partition, update).Take(room) : next.Delete.Where(p => !p.IsReady)]);
     }
 
     public static StatefulSetStatus Status(StatefulSet set, IReadOnlyCollection<Pod> pods, string current, string update,
@@ -99,15 +103,9 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
         return Wait;
     }
 
-    /// <summary>Updates as many pods as <c>maxUnavailable</c> allows, and those that are not available anyway.</summary>
-    private static StatefulSetPlan UpdateSeveral(StatefulSet set, Dictionary<int, Pod> pods, int partition, int most, string update,
-        DateTimeOffset now)
-    {
-        var old = pods.Where(p => p.Key >= partition).OrderByDescending(p => p.Key).Select(p => p.Value)
-            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) != update)
-            .ToLookup(p => IsAvailable(set, p, now));
-        return new StatefulSetPlan([], [.. old[false], .. old[true].Take(most - pods.Values.Count(p => !IsAvailable(set, p, now)))]);
-    }
+    private static IEnumerable<Pod> Outdated(Dictionary<int, Pod> pods, int partition, string update) =>
+        pods.Where(p => p.Key >= partition).OrderByDescending(p => p.Key).Select(p => p.Value)
+            .Where(p => !p.IsBeingDeleted && p.Labels.GetValueOrDefault(StatefulPods.RevisionLabel) != update);
 
     private static bool IsAvailable(StatefulSet set, Pod pod, DateTimeOffset now) =>
         pod.Phase == "Running" && !pod.IsBeingDeleted && pod.IsAvailable(set.Spec?.MinReadySeconds ?? 0, now);

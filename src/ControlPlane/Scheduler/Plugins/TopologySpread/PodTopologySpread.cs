@@ -100,6 +100,7 @@ public sealed class PodTopologySpread(int spreadsUpTo = PodTopologySpread.UsualL
     {
         if (nodes.Count > spreadsUpTo || pod.Owner is null || pod.Spec.TopologySpreadConstraints is { Count: > 0 })
             return PluginStatus.Skip;
+        // In a large cluster, counting the pods of all nodes would take too long.
         state.Write(ScoreNote, new DefaultSpread(pod.Owner, snapshot.Nodes.Count > spreadsUpTo ? nodes : snapshot.Nodes));
         return PluginStatus.Success;
     }

@@ -118,7 +118,8 @@ public sealed class AtomicWriter(TimeProvider time)
         foreach (var name in wanted)
         {
             var visible = new FileInfo(Path.Combine(folder, name));
-            if (visible.LinkTarget is null) File.CreateSymbolicLink(visible.FullName, Path.Combine(Data, name));
+            if (visible.LinkTarget is null && !Path.Exists(visible.FullName))
+                File.CreateSymbolicLink(visible.FullName, Path.Combine(Data, name));
         }
         // Other entries are the mount points of nested volumes. Deleting one would unmount its volume in the container.
         foreach (var entry in new DirectoryInfo(folder).EnumerateFileSystemInfos())
