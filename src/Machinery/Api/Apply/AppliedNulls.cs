@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Machinery.Api.Apply;
 
-/// <summary>An applier owns a field that it sets to null, and so keeps it unset. Decoding drops such members.</summary>
+/// <summary>Preserves the nulls of a server-side apply, which decoding drops. A manager owns the fields that it sets to null.</summary>
 public static class AppliedNulls
 {
     /// <param name="sent">The configuration before it was decoded.</param>

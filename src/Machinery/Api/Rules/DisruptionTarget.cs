@@ -9,6 +9,9 @@ public static class DisruptionTarget
 {
     public const string Type = "DisruptionTarget";
 
+    /// <summary>The reason when a kubelet terminates the pod because of node pressure or a shutdown.</summary>
+    public const string ByKubelet = "TerminationByKubelet";
+
     /// <summary>The condition for a strategic merge patch of the pod's status.</summary>
     /// <param name="reason">Null resets the condition to False.</param>
     public static JsonObject Patch(Pod pod, string? reason, string? message, DateTimeOffset now) => new()

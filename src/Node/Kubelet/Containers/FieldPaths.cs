@@ -42,8 +42,8 @@ public static class FieldPaths
         };
     }
 
-    /// <summary>A container's request or limit divided by the divisor, rounded up; a missing limit is the pod's, or else the node's
-    /// allocatable.</summary>
+    /// <summary>A container's request or limit divided by the divisor, rounded up. A missing limit defaults to the pod's limit,
+    /// or to the node's allocatable amount.</summary>
     public static string? Resource(Pod pod, string containerName, ResourceFieldSelector selector,
         IReadOnlyDictionary<string, Quantity> allocatable)
     {

@@ -18,7 +18,7 @@ public enum ProbeVerdict
 /// <summary>One run of a probe.</summary>
 public sealed record ProbeOutcome(ProbeVerdict Verdict, string Output)
 {
-    /// <summary>Why a success may be misleading.</summary>
+    /// <summary>A warning about a successful probe, such as a redirect that was not followed.</summary>
     public string? Warning { get; init; }
 
     /// <summary>Whether a failure is an HTTP response with an error status.</summary>

@@ -16,10 +16,8 @@ public static class PodConditions
     public const string ResizePending = "PodResizePending";
     public const string ResizeInProgress = "PodResizeInProgress";
 
-    private const string ByKubelet = "TerminationByKubelet";
-
     /// <summary>Whether the kubelet writes the condition. Others belong to those who set them, and may have changed meanwhile.</summary>
-    public static bool IsOwn(PodCondition condition) => condition.Reason == ByKubelet || condition.Type is
+    public static bool IsOwn(PodCondition condition) => condition.Reason == DisruptionTarget.ByKubelet || condition.Type is
         ReadyToStartContainers or Initialized or Ready or ContainersReady or Scheduled or AllRestarting
         or ResizePending or ResizeInProgress;
 
@@ -52,7 +50,7 @@ public static class PodConditions
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new Verdict(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { IsDisruption: true } eviction)
-            own.Add(Make("DisruptionTarget", new Verdict(true, ByKubelet, eviction.Message)));
+            own.Add(Make(DisruptionTarget.Type, new Verdict(true, DisruptionTarget.ByKubelet, eviction.Message)));
         own.AddRange((inputs.Pod.Status?.Conditions ?? previous)
             .Where(c => !OfResizing.Contains(c.Type) && own.TrueForAll(o => o.Type != c.Type)));
         return own;

@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
 public sealed partial class DisruptionController
 {
     private static DateTimeOffset? StaleAt(Pod pod) =>
-        pod.IsActive && pod.Condition(DisruptionTarget.Type) is { Status: "True", Reason: not "TerminationByKubelet" } condition
+        pod.IsActive && pod.Condition(DisruptionTarget.Type) is { Status: "True", Reason: not DisruptionTarget.ByKubelet } condition
             ? (condition.LastTransitionTime?.Value ?? DateTimeOffset.MinValue).Plus(DisruptionPlan.EvictionTimeout)
             : null;
 

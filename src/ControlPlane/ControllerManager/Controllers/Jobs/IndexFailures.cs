@@ -47,7 +47,7 @@ public sealed class IndexFailures
         return failures;
     }
 
-    /// <summary>An index that has succeeded has not failed, whatever became of its other pods.</summary>
+    /// <summary>A completed index does not count as failed, even if some of its pods failed.</summary>
     public void Exclude(IndexSet completed) => Failed = Failed.Without(completed);
 
     /// <summary>Whether this pod is the only one with the number of failures of its index.</summary>

@@ -82,7 +82,7 @@ public sealed record JobCount(int Succeeded, int Failed, IndexSet Completed, Job
     /// <summary>Whether a pod is replaced only after it has ended, not when it is being deleted.</summary>
     public static bool WaitsForEnd(Job job) => job.Spec is { PodReplacementPolicy: "Failed" } or { PodFailurePolicy: not null };
 
-    /// <summary>A pod that is being deleted counts as failed at once, unless only ended pods may be replaced.</summary>
+    /// <summary>A pod that is being deleted counts as failed at once, unless the Job replaces only terminated pods.</summary>
     private static bool IsFailed(Job job, Pod pod) =>
         PodFailure.HasFailed(pod) || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && !WaitsForEnd(job));
 

@@ -25,7 +25,7 @@ public sealed record PodFailure(string Action, string Message)
         return new PodFailure(Count, "");
     }
 
-    /// <summary>A pod whose grace period is over has ended, whatever its status says: nobody may be left to change it.</summary>
+    /// <summary>A deleted pod with a grace period of zero counts as failed, because its status may never be updated.</summary>
     public static bool HasFailed(Pod pod) =>
         pod.Phase == "Failed" || (pod.IsBeingDeleted && pod.Phase != "Succeeded" && pod.Metadata!.DeletionGracePeriodSeconds == 0);
 

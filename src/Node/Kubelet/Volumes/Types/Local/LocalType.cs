@@ -3,7 +3,7 @@ using MiniKube.Node.Kubelet.Volumes.Types.HostPath;
 
 namespace MiniKube.Node.Kubelet.Volumes.Types.Local;
 
-/// <summary>A directory of this node, or a raw block device, that has been made a PersistentVolume.</summary>
+/// <summary>A local PersistentVolume that is backed by a directory or a raw block device of this node.</summary>
 /// <param name="isScarce">Whether the disk of a folder has little space left.</param>
 public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
 {
