@@ -170,14 +170,14 @@ public sealed class VolumeBindingTests
     {
         _classes.Set(Class("", "example.com/disk", Waits));
         _nodes.Set(new Node { Metadata = new ObjectMeta { Name = "yes" } });
-        var volume = Volume("v1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy);
+        var volume = Volume("pvc-u1-" + node, uid: "u1", annotations: VolumeAnnotations.ProvisionedBy);
         var term = new NodeSelectorTerm { MatchFields = [new() { Key = "metadata.name", Operator = "In", Values = [node] }] };
         _volumes.Set(volume with
         {
             Spec = volume.Spec! with { NodeAffinity = new() { Required = new NodeSelector { NodeSelectorTerms = [term] } } },
         });
-        Assert.Equal(isBound, Plan(Claim(annotations: VolumeAnnotations.SelectedNode)).Claim?.Spec?.VolumeName == "v1");
-        Assert.NotEqual("v1", Plan(Claim()).Claim?.Spec?.VolumeName);
+        Assert.Equal(isBound, Plan(Claim(annotations: VolumeAnnotations.SelectedNode)).Claim?.Spec?.VolumeName == volume.Name);
+        Assert.NotEqual(volume.Name, Plan(Claim()).Claim?.Spec?.VolumeName);
     }
 
     [Theory]
@@ -186,8 +186,19 @@ public sealed class VolumeBindingTests
     public void A_claim_gets_no_volume_that_another_provisioner_has_created_for_it(string provisioner, bool isBound)
     {
         _classes.Set(Class("", provisioner));
-        _volumes.Set(Volume("v1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy));
-        Assert.Equal(isBound, Plan(Claim()).Claim?.Spec?.VolumeName == "v1");
+        _volumes.Set(Volume("pvc-u1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy));
+        Assert.Equal(isBound, Plan(Claim()).Claim?.Spec?.VolumeName == "pvc-u1");
+    }
+
+    [Theory]
+    [InlineData(Waits, "u1")]
+    [InlineData(Waits, "")]
+    [InlineData("Immediate", "")]
+    public void A_volume_that_was_provisioned_for_an_earlier_claim_can_be_reserved(string mode, string uid)
+    {
+        _classes.Set(Class("", "example.com/disk", mode));
+        _volumes.Set(Volume("pvc-u0", uid, annotations: VolumeAnnotations.ProvisionedBy));
+        Assert.Equal("pvc-u0", Plan(Claim()).Claim?.Spec?.VolumeName);
     }
 
     [Fact]

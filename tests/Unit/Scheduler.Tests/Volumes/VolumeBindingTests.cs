@@ -109,6 +109,25 @@ public sealed class VolumeBindingTests : IDisposable
         Assert.Equal("a", _world.Bound["p"]);
     }
 
+    /// <summary>A volume that a node has provisioned for the claim must not attract the pod, because the node may be stolen.</summary>
+    [Theory]
+    [InlineData("pvc-earlier", "a")]
+    [InlineData("pvc-claim-data", null)]
+    [InlineData("pvc-claim-data-a", null)]
+    public async Task A_reserved_volume_is_taken_unless_it_was_provisioned_for_the_claim(string name, string? node)
+    {
+        var volume = Make.Volume(name, "local", node: "a");
+        var annotations = new Dictionary<string, string> { [VolumeAnnotations.ProvisionedBy] = VolumeAnnotations.LocalProvisioner };
+        Storage.Put(Make.Class("local", "kubernetes.io/no-provisioner"));
+        Storage.Put(Make.Claim("data", "local"));
+        Storage.Put(volume with
+        {
+            Metadata = volume.Metadata! with { Annotations = annotations },
+            Spec = volume.Spec! with { ClaimRef = new ObjectReference { Namespace = "default", Name = "data", Uid = "claim-data" } },
+        });
+        Assert.Equal(node, await _world.ScheduleAsync(Make.Pod("p").Using("data")));
+    }
+
     [Fact]
     public async Task Events_are_not_kept_while_a_pod_waits_for_its_volume()
     {

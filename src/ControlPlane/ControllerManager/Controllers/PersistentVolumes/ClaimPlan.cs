@@ -24,8 +24,8 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
         var storageClass = classes.Get(null, claim.StorageClass);
         var waits = storageClass?.WaitsForFirstConsumer == true;
         var volume = waits
-            ? VolumeMatch.FindReserved(claim, volumes.List().Where(v => IsWhereSelected(claim, v)))
-            : VolumeMatch.Find(claim, [.. volumes.List().Where(v => !IsUnrequested(v, storageClass))]);
+            ? VolumeMatch.FindReserved(claim, volumes.List().Where(v => v.IsReservedFor(claim) && IsWhereSelected(claim, v)))
+            : VolumeMatch.Find(claim, [.. volumes.List().Where(v => !IsUnrequested(claim, v, storageClass))]);
         if (volume is not null) return BindingPlan.Bind(claim, volume);
         if (claim.StorageClass.Length == 0) return WithoutClass(claim);
         if (storageClass is null)
@@ -37,13 +37,14 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
 
     /// <summary>A volume that was provisioned for another node than the selected one would attract the claim's pods, and with them their Secrets.
     /// </summary>
-    private bool IsWhereSelected(PersistentVolumeClaim claim, PersistentVolume volume) => !volume.IsProvisioned
+    private bool IsWhereSelected(PersistentVolumeClaim claim, PersistentVolume volume) => !volume.IsProvisionedFor(claim)
         || (claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var name) && nodes.Get(null, name) is { } node
             && volume.IsReachableFrom(node));
 
     /// <summary>The same goes for a volume that names the claim, but was created by another provisioner than that of its class.</summary>
-    private static bool IsUnrequested(PersistentVolume volume, StorageClass? storageClass) => volume.Spec?.ClaimRef is not null
-        && volume.Annotations.TryGetValue(VolumeAnnotations.ProvisionedBy, out var creator) && creator != storageClass?.Provisioner;
+    private static bool IsUnrequested(PersistentVolumeClaim claim, PersistentVolume volume, StorageClass? storageClass) =>
+        volume.IsReservedFor(claim) && volume.IsProvisionedFor(claim)
+        && volume.Annotations[VolumeAnnotations.ProvisionedBy] != storageClass?.Provisioner;
 
     private static BindingPlan Explain(BindingEvent why) => new() { Event = why };
 

@@ -68,7 +68,7 @@ internal sealed class PodVolumes
     private static IReadOnlyList<PersistentVolume> Candidates(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
         [.. volumes.Where(v => v.Spec?.ClaimRef is null
             ? VolumeMatch.WhyUnsuitable(claim, v) is null
-            : v.IsReservedFor(claim) && !v.IsProvisioned)];
+            : v.IsReservedFor(claim) && !v.IsProvisionedFor(claim))];
 
     private static IReadOnlyCollection<PersistentVolume> Left(IReadOnlyList<PersistentVolume> volumes, List<PersistentVolume> taken) =>
         taken.Count == 0 ? volumes : [.. volumes.Where(v => !taken.Exists(t => t.Name == v.Name))];
