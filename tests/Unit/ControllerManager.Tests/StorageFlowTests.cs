@@ -74,6 +74,33 @@ public sealed class StorageFlowTests
     }
 
     [Fact]
+    public async Task A_volume_that_loses_its_reference_stays_with_its_claim()
+    {
+        await using var world = new ControllerWorld();
+        var volume = await BindAsync(world);
+        var wasAvailable = false;
+        world.Api.OnWrite += (_, o) => wasAvailable |= (string?)o["status"]?["phase"] == "Available";
+
+        await world.PatchAsync(volume, """{"spec":{"claimRef":null}}""");
+
+        await world.Api.UntilAsync(() => world.All<PersistentVolume>()[0].Spec?.ClaimRef is not null, "a new reference");
+        Assert.Equal(("data", false), (world.All<PersistentVolume>()[0].Spec!.ClaimRef!.Name, wasAvailable));
+    }
+
+    [Fact]
+    public async Task A_claim_is_lost_while_its_volume_names_another()
+    {
+        await using var world = new ControllerWorld();
+        var volume = await BindAsync(world);
+
+        await world.PatchAsync(volume, """{"spec":{"claimRef":{"name":"absent","uid":null}}}""");
+        await world.Api.UntilAsync(() => Phase(world, "persistentvolumeclaims", "data") == "Lost", "a lost claim");
+
+        await world.PatchAsync(volume, """{"spec":{"claimRef":null}}""");
+        await world.Api.UntilAsync(() => Phase(world, "persistentvolumeclaims", "data") == "Bound", "a bound claim");
+    }
+
+    [Fact]
     public async Task An_attributes_class_is_kept_while_a_claim_names_it()
     {
         await using var world = new ControllerWorld();
@@ -182,6 +209,18 @@ public sealed class StorageFlowTests
         world.Api.Lagging = null;
         await world.Api.UntilAsync(() => world.Api.All("persistentvolumeclaims").Count == 1, "the deletion of the second claim");
         Assert.Equal("data-db-0", (string)world.Api.All("persistentvolumeclaims")[0]["metadata"]!["name"]!);
+    }
+
+    /// <summary>Binds the claim <c>data</c>, and leaves another one waiting. The event of that one shows that the binder is idle.</summary>
+    private static async Task<PersistentVolume> BindAsync(ControllerWorld world)
+    {
+        await world.CreateAsync(Claim("data"));
+        var volume = await world.CreateAsync(Volume("v", "1Gi"));
+        await world.UntilCachedAsync<PersistentVolumeClaim>(c => c.Status?.Phase == "Bound");
+        await world.UntilCachedAsync<PersistentVolume>(v => v.Status?.Phase == "Bound");
+        await world.CreateAsync(Claim("other"));
+        await world.Api.UntilAsync(() => world.All<Event>().Any(e => e.InvolvedObject?.Name == "other"), "an event of the other claim");
+        return volume;
     }
 
     private static string? Owner(ControllerWorld world, string claim) => (string?)world.Api.All("persistentvolumeclaims")

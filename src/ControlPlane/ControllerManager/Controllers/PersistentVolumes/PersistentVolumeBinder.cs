@@ -15,7 +15,7 @@ public sealed class PersistentVolumeBinder : KeyedController
     /// <summary>Events expire after an hour. A claim that is still pending then needs a new one that says why.</summary>
     private static readonly TimeSpan ExplainAgain = TimeSpan.FromMinutes(50);
 
-    /// <summary>Indexes unbound claims by what they wait for: a class and the selected node, or the volume that they name.</summary>
+    /// <summary>Indexes claims by the volume that they name, or else by what they wait for: a class and the selected node.</summary>
     private const string Waiting = "waiting";
 
     /// <summary>Indexes volumes by the key of the claim that they name.</summary>
@@ -47,13 +47,20 @@ public sealed class PersistentVolumeBinder : KeyedController
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_claims.Get(key) is { } claim) return ReconcileAsync(claim, cancellationToken);
-        return _volumes.Get(key) is { } volume ? ReconcileAsync(volume, cancellationToken) : Task.CompletedTask;
+        if (_volumes.Get(key) is not { } volume) return Task.CompletedTask;
+
+        // A volume that has lost its reference to a bound claim must not become available: another claim would get the data.
+        return volume.Spec?.ClaimRef is null && BoundClaimOf(volume) is { } owner
+            ? ReconcileAsync(owner, cancellationToken)
+            : ReconcileAsync(volume, cancellationToken);
     }
 
-    private static IEnumerable<string> WaitsFor(PersistentVolumeClaim claim) => claim.IsFullyBound ? []
-        : string.IsNullOrEmpty(claim.Spec?.VolumeName)
-            ? ["class/" + claim.StorageClass, "node/" + claim.Annotations.GetValueOrDefault(VolumeAnnotations.SelectedNode)]
-            : ["volume/" + claim.Spec.VolumeName];
+    private PersistentVolumeClaim? BoundClaimOf(PersistentVolume volume) =>
+        _claims.ByIndex(Waiting, "volume/" + volume.Name).FirstOrDefault(c => c.IsFullyBound && c.Status?.Phase == "Bound");
+
+    private static IEnumerable<string> WaitsFor(PersistentVolumeClaim claim) => string.IsNullOrEmpty(claim.Spec?.VolumeName)
+        ? ["class/" + claim.StorageClass, "node/" + claim.Annotations.GetValueOrDefault(VolumeAnnotations.SelectedNode)]
+        : ["volume/" + claim.Spec.VolumeName];
 
     private static string? ClaimOf(PersistentVolume volume) =>
         volume.Spec?.ClaimRef is { } claim ? $"{claim.Namespace}/{claim.Name}" : null;
