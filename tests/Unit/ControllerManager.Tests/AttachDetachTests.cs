@@ -23,7 +23,6 @@ public sealed class AttachDetachTests
         await using var world = new ControllerWorld();
         await AddVolumeAsync(world);
 
-        // The first node uses the volume from the start, so that no version in the controller's cache says otherwise.
         var inUse = VolumeAttachments.UniqueNameOf("disk-1", Driver);
         await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Status = new() { VolumesInUse = [inUse] } });
         await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
@@ -50,6 +49,34 @@ public sealed class AttachDetachTests
     }
 
     [Fact]
+    public async Task AMountThatTheCacheDoesNotShowYetKeepsTheVolumeAttached()
+    {
+        await using var world = new ControllerWorld();
+        await AddVolumeAsync(world);
+        var node = await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
+        var pod = await world.CreateAsync(User("first", "node-1"));
+        await world.UntilCachedAsync<Node>(n => n.Name == "node-2");
+        await world.UntilCachedAsync<VolumeAttachment>(_ => true);
+        await world.LagAsync("nodes");
+
+        var inUse = VolumeAttachments.UniqueNameOf("disk-1", Driver);
+        await world.PatchAsync(node, $$$"""{"status":{"volumesInUse":["{{{inUse}}}"]}}""", "status");
+        await world.PatchAsync(pod, """{"status":{"phase":"Failed"}}""", "status");
+        await world.UntilCachedAsync<Pod>(p => p.IsTerminal);
+
+        // The controller has one worker, so it is done with the first node when it detaches something from the second.
+        var marker = VolumeAttachments.NameOf("marker", Driver, "node-2");
+        await AttachAsync(world, marker, "node-2");
+        await world.Api.UntilAsync(() => !Attachments(world).Contains(marker), "the deletion of the marker");
+        Assert.Single(Attachments(world));
+
+        await world.PatchAsync(node, """{"status":{"volumesInUse":null}}""", "status");
+        world.Api.Lagging = null;
+        await world.Api.UntilAsync(() => !Attachments(world).Any(), "no attachment");
+    }
+
+    [Fact]
     public async Task ALateDriverAndALateNodeStatusAreTakenIntoAccount()
     {
         await using var world = new ControllerWorld();
@@ -71,21 +98,10 @@ public sealed class AttachDetachTests
     {
         await using var world = new ControllerWorld();
         await world.CreateAsync(new Node { Metadata = new ObjectMeta { Name = "node-1" } });
-        await AttachAsync("someones");
-        await AttachAsync(VolumeAttachments.NameOf("disk-0", Driver, "node-1"));
+        await AttachAsync(world, "someones", "node-1");
+        await AttachAsync(world, VolumeAttachments.NameOf("disk-0", Driver, "node-1"), "node-1");
         await world.Api.UntilAsync(() => Attachments(world).Count() < 2, "an attachment less");
         Assert.Equal(["someones"], Attachments(world));
-
-        Task AttachAsync(string name) => world.CreateAsync(new VolumeAttachment
-        {
-            Metadata = new ObjectMeta { Name = name },
-            Spec = new VolumeAttachmentSpec
-            {
-                Attacher = Driver,
-                NodeName = "node-1",
-                Source = new VolumeAttachmentSource { PersistentVolumeName = "unknown" },
-            },
-        });
     }
 
     [Fact]
@@ -107,6 +123,17 @@ public sealed class AttachDetachTests
 
     private static IEnumerable<string?> Attachments(ControllerWorld world) =>
         world.Api.All("volumeattachments").Select(a => (string?)a["metadata"]!["name"]);
+
+    private static Task AttachAsync(ControllerWorld world, string name, string node) => world.CreateAsync(new VolumeAttachment
+    {
+        Metadata = new ObjectMeta { Name = name },
+        Spec = new VolumeAttachmentSpec
+        {
+            Attacher = Driver,
+            NodeName = node,
+            Source = new VolumeAttachmentSource { PersistentVolumeName = "unknown" },
+        },
+    });
 
     private static Task EventAsync(ControllerWorld world, string reason) =>
         world.Api.UntilAsync(() => world.Api.All("events").Any(e => (string?)e["reason"] == reason), reason);

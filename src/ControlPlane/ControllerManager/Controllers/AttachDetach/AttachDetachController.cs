@@ -62,8 +62,14 @@ public sealed class AttachDetachController : KeyedController
         var needed = _pods.OnNode(key).Where(p => !p.IsTerminal).SelectMany(VolumesOf).DistinctBy(v => v.Name).ToList();
         if (node is not null || attached.Count == 0) _deleted.TryRemove(key, out _);
         if (needed.Count + attached.Count == 0 && node?.Status?.VolumesAttached is not { Count: > 0 }) return;
-        var plan = AttachmentPlan.For(node ?? _deleted.GetValueOrDefault(key), needed, attached,
-            v => _attachments.ByIndex(ByVolume, v.Name).Any(a => a.Spec?.NodeName != key), NameInUse);
+        var plan = PlanFor(node ?? _deleted.GetValueOrDefault(key));
+        if (node is not null && plan.Detach.Count > 0)
+        {
+            // The cache may not show yet that the kubelet has mounted the volume.
+            node = await Client.Resource<Node>().FindAsync(null, key, cancellationToken);
+            plan = PlanFor(node);
+        }
+
         // A volume that a pod needs again gets the whole time when the pod has gone.
         foreach (var attachment in attached.Except(plan.Mounted)) _unneeded.TryRemove(attachment.Uid, out _);
         VolumeAttachment[] detach = [.. plan.Detach, .. plan.Mounted.Where(a => HasTimedOut(key, node, a))];
@@ -73,6 +79,9 @@ public sealed class AttachDetachController : KeyedController
         foreach (var volume in node is null ? [] : plan.Attach)
             if (!await TryAttachAsync(volume, key, cancellationToken)) blocked.Add(volume);
         ReportBlocked(key, blocked);
+
+        AttachmentPlan PlanFor(Node? state) => AttachmentPlan.For(state, needed, attached,
+            v => _attachments.ByIndex(ByVolume, v.Name).Any(a => a.Spec?.NodeName != key), NameInUse);
     }
 
     /// <summary>The volumes of a pod that must be attached.</summary>
