@@ -77,6 +77,25 @@ public sealed class AttachDetachTests
     }
 
     [Fact]
+    public async Task TwoVolumesOfOneDiskAreNotAttachedToDifferentNodes()
+    {
+        await using var world = new ControllerWorld();
+        await AddVolumeAsync(world);
+        await AddVolumeAsync(world, "imported");
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
+        var first = await world.CreateAsync(User("first", "node-1"));
+        await world.UntilCachedAsync<VolumeAttachment>(_ => true);
+
+        await world.CreateAsync(User("second", "node-2", "imported"));
+        await EventAsync(world, "FailedAttachVolume");
+        Assert.Single(Attachments(world));
+
+        await world.DeleteAsync(first);
+        await world.Api.UntilAsync(() => world.All<VolumeAttachment>() is [{ Spec.NodeName: "node-2" }], "only the second attachment");
+    }
+
+    [Fact]
     public async Task ALateDriverAndALateNodeStatusAreTakenIntoAccount()
     {
         await using var world = new ControllerWorld();
@@ -142,18 +161,18 @@ public sealed class AttachDetachTests
         where T : class, IKubeObject =>
         world.Client.Resource<T>().PatchAsync(null, name, PatchKind.Merge, Encoding.UTF8.GetBytes(patch), "status", CancellationToken.None);
 
-    private static Pod User(string name, string node)
+    private static Pod User(string name, string node, string claim = "data")
     {
         var pod = WholePod(name);
-        var volume = new Volume { Name = "d", PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = "data" } };
+        var volume = new Volume { Name = "d", PersistentVolumeClaim = new PersistentVolumeClaimVolumeSource { ClaimName = claim } };
         return pod with { Spec = pod.Spec! with { NodeName = node, Volumes = [volume] } };
     }
 
-    private static async Task AddVolumeAsync(ControllerWorld world)
+    private static async Task AddVolumeAsync(ControllerWorld world, string name = "data")
     {
         await world.CreateAsync(new PersistentVolume
         {
-            Metadata = new ObjectMeta { Name = "v" },
+            Metadata = new ObjectMeta { Name = name },
             Spec = new PersistentVolumeSpec
             {
                 AccessModes = ["ReadWriteOnce"],
@@ -164,11 +183,12 @@ public sealed class AttachDetachTests
         });
         await world.CreateAsync(new PersistentVolumeClaim
         {
-            Metadata = new ObjectMeta { Namespace = "default", Name = "data" },
+            Metadata = new ObjectMeta { Namespace = "default", Name = name },
             Spec = new PersistentVolumeClaimSpec
             {
                 AccessModes = ["ReadWriteOnce"],
                 StorageClassName = "",
+                VolumeName = name,
                 Resources = new VolumeResourceRequirements { Requests = OneGi },
             },
         });

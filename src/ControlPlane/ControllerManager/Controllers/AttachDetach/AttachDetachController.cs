@@ -102,7 +102,7 @@ public sealed class AttachDetachController : KeyedController
         if (AttachmentPlan.IsExclusive(volume))
         {
             var all = await client.ListAsync(null, null, cancellationToken);
-            if (all.Items.Any(a => AttachmentPlan.VolumeOf(a) == volume.Name && a.Spec?.NodeName != node)) return false;
+            if (all.Items.Any(a => a.Spec?.NodeName != node && AttachmentPlan.IsSameDisk(a, volume))) return false;
         }
 
         var csi = volume.Spec!.Csi!;
@@ -240,6 +240,6 @@ public sealed class AttachDetachController : KeyedController
         _unneeded.TryRemove(attachment.Uid, out _);
         Queue.Add(attachment.Spec?.NodeName ?? "");
         // Pods on other nodes may be waiting for the volume.
-        if (_volumes.Get(AttachmentPlan.VolumeOf(attachment)) is { } volume) VolumeChanged(volume);
+        foreach (var volume in _volumes.List().Where(v => AttachmentPlan.IsSameDisk(attachment, v))) VolumeChanged(volume);
     }
 }

@@ -30,6 +30,11 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
 
     public static string VolumeOf(VolumeAttachment attachment) => attachment.Spec?.Source?.PersistentVolumeName ?? "";
 
+    /// <summary>Whether the attachment is for this volume, or for another one with the same driver and handle.</summary>
+    public static bool IsSameDisk(VolumeAttachment attachment, PersistentVolume volume) => VolumeOf(attachment) == volume.Name
+        || (volume.Spec?.Csi is { } csi && attachment.Spec is { } spec && spec.Attacher == csi.Driver
+            && attachment.Name == VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, spec.NodeName));
+
     /// <summary>Whether the volume can be attached to one node only.</summary>
     public static bool IsExclusive(PersistentVolume volume) =>
         volume.Spec?.AccessModes?.Any(m => m is "ReadWriteMany" or "ReadOnlyMany") != true;
