@@ -53,6 +53,15 @@ public sealed class MirrorPlanTests
     }
 
     [Fact]
+    public void ASliceOfAnEarlierObjectOfTheSameNameGetsTheNewOwner()
+    {
+        var earlier = Endpoints("10.1.2.3");
+        var again = earlier with { Metadata = earlier.Metadata! with { Uid = "e2" } };
+        var plan = MirrorPlan.For(again, Service, MirrorPlan.For(earlier, Service, []).Create);
+        Assert.Equal("e2", Assert.Single(plan.Update).ControllerRef?.Uid);
+    }
+
+    [Fact]
     public void SlicesGoWithTheObjectOrWhenAnotherControllerProvidesThem()
     {
         EndpointSlice[] slices = [.. MirrorPlan.For(Endpoints("10.1.2.3"), Service, []).Create];

@@ -124,7 +124,8 @@ public static class MirrorPlan
 
     private static bool IsSame(EndpointSlice slice, EndpointSlice wanted) =>
         EndpointSlicePlan.SamePorts(slice, wanted) && EndpointSlicePlan.SameEndpoints(slice.Endpoints ?? [], wanted.Endpoints ?? [])
-        && Same(slice.Labels, wanted.Labels) && Same(slice.Annotations, wanted.Annotations);
+        && Same(slice.Labels, wanted.Labels) && Same(slice.Annotations, wanted.Annotations)
+        && slice.ControllerRef?.Uid == wanted.ControllerRef?.Uid;
 
     private static bool Same(IReadOnlyDictionary<string, string> a, IReadOnlyDictionary<string, string> b) =>
         a.Count == b.Count && a.All(p => b.TryGetValue(p.Key, out var value) && value == p.Value);

@@ -19,16 +19,21 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
 
     /// <param name="pods">The pods that the Service selects.</param>
     /// <param name="zoneOf">Returns the zone of a node, or null if it is unknown.</param>
-    /// <param name="existing">The slices of the Service that this controller manages.</param>
+    /// <param name="existing">The slices of the Service that this controller manages. Those of an earlier Service of the same name are
+    /// replaced, because the garbage collector may be about to delete them.</param>
     public static EndpointSlicePlan For(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
         IReadOnlyCollection<EndpointSlice> existing, int maxPerSlice)
     {
         var families = service.Spec?.IpFamilies ?? [IpFamily.V4.Name];
         Pod[] selected = [.. pods];
+        var usable = existing.ToLookup(s => s.ControllerRef?.Uid == service.Uid && families.Contains(s.AddressType));
         var plans = families.Select(family => ForPrimaryFamily(service with { Spec = service.Spec! with { IpFamilies = [family] } },
-            selected, zoneOf, [.. existing.Where(s => s.AddressType == family)], maxPerSlice)).ToList();
-        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update)],
-            [.. plans.SelectMany(p => p.Delete), .. existing.Where(s => !families.Contains(s.AddressType))]);
+            selected, zoneOf, [.. usable[true].Where(s => s.AddressType == family)], maxPerSlice)).ToList();
+
+        // A slice that a finalizer keeps must not keep its addresses, because other pods can get them.
+        var emptied = usable[false].Where(s => s.IsBeingDeleted && s.Endpoints?.Count > 0).Select(s => s with { Endpoints = [] });
+        return new EndpointSlicePlan([.. plans.SelectMany(p => p.Create)], [.. plans.SelectMany(p => p.Update), .. emptied],
+            [.. plans.SelectMany(p => p.Delete), .. usable[false].Where(s => !s.IsBeingDeleted)]);
     }
 
     private static EndpointSlicePlan ForPrimaryFamily(Service service, IEnumerable<Pod> pods, Func<string, string?> zoneOf,
