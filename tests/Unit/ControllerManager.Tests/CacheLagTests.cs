@@ -149,6 +149,27 @@ public sealed class CacheLagTests
         await world.UntilCachedAsync<EndpointSlice>(s => s.Endpoints is [{ Zone: "a" }]);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_slice_that_is_not_in_the_cache_is_not_created_again(bool isMirrored)
+    {
+        await using var world = new ControllerWorld();
+        await world.LagAsync("endpointslices");
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new() { Selector = isMirrored ? null : App } });
+        var subset = new EndpointSubset { Addresses = [new() { Ip = "10.244.1.1" }] };
+        var endpoints = new Endpoints { Metadata = Named("web"), Subsets = [subset] };
+        if (isMirrored) await world.CreateAsync(endpoints);
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>().Count > 0, "a slice");
+
+        if (isMirrored) await world.PatchAsync(endpoints, """{"subsets":[{"addresses":[{"ip":"10.244.1.2"}]}]}""");
+        else await world.CreateAsync(WholePod("web", ip: "10.244.1.2"));
+
+        await world.Api.UntilAsync(() => world.All<EndpointSlice>().Any(s => s.Endpoints is [{ Addresses: ["10.244.1.2"] }]),
+            "the new address");
+        Assert.Single(world.All<EndpointSlice>());
+    }
+
     [Fact]
     public async Task A_job_that_is_not_in_the_cache_forbids_the_next_one()
     {

@@ -28,8 +28,15 @@ public sealed class EndpointSliceMirroringController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        var plan = MirrorPlan.For(_endpoints.Get(key), _services.Get(key), _slices.ByIndex(ByEndpoints, key));
+        var (endpoints, service) = (_endpoints.Get(key), _services.Get(key));
+        var plan = MirrorPlan.For(endpoints, service, _slices.ByIndex(ByEndpoints, key));
         var client = Client.Resource<EndpointSlice>();
+        if (plan.Create.Count > 0)
+        {
+            var current = await EndpointSliceController.ListAsync(client, service!, MirrorPlan.ManagedBy, cancellationToken);
+            plan = MirrorPlan.For(endpoints, service, current);
+        }
+
         // Other pods can get the old addresses, so existing slices are updated and deleted even if a quota refuses new ones.
         var write = ForEachAsync([plan with { Update = [], Delete = [] }, plan with { Create = [] }],
             part => EndpointSliceController.WriteAsync(client, part, cancellationToken));

@@ -50,8 +50,24 @@ public sealed class EndpointSliceController : KeyedController
         var selector = Selector.From(service.Spec!.Selector);
         var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
+        var client = Client.Resource<EndpointSlice>();
+        if (plan.Create.Count > 0)
+        {
+            var current = await ListAsync(client, service, EndpointSlicePlan.ManagedBy, cancellationToken);
+            plan = EndpointSlicePlan.For(service, pods, ZoneOf, current, _maxPerSlice);
+        }
+
         await StaleEndpoints.RemoveIfRefusedAsync(
-            WriteAsync(Client.Resource<EndpointSlice>(), plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken));
+            WriteAsync(client, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken));
+    }
+
+    /// <summary>Asks the API server for the slices of a Service. Call it before creating one: names are generated, so a slice that the
+    /// cache does not show yet would be created again.</summary>
+    internal static async Task<IReadOnlyList<EndpointSlice>> ListAsync(ResourceClient<EndpointSlice> client, Service service,
+        string managedBy, CancellationToken cancellationToken)
+    {
+        var labels = $"{EndpointSlicePlan.ServiceNameLabel}={service.Name},{EndpointSlicePlan.ManagedByLabel}={managedBy}";
+        return (await client.ListAsync(service.Namespace, new ListOptions { LabelSelector = labels }, cancellationToken)).Items;
     }
 
     private Task RemoveStaleAsync(string key, CancellationToken cancellationToken) => ForEachAsync(
