@@ -67,6 +67,17 @@ public sealed class EndpointSlicePlanTests
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void AnEndpointHasHintsIfItIsPublishedAsReady(bool publishNotReady)
+    {
+        var service = Service(publishNotReady: publishNotReady);
+        service = service with { Spec = service.Spec! with { TrafficDistribution = "PreferSameZone" } };
+        var plan = Plan(service, [Pod("a", ready: false, ip: "10.0.0.1")]);
+        Assert.Equal(publishNotReady, plan.Create[0].Endpoints![0].Hints is not null);
+    }
+
+    [Theory]
     [InlineData("127.0.0.1")]
     [InlineData("169.254.169.254")]
     [InlineData("0.0.0.0")]

@@ -99,22 +99,18 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
     {
         var serving = pod.IsReady;
         var terminating = pod.IsBeingDeleted;
+        var ready = service.Spec?.PublishNotReadyAddresses == true || (serving && !terminating);
         var node = pod.Spec?.NodeName is { Length: > 0 } name ? name : null;
         var zone = node is not null && zoneOf(node) is { Length: > 0 } label ? label : null;
         return new Endpoint
         {
             Addresses = [ServicePods.Address(pod, service)!],
-            Conditions = new EndpointConditions
-            {
-                Ready = service.Spec?.PublishNotReadyAddresses == true || (serving && !terminating),
-                Serving = serving,
-                Terminating = terminating,
-            },
+            Conditions = new EndpointConditions { Ready = ready, Serving = serving, Terminating = terminating },
             Hostname = ServicePods.Hostname(pod, service),
             NodeName = node,
             Zone = zone,
             TargetRef = ServicePods.Reference(pod),
-            Hints = serving && !terminating ? Hints(service.Spec?.TrafficDistribution, node, zone) : null,
+            Hints = ready ? Hints(service.Spec?.TrafficDistribution, node, zone) : null,
         };
     }
 
