@@ -165,6 +165,15 @@ public sealed class EndpointSlicePlanTests
     }
 
     [Fact]
+    public void TruncationLeavesNoSubsetWithoutAddresses()
+    {
+        var pods = Enumerable.Range(0, 1000).Select(i => Pod($"p{i}", ip: $"10.0.{i / 250}.{(i % 250) + 1}"));
+        var container = new Container { Name = "c", Ports = [new ContainerPort { Name = "http", ContainerPortValue = 9090 }] };
+        var other = WholePod("other", ip: "10.1.0.1") with { Spec = new PodSpec { Containers = [container] } };
+        Assert.Equal(1000, Assert.Single(EndpointsPlan.For(Service(), [.. pods, other], null)!.Subsets!).Addresses!.Count);
+    }
+
+    [Fact]
     public void EachFamilyOfAServiceHasItsOwnSlices()
     {
         static Service Of(params string[] families) => Service(8080) with { Spec = Service(8080).Spec! with { IpFamilies = families } };

@@ -85,7 +85,8 @@ public static class EndpointsPlan
         if (subsets.Sum(s => (s.Addresses?.Count ?? 0) + (s.NotReadyAddresses?.Count ?? 0)) <= MaxAddresses) return (subsets, false);
         var room = MaxAddresses;
         var ready = subsets.Select(s => s with { Addresses = Take(s.Addresses) }).ToList();
-        return ([.. ready.Select(s => s with { NotReadyAddresses = Take(s.NotReadyAddresses) })], true);
+        var all = ready.Select(s => s with { NotReadyAddresses = Take(s.NotReadyAddresses) });
+        return ([.. all.Where(s => s.Addresses is not null || s.NotReadyAddresses is not null)], true);
 
         IReadOnlyList<EndpointAddress>? Take(IReadOnlyList<EndpointAddress>? addresses)
         {
