@@ -121,10 +121,12 @@ public sealed class VolumeBindingTests
     [Theory]
     [InlineData("taken", "FailedBinding", "volume \"taken\" already bound to a different claim.")]
     [InlineData("classy", "VolumeMismatch", "Cannot bind to requested volume \"classy\": storageClassName does not match")]
+    [InlineData("old", "VolumeMismatch", "Cannot bind to requested volume \"old\": the volume is marked for deletion \"old\"")]
     [InlineData("missing", null, null)]
     public void A_claim_waits_for_the_volume_that_it_names(string name, string? reason, string? message)
     {
         _volumes.Set(Volume("taken", uid: "u2", claim: "other"));
+        _volumes.Set(Volume("old") with { Metadata = new ObjectMeta { Name = "old", DeletionTimestamp = Scenario.Now } });
         var classy = Volume("classy");
         _volumes.Set(classy with { Spec = classy.Spec! with { StorageClassName = "fast" } });
         _volumes.Set(Volume("free"));

@@ -62,14 +62,14 @@ public static class VolumeMatch
 
     /// <summary>The volume that names the claim and can hold what it requests, or null.</summary>
     public static PersistentVolume? FindReserved(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
-        volumes.FirstOrDefault(v => v.IsReservedFor(claim) && !v.IsBeingDeleted && WhyUnsuitable(claim, v, anyClass: true) is null);
+        volumes.FirstOrDefault(v => v.IsReservedFor(claim) && WhyUnsuitable(claim, v, anyClass: true) is null);
 
     /// <summary>The available volume with the fewest other access modes and, among those, the least capacity; null if none fits.</summary>
     public static PersistentVolume? FindAvailable(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes, Node? node = null)
     {
         var selector = claim.Spec?.Selector is { } wanted ? Selector.From(wanted) : Selector.Everything;
         return volumes
-            .Where(v => v.Spec?.ClaimRef is null && v.Status?.Phase == "Available" && !v.IsBeingDeleted)
+            .Where(v => v.Spec?.ClaimRef is null && v.Status?.Phase == "Available")
             .Where(v => WhyUnsuitable(claim, v) is null && selector.Matches(v.Labels) && (node is null || v.IsReachableFrom(node)))
             .OrderBy(v => v.Spec?.AccessModes?.Distinct().Count())
             .ThenBy(v => v.StorageCapacity)
@@ -81,6 +81,7 @@ public static class VolumeMatch
     /// <param name="anyClass">Whether the classes may differ, as they may if the volume names the claim.</param>
     public static string? WhyUnsuitable(PersistentVolumeClaim claim, PersistentVolume volume, bool anyClass = false)
     {
+        if (volume.IsBeingDeleted) return $"the volume is marked for deletion \"{volume.Name}\"";
         if (volume.StorageCapacity < claim.RequestedStorage) return "requested PV is too small";
         if (!anyClass && volume.StorageClass != claim.StorageClass) return "storageClassName does not match";
         if (!anyClass && (volume.Spec?.VolumeAttributesClassName ?? "") != (claim.Spec?.VolumeAttributesClassName ?? ""))
