@@ -68,6 +68,20 @@ public sealed class StaleEndpointsTests
         await world.Api.UntilAsync(() => world.All<EndpointSlice>() is [{ Endpoints: [{ Addresses: ["10.0.0.2"] }] }], "the new address");
     }
 
+    [Theory]
+    [InlineData("EndpointSlice", "FailedToUpdateEndpointSlices")]
+    [InlineData("Endpoints", "FailedToCreateEndpoint")]
+    public async Task ARefusedWriteIsReported(string kind, string reason)
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite += (type, _) =>
+        {
+            if (type.Kind == kind) throw ApiErrors.BadRequest("refused");
+        };
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
+        await world.Api.UntilAsync(() => world.All<Event>().Any(e => e.Reason == reason && e.InvolvedObject?.Name == "web"), reason);
+    }
+
     [Fact]
     public async Task AnOutdatedCacheDoesNotHideARefusal()
     {

@@ -58,7 +58,9 @@ public sealed class EndpointSliceController : KeyedController
         }
 
         await StaleEndpoints.RemoveIfRefusedAsync(
-            WriteAsync(client, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken));
+            WriteAsync(client, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken),
+            why => Events.Event(service, "Warning", "FailedToUpdateEndpointSlices",
+                $"Error updating Endpoint Slices for Service {key}: {why}"));
     }
 
     /// <summary>Asks the API server for the slices of a Service. Call it before creating one: names are generated, so a slice that the

@@ -21,7 +21,8 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
         Addresses(endpoints).Select(a => a.TargetRef?.Uid).OfType<string>().Distinct();
 
     /// <summary>If the regular write is refused, removes the stale endpoints and then throws the refusal.</summary>
-    public static async Task RemoveIfRefusedAsync(Task write, Func<Task> removeStale)
+    /// <param name="report">Gets the message of a refusal, unless it is caused by an outdated cache or a terminating namespace.</param>
+    public static async Task RemoveIfRefusedAsync(Task write, Func<Task> removeStale, Action<string>? report = null)
     {
         try
         {
@@ -29,6 +30,7 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
         }
         catch (StatusException refusal) when (!refusal.IsConflict)
         {
+            if (!(refusal.IsAlreadyExists || refusal.IsNotFound || refusal.IsNamespaceTerminating)) report?.Invoke(refusal.Message);
             try
             {
                 await removeStale();

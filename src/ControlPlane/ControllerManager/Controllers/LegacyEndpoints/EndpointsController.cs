@@ -46,7 +46,14 @@ public sealed class EndpointsController : KeyedController
         if (wanted is null) return;
         var client = Client.Resource<Endpoints>();
         var write = existing is null ? client.CreateAsync(wanted, cancellationToken) : client.UpdateAsync(wanted, cancellationToken);
-        await StaleEndpoints.RemoveIfRefusedAsync(write, () => RemoveStaleAsync(existing, cancellationToken));
+        await StaleEndpoints.RemoveIfRefusedAsync(write, () => RemoveStaleAsync(existing, cancellationToken), Report);
+
+        void Report(string why)
+        {
+            if (existing is null)
+                Events.Event(wanted, "Warning", "FailedToCreateEndpoint", $"Failed to create endpoint for service {key}: {why}");
+            else Events.Event(wanted, "Warning", "FailedToUpdateEndpoint", $"Failed to update endpoint {key}: {why}");
+        }
     }
 
     private async Task RemoveStaleAsync(Endpoints? existing, CancellationToken cancellationToken)
