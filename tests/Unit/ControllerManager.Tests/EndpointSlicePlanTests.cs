@@ -136,6 +136,14 @@ public sealed class EndpointSlicePlanTests
     }
 
     [Fact]
+    public void AnUpdateDoesNotKeepTheTriggerTimeOfTheCreation()
+    {
+        var slices = Stored(Plan(Service(), []));
+        Assert.Contains("endpoints.kubernetes.io/last-change-trigger-time", slices[0].Annotations);
+        Assert.Empty(Assert.Single(Plan(Service(), [Pod("a", ip: "10.0.0.1")], slices).Update).Annotations);
+    }
+
+    [Fact]
     public void ServiceWithoutPodsKeepsOneEmptySlice()
     {
         var placeholder = Assert.Single(Plan(Service(), []).Create);

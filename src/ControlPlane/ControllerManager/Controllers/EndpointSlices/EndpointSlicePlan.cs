@@ -208,6 +208,7 @@ public sealed record EndpointSlicePlan(IReadOnlyList<EndpointSlice> Create, IRea
     private static Dictionary<string, string>? AnnotationsFor(Service service, EndpointSlice? slice)
     {
         var annotations = new Dictionary<string, string>(slice?.Annotations ?? new Dictionary<string, string>(), StringComparer.Ordinal);
+        annotations.Remove(TriggerTime);
         if (slice is null && service.Metadata?.CreationTimestamp is { } created) annotations[TriggerTime] = created.ToString();
         return annotations.Count == 0 ? null : annotations;
     }
