@@ -9,6 +9,7 @@ public sealed class LostWriteTests : IAsyncLifetime
 {
     private const string ConfigMaps = "/api/v1/namespaces/default/configmaps";
     private const string Counter = ConfigMaps + "/counter";
+    private const string New = ConfigMaps + "/new";
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 
     private EtcdProcess _etcd = null!;
@@ -79,6 +80,48 @@ public sealed class LostWriteTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_creation_whose_response_is_lost_does_not_bring_back_the_deleted_object()
+    {
+        string? version = null;
+        var lost = _relay.LoseAsync("/default/new"u8, isDelivered: true, async () =>
+        {
+            while ((version = VersionOf(await _other.GetAsync(New))) is null) await Task.Delay(10);
+            await _other.SendAsync(HttpMethod.Delete, New);
+        });
+
+        var answer = await CreateNewAsync(_relayed);
+
+        await lost.WaitAsync(Limit);
+        Assert.Equal((201, version), (answer.Code, VersionOf(answer)));
+        Assert.Equal(404, (await _other.GetAsync(New)).Code);
+    }
+
+    [Fact]
+    public async Task A_creation_that_reaches_the_store_late_does_not_bring_back_the_deleted_object()
+    {
+        var deleted = new TaskCompletionSource();
+        var delivered = _relay.DelayAsync("/default/new"u8, () => deleted.Task);
+        Assert.Equal(201, (await CreateNewAsync(_relayed)).Code);
+        Assert.Equal(200, (await _other.SendAsync(HttpMethod.Delete, New)).Code);
+
+        deleted.SetResult();
+
+        await delivered.WaitAsync(Limit);
+        Assert.Equal(404, (await _other.GetAsync(New)).Code);
+        Assert.Equal(201, (await CreateNewAsync(_other)).Code);
+    }
+
+    [Fact]
+    public async Task The_creation_by_another_client_is_not_mistaken_for_a_lost_one()
+    {
+        var lost = _relay.LoseAsync("/default/new"u8, isDelivered: false, () => CreateNewAsync(_other));
+
+        Assert.Equal(409, (await CreateNewAsync(_relayed)).Code);
+
+        await lost.WaitAsync(Limit);
+    }
+
+    [Fact]
     public async Task A_Service_releases_its_port_even_if_the_response_to_its_deletion_is_lost()
     {
         const string Services = "/api/v1/namespaces/default/services";
@@ -110,6 +153,11 @@ public sealed class LostWriteTests : IAsyncLifetime
         await lost;
         Assert.Equal((504, "Timeout: request did not complete within the allotted timeout"), (answer.Code, (string?)answer.Body["message"]));
     }
+
+    private static Task<Answer> CreateNewAsync(RunningApiServer server) =>
+        server.SendAsync(HttpMethod.Post, ConfigMaps, JsonNode.Parse("""{"metadata":{"name":"new"}}"""));
+
+    private static string? VersionOf(Answer answer) => (string?)answer.Body["metadata"]?["resourceVersion"];
 
     private static Task<Answer> AppendAsync(RunningApiServer server) =>
         PatchAsync(server, """[{"op":"add","path":"/metadata/finalizers/-","value":"a.example/x"}]""");

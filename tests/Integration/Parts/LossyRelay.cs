@@ -30,6 +30,14 @@ public sealed class LossyRelay : IAsyncDisposable
         return loss.Done.Task.Unwrap();
     }
 
+    /// <summary>Closes the client's connection at the next request that contains the text. The server gets that request only when
+    /// <paramref name="meanwhile"/> has ended, as if it had been paused. The task ends when the server has responded.</summary>
+    public Task DelayAsync(ReadOnlySpan<byte> text, Func<Task> meanwhile)
+    {
+        var loss = _next = new Loss(text.ToArray(), IsDelivered: false, meanwhile) { IsDelayed = true };
+        return loss.Done.Task.Unwrap();
+    }
+
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync();
@@ -68,6 +76,15 @@ public sealed class LossyRelay : IAsyncDisposable
                 await responses.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
+            if (loss is { IsDelayed: true })
+            {
+                client.Close();
+                var delivery = DeliverLateAsync(server.GetStream(), buffer.AsMemory(0, length), loss.Meanwhile);
+                loss.Done.SetResult(delivery);
+                await delivery.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return;
+            }
+
             if (loss is not { IsDelivered: false }) await server.GetStream().WriteAsync(buffer.AsMemory(0, length), _stop.Token);
             if (loss is null) continue;
             var rest = loss.IsDelivered ? client.GetStream().CopyToAsync(server.GetStream(), _stop.Token) : Task.CompletedTask;
@@ -80,8 +97,22 @@ public sealed class LossyRelay : IAsyncDisposable
         }
     }
 
+    private async Task DeliverLateAsync(NetworkStream server, ReadOnlyMemory<byte> request, Func<Task> meanwhile)
+    {
+        await meanwhile();
+        await server.WriteAsync(request, _stop.Token);
+        // The response is the first HEADERS frame. Open watches only get DATA frames.
+        for (var header = new byte[9]; header[3] != 1;)
+        {
+            await server.ReadExactlyAsync(header, _stop.Token);
+            await server.ReadExactlyAsync(new byte[(header[0] << 16) | (header[1] << 8) | header[2]], _stop.Token);
+        }
+    }
+
     private sealed record Loss(byte[] Text, bool IsDelivered, Func<Task> Meanwhile)
     {
+        public bool IsDelayed { get; init; }
+
         public TaskCompletionSource<Task> Done { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

@@ -87,6 +87,10 @@ public sealed partial class CacheSet
         }
     }
 
+    /// <summary>Waits until the caches have all changes up to a revision that the store has reported.</summary>
+    /// <returns>False if they did not arrive in time.</returns>
+    public Task<bool> TryReachAsync(long revision) => Feed.CatchUpAsync(revision, CatchUpTimeout, CancellationToken.None);
+
     /// <summary>Makes sure the cache is filled and is at least as new as a revision the client has seen.</summary>
     /// <exception cref="StatusException">504 Timeout: this server has not reached that revision in time.</exception>
     public async ValueTask ReachAsync(KindCache cache, long revision, CancellationToken cancellationToken)

@@ -35,6 +35,20 @@ public sealed partial class KindCache
         }
     }
 
+    /// <summary>The revision at which an object was created: 0 if that has not happened after the given one, null if the cache does not
+    /// have all changes since.</summary>
+    internal long? CreationOf(string key, string uid, long after)
+    {
+        CachedEvent[] changes;
+        lock (_gate)
+        {
+            if (_contents is null || after < _window.Start)
+                return null;
+            changes = [.. _window.After(after).Where(change => change.Object.Key == key)];
+        }
+        return changes.FirstOrDefault(change => change.Object.Uid == uid)?.Revision ?? 0;
+    }
+
     /// <summary>The revision at which the cache was loaded, as long as earlier changes can be added; otherwise null.</summary>
     internal long? BackfillEnd
     {

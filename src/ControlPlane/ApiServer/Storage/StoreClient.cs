@@ -8,7 +8,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>The operations of the store that this server uses. Keys are complete (<c>/registry/pods/ns/name</c>). Methods throw the store's
 /// <see cref="RpcException"/>; <see cref="StoreErrors"/> converts it to an API error.</summary>
-public sealed class StoreClient(StoreConnection connection, StoreOptions options)
+public sealed partial class StoreClient(StoreConnection connection, StoreOptions options)
 {
     private static readonly ByteString AnyKey = ByteString.CopyFromUtf8("\0");
 
@@ -82,22 +82,20 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         throw new RpcException(new Status(StatusCode.Unavailable, "the store has ended the watch"));
     }
 
-    /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist).</summary>
+    /// <summary>Puts if the key's mod revision is still <paramref name="expected"/> (0: if it does not exist). Use
+    /// <see cref="CreateAsync"/> for a new key that others can delete.</summary>
     /// <param name="value">If a response is lost, the write is recognized by this value, so it must be unique.</param>
     /// <param name="lease">0 for none.</param>
-    /// <param name="parent">Another key that must still have its mod revision.</param>
-    public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken,
-        (string Key, long Revision)? parent = null)
+    public async Task<WriteResult> PutAsync(string key, long expected, byte[] value, long lease, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
-        var put = new RequestOp { RequestPut = new PutRequest { Key = id, Value = UnsafeByteOperations.UnsafeWrap(value), Lease = lease } };
-        return await WriteAsync(id, expected, put, parent, cancellationToken);
+        return await WriteAsync(id, expected, Put(id, value, lease), cancellationToken);
     }
 
     /// <summary>Puts unconditionally.</summary>
     public async Task PutAsync(string key, byte[] value, long lease, CancellationToken cancellationToken)
     {
-        var request = new PutRequest { Key = ByteString.CopyFromUtf8(key), Value = UnsafeByteOperations.UnsafeWrap(value), Lease = lease };
+        PutRequest request = Put(ByteString.CopyFromUtf8(key), value, lease).RequestPut;
         await connection.CallAsync((m, o) => m.Kv.PutAsync(request, o), options.WriteBudget, cancellationToken);
     }
 
@@ -112,8 +110,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
-        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } }, null,
-            cancellationToken);
+        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } }, cancellationToken);
     }
 
     /// <returns>The id of a new lease.</returns>
@@ -137,6 +134,16 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             IsFull: status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal)), status.DbSize);
     }
 
+    private static RequestOp Put(ByteString key, byte[] value, long lease) =>
+        new() { RequestPut = new PutRequest { Key = key, Value = UnsafeByteOperations.UnsafeWrap(value), Lease = lease } };
+
+    private static TxnRequest Guarded(RequestOp operation, ByteString key, long expected)
+    {
+        var request = new TxnRequest { Success = { operation } };
+        Guard(request, key, expected);
+        return request;
+    }
+
     /// <summary>Makes a transaction depend on the mod revision of a key, and read that key if it fails.</summary>
     private static void Guard(TxnRequest request, ByteString key, long expected)
     {
@@ -150,13 +157,9 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
     }
 
-    private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, (string Key, long Revision)? parent,
-        CancellationToken cancellationToken)
+    private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
     {
-        var request = new TxnRequest { Success = { operation } };
-        Guard(request, key, expected);
-        if (parent is { } other)
-            Guard(request, ByteString.CopyFromUtf8(other.Key), other.Revision);
+        TxnRequest request = Guarded(operation, key, expected);
         var (response, retried) = await connection.CallAsync((m, o) => m.Kv.TxnAsync(request, o), options.WriteBudget, cancellationToken);
         KeyValue? current = Current(response, 0);
         if (!response.Succeeded && retried && (current?.ModRevision ?? 0) != expected)
@@ -168,7 +171,7 @@ public sealed class StoreClient(StoreConnection connection, StoreOptions options
             if (next.Type == Event.Types.EventType.Delete && operation.RequestPut is null)
                 return new WriteResult(true, next.Kv.ModRevision, current) { IsUnconfirmed = true };
         }
-        return new WriteResult(response.Succeeded, response.Header.Revision, current, Current(response, 1));
+        return new WriteResult(response.Succeeded, response.Header.Revision, current);
     }
 
     /// <summary>The first change of a key after a revision; there must be one.</summary>

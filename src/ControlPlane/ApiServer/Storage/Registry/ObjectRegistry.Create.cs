@@ -123,14 +123,16 @@ public sealed partial class ObjectRegistry
 
     /// <summary>Creates a key in a transaction that also compares the revision of the namespace. Otherwise a slow request could store its
     /// object after the namespace has been emptied, and the next namespace of that name would contain it.</summary>
-    private async Task<WriteResult> PutInNamespaceAsync(RequestContext c, string key, byte[] value, long lease)
+    private async Task<WriteResult> PutNewAsync(RequestContext c, string key, byte[] value, long lease, Func<long, Task<long>> findAsync)
     {
+        if (c.AdmittedNamespace is null)
+            return await client.CreateAsync(key, value, lease, null, findAsync);
         ResourceDescriptor namespaces = NamespaceResource.Descriptor;
         string parent = keys.Key(namespaces, "", c.Namespace);
-        long revision = long.Parse(c.AdmittedNamespace!.Metadata!.ResourceVersion!, CultureInfo.InvariantCulture);
+        long revision = long.Parse(c.AdmittedNamespace.Metadata!.ResourceVersion!, CultureInfo.InvariantCulture);
         for (int attempt = 0; attempt < NamespaceAttempts; attempt++)
         {
-            WriteResult result = await client.PutAsync(key, 0, value, lease, CancellationToken.None, (parent, revision));
+            WriteResult result = await client.CreateAsync(key, value, lease, (parent, revision), findAsync);
             if (result.Written || result.Current is not null)
                 return result;
             revision = result.Parent?.ModRevision ?? 0;
@@ -139,5 +141,13 @@ public sealed partial class ObjectRegistry
                 : null);
         }
         throw ApiErrors.TooManyRequests($"namespace {c.Namespace} keeps changing, please try again later", 1);
+    }
+
+    /// <summary>Returns the function that looks for a creation whose response is lost. Call it before the write is sent.</summary>
+    private Func<long, Task<long>> CreationFinder(ResourceDescriptor resource, string tail, string uid)
+    {
+        long after = caches.Feed.Revision;
+        return async through => (await caches.TryReachAsync(through) ? caches.For(resource).CreationOf(tail, uid, after) : null)
+            ?? throw ApiErrors.Timeout("the store did not confirm whether the object was created");
     }
 }

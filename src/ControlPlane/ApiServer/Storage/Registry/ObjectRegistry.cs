@@ -83,7 +83,8 @@ public sealed partial class ObjectRegistry(
         await c.NextStepAsync();
         cancellationToken.ThrowIfCancellationRequested();
         ResourceDescriptor resource = c.Resource;
-        string key = keys.Key(resource, obj.Metadata.Namespace, obj.Metadata.Name);
+        var (ns, name, uid) = (obj.Metadata.Namespace, obj.Metadata.Name, obj.Metadata.Uid);
+        string key = keys.Key(resource, ns, name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
         if (expected == 0)
             await resource.Strategy.ConfirmCreateAsync(c, cancellationToken);
@@ -96,8 +97,8 @@ public sealed partial class ObjectRegistry(
         try
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
-            WriteResult result = expected == 0 && c.AdmittedNamespace is not null
-                ? await PutInNamespaceAsync(c, key, value, lease)
+            WriteResult result = expected == 0
+                ? await PutNewAsync(c, key, value, lease, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.ReadEncoded(resource, bytes, result.Revision));
