@@ -41,14 +41,15 @@ internal sealed class SnapshotTaker(
 
     /// <summary>
     /// Called by the applier after each batch. A snapshot is due after a number of entries, but not before the log has grown by the size of
-    /// the last snapshot and of the next one: snapshots then never write more than the log does, however large the state is. So none is
-    /// taken while a large state only grows, when it would be as large as the log that it replaces.
+    /// the last snapshot, and the two together are twice as large as the next one. Snapshots then never write more than the log does,
+    /// however large the state is. None is taken while a large state only grows, when it would be nearly as large as what it replaces.
     /// </summary>
     public void MaybeTake(IStateMachine machine, MembershipState members, SnapshotPoint point, long bytes)
     {
         _bytesSince += bytes;
         if (point.Index < NotBefore) return;
-        long size = Math.Max(Volatile.Read(ref _lastSize), machine.Size > SmallState ? machine.Size : 0);
+        long last = Volatile.Read(ref _lastSize);
+        long size = Math.Max(last, machine.Size > SmallState ? (2 * machine.Size) - last : 0);
         bool due = (point.Index >= _lastIndex + options.SnapshotCount && _bytesSince >= size)
             || _bytesSince >= Math.Max(options.SnapshotBytes, size);
         if (due) Take(machine, members, point, throttled: true);

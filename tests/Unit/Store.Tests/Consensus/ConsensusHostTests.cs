@@ -110,12 +110,12 @@ public sealed class ConsensusHostTests
     }
 
     [Fact]
-    public async Task No_snapshot_is_taken_of_a_large_state_that_exceeds_its_log()
+    public async Task No_snapshot_is_taken_of_a_large_state_that_is_nearly_as_large_as_its_log()
     {
         await using var cluster = new TestCluster(1, snapshotCount: 10);
         await cluster.StartAllAsync();
-        cluster.Machines[1].Size = 1 << 30;
-        for (int i = 0; i < 50; i++) await TestCluster.PutAsync(cluster.Hosts[1], $"v{i}");
+        cluster.Machines[1].Size = 17 << 20;
+        for (int i = 0; i < 100; i++) await TestCluster.PutAsync(cluster.Hosts[1], new string('v', 256 << 10));
         string folder = Path.Combine(cluster.FolderOf(1), "member", "snap");
         Assert.Empty(Directory.GetFiles(folder));
 
