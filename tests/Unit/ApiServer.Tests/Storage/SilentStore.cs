@@ -50,7 +50,7 @@ internal sealed class SilentStore
         OnWrite();
         lock (_gate)
         {
-            var key = request.Compare[0].Key.ToStringUtf8();
+            var key = (request.Success[0].RequestPut?.Key ?? request.Success[0].RequestDeleteRange.Key).ToStringUtf8();
             if (request.Compare.Any(c => (_keys.GetValueOrDefault(c.Key.ToStringUtf8())?.ModRevision ?? 0) != c.ModRevision))
                 return new TxnResponse
                 {
