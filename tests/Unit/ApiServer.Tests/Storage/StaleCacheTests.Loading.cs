@@ -30,7 +30,8 @@ public sealed partial class StaleCacheTests
         {
             request.Limit = 1;
             if (request.Revision == 0) return;
-            store.Write(new() { Compare = { new Compare { Key = deletion.Kv.Key, ModRevision = 2 } }, Success = { new RequestOp() } });
+            var delete = new RequestOp { RequestDeleteRange = new() { Key = deletion.Kv.Key } };
+            store.Write(new() { Compare = { new Compare { Key = deletion.Kv.Key, ModRevision = 2 } }, Success = { delete } });
             _app.Services.GetRequiredService<SilentWatch>().Responses.Writer.TryWrite(new WatchResponse { Events = { deletion } });
             throw new RpcException(new Status(StatusCode.OutOfRange, "etcdserver: mvcc: required revision has been compacted"));
         };

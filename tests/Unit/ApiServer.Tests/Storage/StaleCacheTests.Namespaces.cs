@@ -30,7 +30,10 @@ public sealed partial class StaleCacheTests
         {
             if (times-- <= 0) return;
             store.Set(Key, changed);
-            if (fails) throw new RpcException(new(StatusCode.Unavailable, "etcdserver: leader changed"));
+            if (!fails) return;
+            // After a failed attempt, the server waits for its watch to show whether the object was created.
+            _app.Services.GetRequiredService<SilentWatch>().Responses.Writer.TryWrite(new() { Header = new() { Revision = 100 } });
+            throw new RpcException(new(StatusCode.Unavailable, "etcdserver: leader changed"));
         };
         var context = new RequestContext
         {
