@@ -144,9 +144,11 @@ public sealed class KubeletProcess : IAsyncDisposable
         var probers = new Probers(_http, new TcpProber(), new ExecProber(commands), new GrpcProber(time));
         var hooks = new HookRunner(probers, time);
         var disks = new PodDisks(_parts.Paths, events, _parts.Snapshots.WritableLayerAsync) { RemovedPods = () => _pods.ListRemoved() };
+        var killer = new ContainerKiller(runtime, hooks, events, time);
         var starter = new ContainerStarter(runtime, _images, new ImageCheck(_parts.Snapshots, _parts.Paths),
             new EnvironmentBuilder(_objects), new InformedServices(_parts.Informers.For<Service>()), _configs,
-            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths, disks);
+            new EnvironmentCheckpoint(_parts.Paths), starts, hooks, probes, events, _parts.Paths, _parts.Node, ids, _subPaths, disks,
+            killer);
         return new PodServices
         {
             Runtime = runtime,
@@ -159,7 +161,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             Finished = new FinishedPods(_configs.PerNamespace),
             Handlers = new RuntimeHandlers(new StorageObjects(_parts.Client)),
             UserNamespaces = new UserNamespaces(runtime, _parts.Paths, _parts.Settings.UserNamespaceIds, Random.Shared),
-            Killer = new ContainerKiller(runtime, hooks, events, time),
+            Killer = killer,
             Cgroups = _parts.Cgroups,
             Prober = probers,
             Probes = probes,

@@ -45,6 +45,26 @@ public sealed class ContainerKillerTests
     }
 
     [Fact]
+    public async Task A_container_whose_postStart_hook_fails_gets_its_preStop_hook_and_its_grace_period()
+    {
+        await using var world = new WorkerWorld();
+        world.Runtime.ExecResponse.ExitCode = 1;
+        var stop = new TaskCompletionSource<TimeSpan>(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Runtime.Stopping = grace =>
+        {
+            stop.TrySetResult(grace);
+            return null;
+        };
+        static LifecycleHandler Run(string command) => new() { Exec = new() { Command = [command] } };
+        var main = Container("main") with { Lifecycle = new() { PostStart = Run("join"), PreStop = Run("leave") } };
+
+        world.Start(Pod(main).With(s => s with { TerminationGracePeriodSeconds = 40 }));
+
+        Assert.Equal(TimeSpan.FromSeconds(40), await stop.Task.WaitAsync(TimeSpan.FromSeconds(20)));
+        Assert.Contains("exec main leave", world.Runtime.Calls);
+    }
+
+    [Fact]
     public async Task The_status_is_reported_while_a_container_that_failed_its_probe_is_stopped()
     {
         await using var world = new WorkerWorld { Verdict = ProbeVerdict.Failure };

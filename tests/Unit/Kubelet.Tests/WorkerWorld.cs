@@ -234,6 +234,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         var plugin = new ProjectedType(paths, new ProjectedSources(this, null!), new AtomicWriter(Time));
         var starts = new StartQueue(2, Time);
         var disks = new PodDisks(paths, this, (_, _) => Task.FromResult<string?>(null));
+        var killer = new ContainerKiller(Runtime, hooks, this, Time);
         return new PodServices
         {
             Runtime = Runtime,
@@ -241,14 +242,14 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids,
-                new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), disks),
+                new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), disks, killer),
             Disks = disks,
             Starts = starts,
             Configs = Configs,
             Finished = Finished,
             Handlers = new RuntimeHandlers(new StoredObjects()),
             UserNamespaces = new UserNamespaces(Runtime, paths, HostIdRange.Default, new Random(1)),
-            Killer = new ContainerKiller(Runtime, hooks, this, Time),
+            Killer = killer,
             Cgroups = this,
             Prober = this,
             Probes = probes,

@@ -11,12 +11,12 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
 {
     /// <summary>Ends one container. The hook's time counts against the grace, of which two seconds always remain.</summary>
     /// <param name="spec">Null when the pod has no such container any more.</param>
-    public Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds,
-        CancellationToken cancellationToken) => KillAsync(pod, spec, record, message, graceSeconds, Task.CompletedTask, cancellationToken);
+    public Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds,
+        CancellationToken cancellationToken) => KillAsync(pod, spec, id, message, graceSeconds, Task.CompletedTask, cancellationToken);
 
     /// <summary>Kills the container if the runtime fails twice to ask it to stop. An image can cause that with an invalid stop signal.
     /// </summary>
-    public static async Task StopAsync(IContainerRuntime runtime, string id, TimeSpan grace, CancellationToken cancellationToken)
+    private async Task StopAsync(string id, TimeSpan grace, CancellationToken cancellationToken)
     {
         for (var failures = 0; ; failures++)
         {
@@ -37,7 +37,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     {
         var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToArray();
         var running = state.Containers.Where(c => c.Phase is ContainerPhase.Running or ContainerPhase.Unknown).ToArray();
-        Task KillAfterAsync(Task others, ContainerRecord record) => KillAsync(pod, pod.Spec.FindContainer(record.Name), record,
+        Task KillAfterAsync(Task others, ContainerRecord record) => KillAsync(pod, pod.Spec.FindContainer(record.Name), record.Id,
             $"Stopping container {record.Name}", graceSeconds, others, cancellationToken);
         List<Task> stopping = [.. running.Where(c => !sidecars.Contains(c.Name)).Select(c => KillAfterAsync(Task.CompletedTask, c))];
         foreach (var record in sidecars.Reverse().SelectMany(name => running.Where(c => c.Name == name)))
@@ -49,7 +49,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
 
     /// <param name="others">Completes when the containers that must stop first have stopped. The hook does not wait for it, and the
     /// signal only within the grace period: each sidecar would otherwise extend the life of a pod that quotas no longer count.</param>
-    private async Task KillAsync(Pod pod, Container? spec, ContainerRecord record, string message, long graceSeconds, Task others,
+    private async Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds, Task others,
         CancellationToken cancellationToken)
     {
         events.Event(pod, "Normal", "Killing", message);
@@ -57,7 +57,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         var remaining = grace;
         if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0)
         {
-            await RunPreStopAsync(pod, spec, record, hook, grace, cancellationToken);
+            await RunPreStopAsync(pod, spec, id, hook, grace, cancellationToken);
             remaining = grace - time.GetElapsedTime(started);
         }
         if (remaining > TimeSpan.Zero && !others.IsCompleted)
@@ -69,14 +69,14 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
             remaining = grace - time.GetElapsedTime(started);
         }
         var least = TimeArithmetic.WaitOfSeconds(Math.Min(PodTarget.MinimumGrace, graceSeconds));
-        await StopAsync(runtime, record.Id, remaining > least ? remaining : least, cancellationToken);
+        await StopAsync(id, remaining > least ? remaining : least, cancellationToken);
     }
 
-    private async Task RunPreStopAsync(Pod pod, Container spec, ContainerRecord record, LifecycleHandler hook, TimeSpan timeout,
+    private async Task RunPreStopAsync(Pod pod, Container spec, string id, LifecycleHandler hook, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         var address = pod.Status?.PodIP ?? "";
-        var problem = await hooks.RunAsync(pod, spec, record.Id, hook, address, timeout, cancellationToken);
+        var problem = await hooks.RunAsync(pod, spec, id, hook, address, timeout, cancellationToken);
         if (problem is not null) events.Event(pod, "Warning", "FailedPreStopHook", "PreStopHook failed");
     }
 }

@@ -39,7 +39,7 @@ public sealed class ContainerStarter(
     IContainerRuntime runtime, ImagePuller images, ImageCheck imageCheck, EnvironmentBuilder environments, IServiceSource services,
     ConfigBudget budget, EnvironmentCheckpoint checkpoint, StartQueue queue,
     HookRunner hooks, ProbeResults probes, IEventRecorder events, KubeletPaths paths, NodeEnvironment node, RuntimeIdIndex ids,
-    SubPathMonitor subPathMonitor, PodDisks disks)
+    SubPathMonitor subPathMonitor, PodDisks disks, ContainerKiller killer)
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
@@ -195,13 +195,26 @@ public sealed class ContainerStarter(
     private async Task RunPostStartAsync(StartContext context, Container container, string id, LifecycleHandler hook,
         CancellationToken cancellationToken)
     {
-        var problem = await hooks.RunAsync(context.Pod, container, id, hook, context.PodAddresses.FirstOrDefault() ?? "", HookTimeout,
-            cancellationToken);
-        probes.SetStarting(id, false);
-        if (problem is null) return;
-        events.Event(context.Pod, "Warning", "FailedPostStartHook", "PostStartHook failed");
-        events.Event(context.Pod, "Normal", "Killing", "FailedPostStartHook");
-        await ContainerKiller.StopAsync(runtime, id, TimeSpan.FromSeconds(PodTarget.MinimumGrace), cancellationToken);
+        var (pod, address) = (context.Pod, context.PodAddresses.FirstOrDefault() ?? "");
+        var problem = await hooks.RunAsync(pod, container, id, hook, address, HookTimeout, cancellationToken);
+        if (problem is null)
+        {
+            probes.SetStarting(id, false);
+            return;
+        }
+
+        events.Event(pod, "Warning", "FailedPostStartHook", "PostStartHook failed");
+        try
+        {
+            // The preStop hook needs the address, which the status may not have yet.
+            await killer.KillAsync(pod with { Status = new() { PodIP = address } }, container, id, "FailedPostStartHook",
+                pod.SpecGracePeriodSeconds, cancellationToken);
+        }
+        finally
+        {
+            probes.SetStarting(id, false);
+        }
+
         throw new StartException("PostStartHookError", $"PostStartHook failed: {problem}");
     }
 }
