@@ -53,6 +53,21 @@ public sealed class QueueTests : IDisposable
         Assert.Equal(1, Queue.Count(QueuePlace.Backoff));
     }
 
+    [Theory]
+    [InlineData("a", 1)]
+    [InlineData("b", 0)]
+    [InlineData(null, 0)]
+    public async Task Room_that_was_kept_for_a_nominated_pod_is_offered_to_others(string? nextNode, int waiting)
+    {
+        await RejectAsync(Make.Pod("p", cpu: "2"), NodeResourcesFit.PluginName);
+        var nominated = Make.Info(Make.Pod("important", priority: 1));
+        Queue.Nominated.Set(nominated, "a");
+
+        Queue.Nominated.Set(nominated, nextNode);
+
+        Assert.Equal(waiting, Queue.Count(QueuePlace.Unschedulable));
+    }
+
     [Fact]
     public async Task A_taint_lifted_helps_whom_it_kept_out()
     {

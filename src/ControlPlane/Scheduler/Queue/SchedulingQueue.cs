@@ -25,10 +25,11 @@ public sealed partial class SchedulingQueue : IDisposable
     {
         (_profileOf, _options, _time) = (profileOf, options, time);
         _active = new ActivePods(new QueueOrder(order), time);
+        Nominated = new NominatedPods(pod => Note(new ClusterChange(ClusterEvent.PodDeleted, Pod: pod)));
         _timer = time.CreateTimer(_ => Wake(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    public NominatedPods Nominated { get; } = new();
+    public NominatedPods Nominated { get; }
 
     /// <summary>The number of pods in one part of the queue.</summary>
     public int Count(QueuePlace place)
