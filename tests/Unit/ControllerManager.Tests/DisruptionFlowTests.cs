@@ -1,4 +1,6 @@
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -23,6 +25,26 @@ public sealed class DisruptionFlowTests
             new Node { Metadata = new() { Name = "node-1" }, Spec = new() { Taints = [new() { Key = "k", Effect = "NoExecute" }] } });
 
         await world.Api.UntilAsync(() => world.All<Pod>().All(p => p.IsBeingDeleted), "the eviction");
+    }
+
+    [Fact]
+    public async Task A_failed_node_whose_taint_keeps_changing_does_not_postpone_the_eviction()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["taint-eviction-controller"] } };
+        await using var world = new ControllerWorld(options, time: time);
+        var node = await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        var (pod, anyTaint) = (WholePod("p"), new Toleration { Operator = "Exists", TolerationSeconds = 300 });
+        await world.CreateAsync(pod with { Spec = pod.Spec! with { Tolerations = [anyTaint] } });
+
+        for (var change = 0; world.All<Pod>().Any(p => !p.IsBeingDeleted); change++)
+        {
+            Assert.True(change < 2000, "The pod was not evicted.");
+            var key = change % 2 == 0 ? Taints.Unreachable : Taints.NotReady;
+            await world.PatchAsync(node, $$$"""{"spec":{"taints":[{"key":"{{{key}}}","effect":"NoExecute","value":"{{{change}}}"}]}}""");
+            await world.UntilCachedAsync<Node>(n => n.Spec?.Taints?[0].Value == $"{change}");
+            time.Advance(TimeSpan.FromSeconds(100));
+        }
     }
 
     [Fact]

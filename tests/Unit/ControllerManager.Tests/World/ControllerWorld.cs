@@ -34,7 +34,8 @@ internal sealed class ControllerWorld : IAsyncDisposable
             KeptPods.Reader);
         _context = new ControllerContext(informers, name => InMemoryApi.Client(name, rights), new MetricRegistry(),
             time ?? TimeProvider.System, NullLoggerFactory.Instance);
-        var controllers = ControllerTable.For(options ?? new ControllerManagerOptions())
+        options ??= new ControllerManagerOptions();
+        var controllers = ControllerTable.For(options).Where(e => options.Process.IsEnabled(e.Name))
             .Select(e => e with { Create = c => e.Create(c) is { } controller ? new Paused(controller, _resumed.Task) : null });
         _running = _context.RunAsync(controllers, _stop.Token);
     }

@@ -23,20 +23,22 @@ public sealed class TaintEvictionController : KeyedController
     /// <summary>By UID, when pods were bound to a node that had such a taint already.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _boundAt = new(StringComparer.Ordinal);
 
+    /// <summary>By key, when pods must leave a failed node.</summary>
+    private readonly ConcurrentDictionary<string, FailureDeadline> _failures = new(StringComparer.Ordinal);
+
     public TaintEvictionController(ControllerContext context)
         : base(context, "taint-eviction-controller")
     {
         var pods = Watch<Pod>().IndexByNode();
         _pods = pods.Lister;
         Watch<Node>().AddHandler(Observe, (_, node) => Observe(node), node => _taints.TryRemove(node.Name, out _));
-        pods.AddHandler(EnqueueIfTainted, PodUpdated, pod => _boundAt.TryRemove(pod.Uid, out _));
+        pods.AddHandler(EnqueueIfTainted, PodUpdated, PodDeleted);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        if (_pods.Get(key) is not { IsBeingDeleted: false } pod) return;
-        var boundAt = _boundAt.TryGetValue(pod.Uid, out var seen) ? seen : pod.Metadata?.CreationTimestamp?.Value ?? Now;
-        if (EvictionDeadline.For(pod, TaintsOn(pod), boundAt) is not { } deadline) return;
+        _failures.TryRemove(key, out var earlier);
+        if (_pods.Get(key) is not { IsBeingDeleted: false } pod || DeadlineOf(pod, earlier) is not { } deadline) return;
         if (deadline > Now)
         {
             EnqueueAt(key, deadline);
@@ -53,6 +55,20 @@ public sealed class TaintEvictionController : KeyedController
         {
             // Already gone.
         }
+    }
+
+    /// <summary>A node can alternate between not ready and unreachable. Each change replaces its taint, but must not postpone the
+    /// eviction.</summary>
+    private DateTimeOffset? DeadlineOf(Pod pod, FailureDeadline? earlier)
+    {
+        var boundAt = _boundAt.TryGetValue(pod.Uid, out var seen) ? seen : pod.Metadata?.CreationTimestamp?.Value ?? Now;
+        var taints = TaintsOn(pod).ToLookup(t => t.Key is Taints.NotReady or Taints.Unreachable);
+        var ofOthers = EvictionDeadline.For(pod, taints[false], boundAt);
+        if (EvictionDeadline.For(pod, taints[true], boundAt) is not { } deadline) return ofOthers;
+        var spec = (pod.Uid, pod.Metadata?.Generation);
+        if (earlier is not null && earlier.Spec == spec && earlier.Time < deadline) deadline = earlier.Time;
+        _failures[pod.Key] = new FailureDeadline(spec, deadline);
+        return ofOthers < deadline ? ofOthers : deadline;
     }
 
     private Task AddDisruptionTargetAsync(Pod pod, CancellationToken cancellationToken)
@@ -85,8 +101,17 @@ public sealed class TaintEvictionController : KeyedController
         if (isBound || !(old.Spec?.Tolerations ?? []).SequenceEqual(now.Spec?.Tolerations ?? [])) EnqueueIfTainted(now);
     }
 
+    private void PodDeleted(Pod pod)
+    {
+        _boundAt.TryRemove(pod.Uid, out _);
+        if (_failures.ContainsKey(pod.Key)) Queue.Add(pod.Key);
+    }
+
     private void EnqueueIfTainted(Pod pod)
     {
         if (TaintsOn(pod).Length > 0) Queue.Add(pod.Key);
     }
+
+    /// <param name="Spec">Identifies the tolerations from which the time was computed.</param>
+    private sealed record FailureDeadline((string Uid, long? Generation) Spec, DateTimeOffset Time);
 }
