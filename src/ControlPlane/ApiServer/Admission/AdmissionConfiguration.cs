@@ -1,78 +1,79 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
 using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
-using MiniKube.Machinery.Api.Schema;
-using MiniKube.Machinery.Api.Schema.Yaml;
+using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Webhooks;
+using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>
-/// <c>AdmissionConfiguration</c> of apiserver.config.k8s.io/v1: the file of <c>--admission-control-config-file</c>. Only PodSecurity can be
-/// configured.
-/// </summary>
-public sealed record AdmissionConfiguration
+/// <summary>The settings of admission plugins: the policy of PodSecurity, and the credentials that are sent to webhooks.</summary>
+public sealed record AdmissionConfiguration(
+    PodSecurityConfiguration PodSecurity, WebhookCredentials Mutating, WebhookCredentials Validating)
 {
-    private const string ApiGroup = "apiserver.config.k8s.io";
+    private const string Flag = "admission-control-config-file";
+    private const string Version = "apiserver.config.k8s.io/v1";
 
-    public string ApiVersion { get => field ?? ""; init; }
+    private static readonly AdmissionConfiguration Default = new(new(), WebhookCredentials.None, WebhookCredentials.None);
 
-    public string Kind { get => field ?? ""; init; }
+    /// <param name="path">Empty for the defaults.</param>
+    /// <exception cref="ConfigurationException">The file cannot be read, or contains a setting that would have no effect.</exception>
+    public static AdmissionConfiguration Load(string path, TimeProvider time) => path.Length == 0 ? Default
+        : ConfigurationFile.Load(Flag, path, AdmissionJson.Default.Document, file =>
+        {
+            file.Expect(nameof(AdmissionConfiguration), Version);
+            RequireUnique(file.Plugins.Select(plugin => plugin.Name), "plugins");
+            string folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+            return file.Plugins.Aggregate(Default, (all, plugin) => plugin.Name switch
+            {
+                PodSecurityPlugin.PluginName => all with { PodSecurity = PodSecurityOf(plugin, folder) },
+                MutatingWebhooks.PluginName => all with { Mutating = CredentialsOf(plugin, folder, time) },
+                ValidatingWebhooks.PluginName => all with { Validating = CredentialsOf(plugin, folder, time) },
+                _ => throw new ConfigurationException($"plugin \"{plugin.Name}\" takes no configuration"),
+            });
+        });
 
-    public AdmissionPluginConfiguration[] Plugins { get => field ?? []; init; }
-
-    /// <summary>The settings of PodSecurity; the defaults if the file has none or there is no file.</summary>
-    /// <exception cref="ArgumentException">The file cannot be read, or contains a setting that would have no effect.</exception>
-    public static PodSecurityConfiguration Load(string file)
+    private static PodSecurityConfiguration PodSecurityOf(Plugin plugin, string folder)
     {
-        if (file.Length == 0) return new PodSecurityConfiguration();
-        try
-        {
-            var all = Read(file, AdmissionConfigurationJson.Default.AdmissionConfiguration);
-            if (all is not { ApiVersion: ApiGroup + "/v1", Kind: nameof(AdmissionConfiguration) })
-                throw new ArgumentException($"expected AdmissionConfiguration of {ApiGroup}/v1, got {all.Kind} of {all.ApiVersion}");
-            if (all.Plugins.FirstOrDefault(p => p.Name != PodSecurityPlugin.PluginName) is { } other)
-                throw new ArgumentException($"plugin \"{other.Name}\" takes no configuration");
-            var settings = all.Plugins.Select(p => p.Read(Path.GetDirectoryName(Path.GetFullPath(file))!)).SingleOrDefault()
-                ?? new PodSecurityConfiguration();
-            if (settings is not { ApiVersion: PodSecurityConfiguration.ApiGroup + "/v1", Kind: nameof(PodSecurityConfiguration) })
-                throw new ArgumentException(
-                    $"expected PodSecurityConfiguration of {PodSecurityConfiguration.ApiGroup}/v1, got {settings.Kind} of {settings.ApiVersion}");
-            _ = settings.Policy;
-            return settings;
-        }
-        catch (Exception e)
-            when (e is IOException or UnauthorizedAccessException or JsonException or DecodeException or ArgumentException
-                or InvalidOperationException)
-        {
-            throw new ArgumentException($"admission-control-config-file \"{file}\": {e.Message}", e);
-        }
+        PodSecurityConfiguration settings = plugin.Read(folder, AdmissionJson.Default.PodSecurityConfiguration) ?? new();
+        Require(settings is { ApiVersion: PodSecurityConfiguration.ApiGroup + "/v1", Kind: nameof(PodSecurityConfiguration) }, plugin.Name,
+            $"expected PodSecurityConfiguration of {PodSecurityConfiguration.ApiGroup}/v1, got {settings.Kind} of {settings.ApiVersion}");
+        _ = settings.Policy; // validates the defaults
+        return settings;
     }
 
-    internal static T Read<T>(string file, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type) =>
-        JsonSerializer.Deserialize(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(File.ReadAllText(file))), type)
-            ?? throw new JsonException("the file is empty");
-}
+    private static WebhookCredentials CredentialsOf(Plugin plugin, string folder, TimeProvider time)
+    {
+        if (plugin.Read(folder, AdmissionJson.Default.WebhookSettings) is not { } settings)
+            return WebhookCredentials.None;
+        settings.Expect("WebhookAdmissionConfiguration", Version);
+        Require(Path.IsPathRooted(settings.KubeConfigFile), "kubeConfigFile", "must be an absolute file path");
+        return WebhookKubeconfig.LoadCredentials(Flag, settings.KubeConfigFile, time);
+    }
 
-/// <summary>The settings of one plugin, inline or in a separate file.</summary>
-public sealed record AdmissionPluginConfiguration
-{
-    public string Name { get => field ?? ""; init; }
+    internal sealed record Document : ConfigurationDocument
+    {
+        public Plugin[] Plugins { get => field ?? []; init; }
+    }
 
-    public string Path { get => field ?? ""; init; }
+    internal sealed record WebhookSettings(string KubeConfigFile = "") : ConfigurationDocument;
 
-    public JsonNode? Configuration { get; init; }
-
-    internal PodSecurityConfiguration? Read(string folder) =>
-        Configuration is not null ? Configuration.Deserialize(AdmissionConfigurationJson.Default.PodSecurityConfiguration)
-        : Path.Length > 0
-        ? AdmissionConfiguration.Read(System.IO.Path.Combine(folder, Path), AdmissionConfigurationJson.Default.PodSecurityConfiguration)
-        : null;
+    /// <summary>The settings of one plugin, inline or in a separate file.</summary>
+    internal sealed record Plugin(string Name = "", string Path = "", JsonNode? Configuration = null)
+    {
+        public T? Read<T>(string folder, JsonTypeInfo<T> type)
+            where T : class =>
+            Configuration is not null ? Parse(Encoding.UTF8.GetBytes(Configuration.ToJsonString()), type)
+            : Path.Length > 0 ? Parse(File.ReadAllBytes(System.IO.Path.Combine(folder, Path)), type)
+            : null;
+    }
 }
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
-[JsonSerializable(typeof(AdmissionConfiguration))]
+[JsonSerializable(typeof(AdmissionConfiguration.Document))]
+[JsonSerializable(typeof(AdmissionConfiguration.WebhookSettings))]
 [JsonSerializable(typeof(PodSecurityConfiguration))]
-internal sealed partial class AdmissionConfigurationJson : JsonSerializerContext;
+internal sealed partial class AdmissionJson : JsonSerializerContext;

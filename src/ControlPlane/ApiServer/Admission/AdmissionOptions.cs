@@ -12,6 +12,6 @@ public sealed record AdmissionOptions
     public string[] Disabled { get; init; } = [];
 
     [Flag("admission-control-config-file",
-        "File with the admission control configuration (AdmissionConfiguration): the defaults and exemptions of PodSecurity.")]
+        "File with the admission control configuration: the defaults and exemptions of PodSecurity, and credentials for webhooks.")]
     public string ConfigFile { get; init; } = "";
 }

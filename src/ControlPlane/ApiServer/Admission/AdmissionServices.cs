@@ -27,7 +27,7 @@ public static class AdmissionServices
         (StorageObjectInUseProtection.PluginName, _ => new StorageObjectInUseProtection()),
         (PersistentVolumeClaimResize.PluginName, _ => new PersistentVolumeClaimResize()),
         (PodSecurityPlugin.PluginName, s => new PodSecurityPlugin(
-            s.GetRequiredService<PodSecurityConfiguration>(), s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<AdmissionConfiguration>().PodSecurity, s.GetRequiredService<TimeProvider>(),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (RbacEscalation.PluginName,
             s => new RbacEscalation(s.GetRequiredService<RbacAuthorizer>(), s.GetRequiredService<Authorization.IAuthorizer>())),
@@ -44,20 +44,20 @@ public static class AdmissionServices
             () => s.GetRequiredService<Resources.ServedResources>().Current)),
         (MutatingWebhooks.PluginName, s => new MutatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
-            () => s.GetRequiredService<Resources.ServedResources>().Current, s.GetRequiredService<WebhookClients>(),
+            () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Mutating),
             s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current)),
         (ValidatingWebhooks.PluginName, s => new ValidatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
-            () => s.GetRequiredService<Resources.ServedResources>().Current, s.GetRequiredService<WebhookClients>(),
+            () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Validating),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())),
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
-    /// <exception cref="ArgumentException">There is no plugin of that name, or the configuration file is not valid.</exception>
+    /// <exception cref="ArgumentException">There is no plugin of that name.</exception>
     public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options)
     {
         foreach (var name in options.Enabled.Concat(options.Disabled))
@@ -65,11 +65,14 @@ public static class AdmissionServices
             if (!Plugins.Any(p => p.Name == name)) throw new ArgumentException($"enable-admission-plugins plugin \"{name}\" is unknown");
         }
 
-        services.AddSingleton(AdmissionConfiguration.Load(options.ConfigFile));
+        services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));
         foreach (var (_, make) in Plugins.Where(p => !options.Disabled.Contains(p.Name))) services.AddSingleton(make);
         services.AddSingleton<IReadOnlyList<IMutatingAdmission>>(s => [.. s.GetServices<IAdmissionPlugin>().OfType<IMutatingAdmission>()]);
         services.AddSingleton<IReadOnlyList<IValidatingAdmission>>(
             s => [.. s.GetServices<IAdmissionPlugin>().OfType<IValidatingAdmission>()]);
         return services;
     }
+
+    private static WebhookClients Clients(IServiceProvider services, Func<AdmissionConfiguration, WebhookCredentials> credentials) =>
+        services.GetRequiredService<WebhookClients>().With(credentials(services.GetRequiredService<AdmissionConfiguration>()));
 }

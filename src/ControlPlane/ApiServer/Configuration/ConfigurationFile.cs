@@ -68,7 +68,8 @@ public static class ConfigurationFile
         return value;
     }
 
-    private static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
+    /// <summary>Reads a part of a file, or a file that it names. Call it from the <c>build</c> function of <see cref="Load"/>.</summary>
+    public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
     {
         try
         {

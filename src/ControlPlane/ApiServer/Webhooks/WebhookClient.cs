@@ -18,26 +18,34 @@ namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 
 /// <summary>Creates the clients of webhooks.</summary>
 /// <param name="allows">The addresses that webhooks may have.</param>
-public sealed class WebhookClients(IObjectReader objects, TimeProvider time, Func<IPAddress, bool> allows)
+public sealed class WebhookClients(
+    IObjectReader objects, TimeProvider time, Func<IPAddress, bool> allows, WebhookCredentials? credentials = null)
 {
-    public WebhookClient For(IWebhookClientConfig config) => new(config, new WebhookAddress(config, objects, allows), time);
+    public WebhookClients With(WebhookCredentials users) => new(objects, time, allows, users);
+
+    public WebhookClient For(IWebhookClientConfig config)
+    {
+        var address = new WebhookAddress(config, objects, allows);
+        return new(config, address, (credentials ?? WebhookCredentials.None).For(address.Url), time);
+    }
 }
 
-/// <summary>Calls one webhook and keeps its connections. The response is limited in size and time, and redirects are not followed. No
-/// credentials are sent.</summary>
+/// <summary>Calls one webhook and keeps its connections. The response is limited in size and time, and redirects are not followed.
+/// </summary>
 public sealed class WebhookClient
 {
     private const int PauseFactor = 3;
 
     private readonly WebhookAddress _address;
+    private readonly WebhookUser _user;
     private readonly TimeProvider _time;
     private readonly Lazy<HttpMessageInvoker> _invoker;
     private readonly KeyedLocks _parsing = new();
 
-    internal WebhookClient(IWebhookClientConfig config, WebhookAddress address, TimeProvider time)
+    internal WebhookClient(IWebhookClientConfig config, WebhookAddress address, WebhookUser user, TimeProvider time)
     {
-        (_address, _time) = (address, time);
-        _invoker = new(() => Connect(config.CaBundle, address));
+        (_address, _user, _time) = (address, user, time);
+        _invoker = new(() => Connect(config.CaBundle, address, user));
     }
 
     /// <param name="review">JSON.</param>
@@ -52,6 +60,8 @@ public sealed class WebhookClient
         using var request = new HttpRequestMessage(HttpMethod.Post, url) { Content = new ReadOnlyMemoryContent(review) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue("application/json"));
+        if (_user.Token is { } token)
+            request.Headers.Authorization = new AuthenticationHeaderValue("Bearer", token());
         try
         {
             using HttpResponseMessage response = await _invoker.Value.SendAsync(request, stop.Token);
@@ -102,7 +112,7 @@ public sealed class WebhookClient
             await Task.Delay(paused * PauseFactor, _time);
     }
 
-    private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address)
+    private static HttpMessageInvoker Connect(byte[]? authorities, WebhookAddress address, WebhookUser user)
     {
         var handler = new SocketsHttpHandler
         {
@@ -113,13 +123,13 @@ public sealed class WebhookClient
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             PooledConnectionLifetime = TimeSpan.FromMinutes(1), // endpoints come and go
             ConnectCallback = address.ConnectAsync,
-            SslOptions = ClientTls.Options(trust: null, certificate: null),
+            SslOptions = ClientTls.Options(trust: null, user.Certificate),
         };
         if (authorities is { Length: > 0 })
         {
             var trust = new X509Certificate2Collection();
             trust.ImportFromPem(Encoding.UTF8.GetString(authorities));
-            handler.SslOptions = ClientTls.Options(() => trust, certificate: null);
+            handler.SslOptions = ClientTls.Options(() => trust, user.Certificate);
         }
         return new HttpMessageInvoker(handler.WithLimitedHandshakes());
     }

@@ -32,11 +32,33 @@ internal sealed record WebhookKubeconfig
     public static ConfiguredServer Load(string flag, string path, TimeProvider time) => ConfigurationFile.Load(flag, path,
         KubeconfigJson.Default.WebhookKubeconfig, file => file.Connect(Path.GetDirectoryName(Path.GetFullPath(path))!, time));
 
+    /// <summary>Reads a kubeconfig whose users are for admission webhooks. Their addresses and authorities come from the API.</summary>
+    /// <exception cref="ConfigurationException">The file cannot be read, or has a mistake.</exception>
+    public static WebhookCredentials LoadCredentials(string flag, string path, TimeProvider time) => ConfigurationFile.Load(flag, path,
+        KubeconfigJson.Default.WebhookKubeconfig, file => file.Credentials(Path.GetDirectoryName(path)!, time));
+
+    private WebhookCredentials Credentials(string folder, TimeProvider time)
+    {
+        RequireKind();
+        RequireUnique(Users.Select(u => u.Name), "users");
+        Require(Clusters.Length == 0, "clusters", "must be empty: a webhook configuration has the address and the authority");
+        var users = Users.ToDictionary(u => u.Name, u => u.User is { } user
+            ? new WebhookUser(Certificate(user, folder, time), Token(user, folder, time))
+            : new WebhookUser(), StringComparer.Ordinal);
+        string fallback = CurrentContext.Length > 0 ? Context().User : "";
+        Require(fallback.Length == 0 || users.ContainsKey(fallback), "contexts", $"user \"{fallback}\" does not exist");
+        return new WebhookCredentials(users, fallback.Length > 0 ? users[fallback] : null);
+    }
+
+    private void RequireKind() => Require(this is { ApiVersion: null or "v1", Kind: null or "Config" }, "kind", "expected Config of v1");
+
+    private ContextEntry Context() => Contexts.FirstOrDefault(c => c.Name == CurrentContext)?.Context
+        ?? throw new ConfigurationException($"current-context: context \"{CurrentContext}\" does not exist");
+
     private ConfiguredServer Connect(string folder, TimeProvider time)
     {
-        Require(this is { ApiVersion: null or "v1", Kind: null or "Config" }, "kind", "expected Config of v1");
-        ContextEntry? context = Contexts.FirstOrDefault(c => c.Name == CurrentContext)?.Context;
-        Require(context is not null, "current-context", $"context \"{CurrentContext}\" does not exist");
+        RequireKind();
+        ContextEntry context = Context();
         ClusterEntry? cluster = Clusters.FirstOrDefault(c => c.Name == context.Cluster)?.Cluster;
         Require(cluster is not null, "contexts", $"cluster \"{context.Cluster}\" does not exist");
         UserEntry? user = context.User.Length == 0 ? new UserEntry() : Users.FirstOrDefault(u => u.Name == context.User)?.User;

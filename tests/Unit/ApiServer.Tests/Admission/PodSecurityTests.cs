@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema.Yaml;
@@ -121,7 +122,7 @@ public sealed class PodSecurityTests
                     defaults: {enforce: baseline, enforce-version: v1.36}
                     exemptions: {usernames: [admin], namespaces: [base], runtimeClasses: }
                 """);
-            PodSecurityConfiguration settings = AdmissionConfiguration.Load(file);
+            PodSecurityConfiguration settings = AdmissionConfiguration.Load(file, TimeProvider.System).PodSecurity;
             const string Privileged = "{\"name\":\"a\",\"securityContext\":{\"privileged\":true}}";
             await CheckAsync(Pod("open", Privileged), "violates PodSecurity \"baseline:v1.36\"", settings);
             await CheckAsync(Pod("open", Privileged, User("admin")), null, settings);
@@ -129,7 +130,8 @@ public sealed class PodSecurityTests
             await File.WriteAllTextAsync(file,
                 "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: [{name: ImagePolicyWebhook}]");
             Assert.Contains("plugin \"ImagePolicyWebhook\" takes no configuration",
-                Assert.Throws<ArgumentException>(() => AdmissionConfiguration.Load(file)).Message, StringComparison.Ordinal);
+                Assert.Throws<ConfigurationException>(() => AdmissionConfiguration.Load(file, TimeProvider.System)).Message,
+                StringComparison.Ordinal);
         }
         finally
         {

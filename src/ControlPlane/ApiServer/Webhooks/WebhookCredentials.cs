@@ -1,0 +1,26 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace MiniKube.ControlPlane.ApiServer.Webhooks;
+
+/// <summary>What the API server presents to a webhook. The functions return the current contents of files.</summary>
+public sealed record WebhookUser(Func<X509Certificate2>? Certificate = null, Func<string>? Token = null);
+
+/// <summary>The users of a kubeconfig, each named after the admission webhooks that it is for.</summary>
+/// <param name="fallback">The user of the current context.</param>
+public sealed class WebhookCredentials(IReadOnlyDictionary<string, WebhookUser> users, WebhookUser? fallback)
+{
+    private const int HttpsPort = 443;
+
+    public static WebhookCredentials None { get; } = new(new Dictionary<string, WebhookUser>(), null);
+
+    /// <summary>The user with the most specific name: <c>hook.ns.svc:443</c>, <c>*.ns.svc:443</c>, <c>*.svc:443</c>, then the same without
+    /// the port if it is 443, then <c>*</c>.</summary>
+    public WebhookUser For(Uri url)
+    {
+        string[] names = [.. Patterns($"{url.Host}:{url.Port}"), .. url.Port == HttpsPort ? Patterns(url.Host) : [], "*"];
+        return names.Select(users.GetValueOrDefault).FirstOrDefault(user => user is not null) ?? fallback ?? new WebhookUser();
+    }
+
+    private static IEnumerable<string> Patterns(string host) =>
+        host.Index().Where(c => c.Item == '.').Select(dot => $"*{host[dot.Index..]}").Prepend(host);
+}
