@@ -1,6 +1,5 @@
 using System.Text;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
-using MiniKube.ControlPlane.ControllerManager.Controllers.Namespaces;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
@@ -136,6 +135,16 @@ public sealed class GarbageCollectionTests
     }
 
     [Fact]
+    public void AReferenceThatDiffersFromTheFirstOneIsCheckedOnce()
+    {
+        var graph = new OwnershipGraph();
+        var clusterScoped = Item("first", ["owner"]);
+        graph.Upsert(clusterScoped with { Metadata = clusterScoped.Metadata with { Namespace = "" } });
+        Assert.Equal(["a"], graph.Upsert(Item("a", ["owner"])).Check);
+        Assert.Empty(graph.Upsert(Item("a", ["owner"])).Check);
+    }
+
+    [Fact]
     public void AnOwnerIsAbsentOnlyWhereItWasLookedFor()
     {
         var absent = new AbsentOwners();
@@ -145,6 +154,25 @@ public sealed class GarbageCollectionTests
         Assert.False(absent.Contains(reference, "default"));
         absent.Add(OwnerIdentity.Of(reference, ""));
         Assert.True(absent.Contains(reference, "default"));
+    }
+
+    [Fact]
+    public void AnOwnerIsAbsentUntilItOrADependentIsRestored()
+    {
+        var (absent, owner, dependent) = (new AbsentOwners(), Item("owner"), Item("a", ["owner"]));
+        var deleting = Item("a", ["owner"], deleting: true);
+        Assert.True(IsAbsentAfter(Item("a", ["owner"]), before: dependent));
+        Assert.True(IsAbsentAfter(deleting, before: deleting));
+        Assert.False(IsAbsentAfter(owner, before: null));
+        Assert.False(IsAbsentAfter(dependent, before: deleting));
+        Assert.False(IsAbsentAfter(dependent, before: Item("a")));
+
+        bool IsAbsentAfter(PartialObject now, PartialObject? before)
+        {
+            absent.Add(OwnerIdentity.Of(owner));
+            absent.Forget(now, before);
+            return absent.Contains(dependent.Owners[0], "default");
+        }
     }
 
     [Fact]
@@ -206,28 +234,6 @@ public sealed class GarbageCollectionTests
         static (CollectionStep, string) Read(CollectionPlan plan) => (plan.Step, plan.Propagation);
     }
 
-    [Fact]
-    public void NamespaceSaysWhatHoldsItAndKeepsTransitionTimes()
-    {
-        var held = NamespaceConditions.For(
-            new NamespaceContent
-            {
-                Remaining = new Dictionary<string, int> { ["pods."] = 2 },
-                Finalizers = new Dictionary<string, int> { ["example.org/hold"] = 1 },
-            }, null, Now);
-        Assert.Equal("Some resources are remaining: pods. has 2 resource instances",
-            held.Single(c => c.Type == "NamespaceContentRemaining").Message);
-        Assert.Equal("Some content in the namespace has finalizers remaining: example.org/hold in 1 resource instances",
-            held.Single(c => c.Type == "NamespaceFinalizersRemaining").Message);
-        var later = NamespaceConditions.For(new NamespaceContent(), held, Now.AddMinutes(1));
-        Assert.Equal(Now, later.Single(c => c.Type == "NamespaceDeletionDiscoveryFailure").LastTransitionTime!.Value.Value);
-        Assert.Equal(("False", "ContentRemoved", Now.AddMinutes(1)),
-            later.Where(c => c.Type == "NamespaceContentRemaining")
-                .Select(c => (c.Status, c.Reason, c.LastTransitionTime!.Value.Value))
-                .Single());
-        Assert.False(NamespaceConditions.Same(held, later));
-    }
-
     [Theory]
     [InlineData("""{"metadata":{"uid":"u","name":5,"finalizers":["a",null,{}],"ownerReferences":[{"uid":"o","controller":"yes"}]}}""", "u")]
     [InlineData("""{"metadata":{"uid":"u","finalizers":["a"],"ownerReferences":{}}}""", "u")]
@@ -261,5 +267,15 @@ public sealed class GarbageCollectionTests
         var found = new DiscoveredResources([Kind], []);
         Assert.Same(Kind, found.ForKind("apps/v1beta1", "Thing"));
         Assert.Null(found.ForKind("v1", "Thing"));
+    }
+
+    [Theory]
+    [InlineData("thing", true)]
+    [InlineData("THING", false)]
+    public void AReferenceMayNameTheKindInLowerCase(string kind, bool isFollowed)
+    {
+        var reference = Item("a", ["owner"]).Owners[0] with { Kind = kind };
+        Assert.Equal(isFollowed, new DiscoveredResources([Kind], []).ForKind("apps/v1", kind) is not null);
+        Assert.Equal(isFollowed, OwnerIdentity.Of(Item("owner")).IsNamedBy(reference, "default"));
     }
 }

@@ -81,12 +81,14 @@ public sealed record DiscoveredResources(IReadOnlyList<ResourceType> All, IReadO
     /// <summary>Each resource once, in the preferred version of its group.</summary>
     public IEnumerable<ResourceType> Preferred => All.DistinctBy(r => r.GroupResource);
 
-    /// <summary>The resource that serves a kind, in whatever version; null if there is none.</summary>
+    /// <summary>The resource that serves a kind, in whatever version; null if there is none. As in client-go, the kind may be in
+    /// lower case.</summary>
     public ResourceType? ForKind(string apiVersion, string kind)
     {
         var group = apiVersion.Contains('/', StringComparison.Ordinal)
             ? apiVersion[..apiVersion.IndexOf('/', StringComparison.Ordinal)]
             : "";
-        return All.FirstOrDefault(r => r.Group == group && r.Kind == kind);
+        return All.FirstOrDefault(r => r.Group == group && r.Kind == kind)
+            ?? All.FirstOrDefault(r => r.Group == group && string.Equals(r.Kind.ToLowerInvariant(), kind, StringComparison.Ordinal));
     }
 }

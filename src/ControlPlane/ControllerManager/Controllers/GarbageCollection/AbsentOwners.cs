@@ -18,13 +18,15 @@ public readonly record struct OwnerIdentity(string Group, string Kind, string Na
         return new OwnerIdentity(slash < 0 ? "" : reference.ApiVersion[..slash], reference.Kind, ns, reference.Name, reference.Uid);
     }
 
-    /// <summary>Whether an owner reference of an object in this namespace names this owner.</summary>
-    public bool IsNamedBy(OwnerReference reference, string ns) => this == Of(reference, Namespace.Length == 0 ? "" : ns);
+    /// <summary>Whether an owner reference of an object in this namespace names this owner. Its kind may be in lower case.</summary>
+    public bool IsNamedBy(OwnerReference reference, string ns)
+    {
+        var named = Of(reference, Namespace.Length == 0 ? "" : ns);
+        return named == this || named == this with { Kind = Kind.ToLowerInvariant() };
+    }
 }
 
-/// <summary>
-/// Remembers the last few thousand owners that do not exist. Uids are never reused, so they cannot appear again. Safe for concurrent use.
-/// </summary>
+/// <summary>Remembers the last few thousand owners that do not exist. Safe for concurrent use.</summary>
 public sealed class AbsentOwners
 {
     private const int Size = 5000;
@@ -45,6 +47,23 @@ public sealed class AbsentOwners
             if (!_known.Add(owner)) return;
             _order.Enqueue(owner);
             if (_order.Count > Size) _known.Remove(_order.Dequeue());
+        }
+    }
+
+    /// <summary>Forgets an object that was reported, and the owners that it has begun to name. A restore of the store brings deleted
+    /// objects back with their uids, and a dependent may be reported before its owner.</summary>
+    /// <param name="before">The state of the object that was reported last, if any.</param>
+    public void Forget(PartialObject now, PartialObject? before)
+    {
+        lock (_gate)
+        {
+            _known.Remove(OwnerIdentity.Of(now));
+            if (now.IsBeingDeleted) return;
+            foreach (var owner in before is { IsBeingDeleted: false } ? now.Owners.Except(before.Owners) : now.Owners)
+            {
+                _known.Remove(OwnerIdentity.Of(owner, now.Namespace));
+                _known.Remove(OwnerIdentity.Of(owner, ""));
+            }
         }
     }
 }

@@ -146,6 +146,7 @@ public sealed class GarbageCollector : KeyedController
         if (node.Object!.Owners.Count == 0 || await LatestAsync(node.Object, cancellationToken) is not { } latest || latest.IsBeingDeleted)
             return;
         if (!mayWait && PassOn(node.Uid, latest.Owners)) return;
+        ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
         foreach (var owner in latest.Owners) owners.Add(await StateOfAsync(owner, latest.Namespace, cancellationToken));
         var plan = CollectionPlan.For(latest, owners, _graph.DependentsOf(node.Uid).Count > 0);
@@ -158,6 +159,16 @@ public sealed class GarbageCollector : KeyedController
             Log.Collecting(latest.Resource.GroupResource.ToString(), $"{latest.Namespace}/{latest.Name}", plan.Propagation);
             await _client.DeleteAsync(latest, plan.Propagation, cancellationToken);
         }
+    }
+
+    private void ReportOwnerInAnotherNamespace(PartialObject dependent)
+    {
+        var ns = dependent.Namespace;
+        var owner = dependent.Owners.FirstOrDefault(o => _graph.Find(o.Uid)?.Object is { Namespace: not "" and var other } && other != ns);
+        if (owner is null) return;
+        Events.Event(dependent, "Warning", "OwnerRefInvalidNamespace",
+            $"ownerRef [{owner.ApiVersion}/{owner.Kind}, namespace: {ns}, name: {owner.Name}, uid: {owner.Uid}] "
+            + $"does not exist in namespace \"{ns}\"");
     }
 
     private async Task OrphanDependentsAsync(PartialObject owner, CancellationToken cancellationToken)
@@ -209,6 +220,7 @@ public sealed class GarbageCollector : KeyedController
 
     private void Seen(PartialObject now)
     {
+        _absent.Forget(now, before: _graph.Find(now.Uid)?.Object);
         Enqueue(_graph.Upsert(now));
         // The keys of objects that are gone stay in the queue until the worker reaches them.
         if (_groups.QueueOf(now.Resource.Group) is { Count: > LongestQueueOfGroup })

@@ -196,7 +196,7 @@ public sealed class OwnershipGraph
         foreach (var owner in now.Owners)
         {
             if (!_dependents.TryGetValue(owner.Uid, out var siblings)) _dependents[owner.Uid] = siblings = [];
-            siblings.Add(now.Uid);
+            var isNew = siblings.Add(now.Uid);
             if (!_nodes.TryGetValue(owner.Uid, out var known))
             {
                 _nodes[owner.Uid] = new GraphNode
@@ -211,6 +211,12 @@ public sealed class OwnershipGraph
             else if (known.Object is { } named && !OwnerIdentity.Of(named).IsNamedBy(owner, now.Namespace))
             {
                 // The reference names another object, which may not exist.
+                work.Check.Add(now.Uid);
+            }
+            else if (isNew && known.Reference is { } first
+                && OwnerIdentity.Of(first, known.ReferenceNamespace) != OwnerIdentity.Of(owner, now.Namespace))
+            {
+                // Only the first reference to a virtual node is verified, and it may be one that cannot be resolved.
                 work.Check.Add(now.Uid);
             }
             else if (known.WaitsForDependents)

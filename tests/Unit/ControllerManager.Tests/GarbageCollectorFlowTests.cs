@@ -1,0 +1,55 @@
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Ownership;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class GarbageCollectorFlowTests
+{
+    [Fact]
+    public async Task A_restored_dependent_stays_although_its_owner_is_reported_later()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await CreateOwnerAsync(world);
+        var data = await world.CreateAsync(DependentOf(owner, "default"));
+        await world.DeleteAsync(owner);
+        await world.Api.UntilAsync(() => world.All<Secret>().Count == 0, "the collection of the dependent");
+        await world.LagAsync("configmaps");
+        world.Api.OnWrite = (kind, o) => o["metadata"]!["uid"] = kind.Kind == "Secret" ? data.Uid : owner.Uid;
+        var requests = RequestsForOwner();
+
+        await world.CreateAsync(owner);
+        await world.CreateAsync(data);
+
+        await world.Api.UntilAsync(() => RequestsForOwner() > requests || world.All<Secret>().Count == 0, "a decision");
+        Assert.Single(world.All<Secret>());
+
+        int RequestsForOwner() => world.Api.Reads.Count(p => p == "/api/v1/namespaces/default/configmaps/owner");
+    }
+
+    [Fact]
+    public async Task A_reference_to_another_namespace_is_reported()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await CreateOwnerAsync(world);
+
+        await world.CreateAsync(DependentOf(owner, "copy"));
+
+        await world.Api.UntilAsync(() => world.All<Event>().Count > 0 && world.All<Secret>().Count == 0, "an event and the collection");
+        var warning = world.All<Event>()[0];
+        Assert.Equal(("copy", "OwnerRefInvalidNamespace"), (warning.Namespace, warning.Reason));
+        Assert.Equal($"ownerRef [v1/ConfigMap, namespace: copy, name: owner, uid: {owner.Uid}] does not exist in namespace \"copy\"",
+            warning.Message);
+    }
+
+    private static async Task<ConfigMap> CreateOwnerAsync(ControllerWorld world)
+    {
+        var owner = await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner" } });
+        await world.UntilCollectorHasSeenAsync(m => new ConfigMap { Metadata = m });
+        return owner;
+    }
+
+    private static Secret DependentOf(ConfigMap owner, string ns) =>
+        new() { Metadata = new() { Namespace = ns, Name = "data", OwnerReferences = [ControllerReference.To(owner)] } };
+}
