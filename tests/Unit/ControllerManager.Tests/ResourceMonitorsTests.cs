@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControllerManager.Tests;
 
@@ -30,5 +32,39 @@ public sealed class ResourceMonitorsTests
         await stop.CancelAsync();
         await running;
         Assert.True(discoveries > 1);
+    }
+
+    [Fact]
+    public async Task Only_the_built_in_events_are_left_out()
+    {
+        await using var client = InMemoryApi.Client("test", new CustomEvents(new InMemoryApi()));
+        await client.Resource<Event>().CreateAsync(new Event { Metadata = new ObjectMeta { Namespace = "default", Name = "e" } }, default);
+        using var stop = new CancellationTokenSource();
+        var seen = new ConcurrentQueue<string>();
+        var monitors = new ResourceMonitors(client, o => seen.Enqueue(o.Resource.GroupResource.ToString()), (_, _) => { }, (_, _) => { },
+            (_, _) => Task.CompletedTask, new FakeTimeProvider(), NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        await stop.CancelAsync();
+        await running;
+        Assert.Equal(["events.example.com"], seen.Distinct());
+    }
+
+    /// <summary>Serves the core group, and a custom resource named <c>events</c> with one object.</summary>
+    private sealed class CustomEvents(InMemoryApi api) : DelegatingHandler(api)
+    {
+        private const string Groups = """
+            {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
+              {"resource":"events","responseKind":{"kind":"Event"},"verbs":["list","watch","delete"]}]}]}]}
+            """;
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            var path = request.RequestUri!.AbsolutePath;
+            if (path is not ("/apis" or "/apis/example.com/v1/events")) return await base.SendAsync(request, cancellationToken);
+            if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
+            return new() { Content = new StringContent(path == "/apis" ? Groups : """{"items":[{"metadata":{"uid":"u"}}]}""") };
+        }
     }
 }

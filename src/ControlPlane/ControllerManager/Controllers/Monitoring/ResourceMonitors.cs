@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Client.Discovery;
@@ -175,5 +176,6 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         Resources.All.Any(r => r.GroupResource == resource.GroupResource && r.Version == resource.Version);
 
     /// <summary>Events have no owners, and there are many of them.</summary>
-    private static bool IsCollected(ResourceType resource) => resource.Can("list", "watch", "delete") && resource.Plural != "events";
+    private static bool IsCollected(ResourceType resource) =>
+        resource.Can("list", "watch", "delete") && !QuotaUsage.IsEvent(resource.GroupResource);
 }
