@@ -57,7 +57,7 @@ public sealed record ControllerManagerOptions
     public double UnhealthyZoneThreshold { get; init; } = 0.55;
 
     [Flag("terminated-pod-gc-threshold",
-        "Number of terminated pods that can exist before the oldest of them are deleted. If it is 0 or less, none are deleted.")]
+        "Number of terminated pods that can exist before some are deleted, evicted ones first. If it is 0 or less, none are deleted.")]
     public int TerminatedPodGcThreshold { get; init; } = 12500;
 
     [Flag("max-endpoints-per-slice", "The maximum number of endpoints in an EndpointSlice.")]

@@ -86,4 +86,11 @@ public sealed class NodeLifecycleTests
         var off = new Node { Spec = new() { Taints = [new() { Key = Taints.OutOfService, Effect = "NoExecute" }] } };
         Assert.Equal((true, false), (PodGcPlan.IsAbandoned(Pod("p").Deleting(), off), PodGcPlan.IsAbandoned(Pod("p"), off)));
     }
+
+    [Fact]
+    public void PodGcTakesEvictedPodsFirst()
+    {
+        var evicted = AsKept(WholePod("evicted") with { Status = new() { Phase = "Failed", Reason = "Evicted" } });
+        Assert.Equal([evicted], PodGcPlan.Surplus([Pod("completed", phase: "Succeeded"), evicted], 1));
+    }
 }

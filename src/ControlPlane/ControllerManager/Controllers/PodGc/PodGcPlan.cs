@@ -7,12 +7,13 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
 /// <summary>Chooses the pods that the pod garbage collector deletes.</summary>
 public static class PodGcPlan
 {
-    /// <summary>The oldest terminal pods above the threshold. None if it is 0 or less.</summary>
+    /// <summary>The terminal pods above the threshold: evicted pods first, and then the oldest. None if it is 0 or less.</summary>
     public static IReadOnlyList<Pod> Surplus(IReadOnlyCollection<Pod> pods, int threshold)
     {
         if (threshold <= 0) return [];
         Pod[] ended = [.. pods.Where(p => p.IsTerminal && !p.IsBeingDeleted)];
-        return [.. ended.OrderBy(p => p.Metadata?.CreationTimestamp?.Value)
+        return [.. ended.OrderByDescending(p => p.Status is { Phase: "Failed", Reason: "Evicted" })
+            .ThenBy(p => p.Metadata?.CreationTimestamp?.Value)
             .ThenBy(p => p.Name, StringComparer.Ordinal)
             .Take(Math.Max(0, ended.Length - threshold))];
     }
