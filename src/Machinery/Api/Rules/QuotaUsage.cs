@@ -22,6 +22,13 @@ public static class QuotaUsage
     /// any namespace. They count only when another mirror pod is admitted.</summary>
     public static bool IsCharged(IKubeObject? obj) => obj is not Pod pod || !pod.Annotations.ContainsKey(MirrorPod.Annotation);
 
+    /// <summary>When a pod that is being deleted should have ended; null for other pods. The pods of a lost node must not keep their
+    /// replacements from being created.</summary>
+    public static DateTimeOffset? ChargedUntil(Pod pod) =>
+        pod.Metadata is { DeletionTimestamp: { } deletion, DeletionGracePeriodSeconds: { } grace }
+            ? deletion.Value.PlusSeconds(grace)
+            : null;
+
     /// <summary>Events are served by both the core group and <c>events.k8s.io</c>.</summary>
     public static bool IsEvent(GroupResource resource) => resource is { Group: "" or "events.k8s.io", Resource: "events" };
 
@@ -90,7 +97,7 @@ public static class QuotaUsage
     private static void AddPod(Pod pod, DateTimeOffset now, Dictionary<string, Quantity> usage)
     {
         // A pod that has ended uses no more than its record.
-        if (pod.IsTerminal || IsOverdue(pod, now) || pod.Spec is null) return;
+        if (pod.IsTerminal || now > ChargedUntil(pod) || pod.Spec is null) return;
         usage["pods"] = One;
         pod = ResizePeaks.CapStatus(pod);
         foreach (var (resource, quantity) in PodResources.Requests(pod))
@@ -103,12 +110,6 @@ public static class QuotaUsage
         // A container without a limit must not hide the limits of the others.
         foreach (var (resource, quantity) in PodResources.SumOfLimits(pod)) usage[$"limits.{resource}"] = quantity;
     }
-
-    /// <summary>Whether the pod should have ended by now. The pods of a lost node must not keep their replacements from being
-    /// created.</summary>
-    private static bool IsOverdue(Pod pod, DateTimeOffset now) =>
-        pod.Metadata is { DeletionTimestamp: { } deletion, DeletionGracePeriodSeconds: { } grace }
-            && now > deletion.Value.PlusSeconds(grace);
 
     private static void AddService(Service service, Dictionary<string, Quantity> usage)
     {

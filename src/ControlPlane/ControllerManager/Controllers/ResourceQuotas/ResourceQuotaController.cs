@@ -38,6 +38,7 @@ public sealed class ResourceQuotaController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         if (_quotas.Get(key) is not { IsBeingDeleted: false } quota) return;
+        EnqueueAt(key, _pods.InNamespace(quota.Namespace).Select(QuotaUsage.ChargedUntil).Where(end => end >= Now).Min());
         var hard = quota.Spec?.Hard ?? new Dictionary<string, Quantity>();
         var used = UsageOf(quota);
         foreach (var constraint in hard.Keys.Where(c => !used.ContainsKey(c)))
