@@ -42,7 +42,7 @@ public abstract class ReplicaController<T> : KeyedController
     {
         if (_sets.Get(key) is not { } owner) return;
         var set = ViewOf(owner);
-        var (pods, upToDate) = await _pods.ClaimAsync(owner, cancellationToken);
+        var (pods, upToDate) = await _pods.ClaimAsync(owner, cancellationToken, mayAdopt: p => p.IsActive);
         var plan = upToDate ? ReplicaSetPlan.For(set, pods, Related(owner), Now) : new ReplicaSetPlan(0, []);
         var failure = plan.Create > 0
             ? await _pods.CreateAsync(owner, [.. Enumerable.Repeat(PodFromTemplate.Create(set.Spec?.Template, owner), plan.Create)],
