@@ -16,6 +16,20 @@ public sealed class DeploymentPlanTests
         Assert.Equal(replicas, new DeploymentWorld(Deployment(replicas, "v1", Parse(surge))).Step().Create!.Spec!.Replicas);
 
     [Fact]
+    public void TheFailureOfTheCurrentSetIsShownFirst()
+    {
+        var (old, current) = (Failing("old"), Failing("current"));
+        var status = DeploymentStatusPlan.For(Deployment(3, "v2"), [old, current], current, progress: true, Now);
+        Assert.Equal("current", DeploymentStatusPlan.Find(status, "ReplicaFailure")!.Message);
+
+        static ReplicaSet Failing(string name) => new()
+        {
+            Metadata = new() { Name = name },
+            Status = new() { Conditions = [new() { Type = "ReplicaFailure", Status = "True", Message = name }] },
+        };
+    }
+
+    [Fact]
     public void FirstStepCreatesTheFullSetUnderAHashOfTheTemplate()
     {
         var actions = new DeploymentWorld(Deployment(3, "v1")).Step();

@@ -8,19 +8,19 @@ public sealed record ReplicaSetUpdate(ReplicaSet Set, int Before)
     public int After => Set.Spec?.Replicas ?? 0;
 }
 
-/// <summary>The next step of a Deployment, in this order. The status is written if everything else succeeded.</summary>
+/// <summary>The next step of a Deployment, in this order. Each part is carried out if those before it succeeded.</summary>
 public sealed record DeploymentActions
 {
     public ReplicaSet? Create { get; init; }
 
     public IReadOnlyList<ReplicaSetUpdate> Update { get; init; } = [];
 
-    public IReadOnlyList<ReplicaSet> Delete { get; init; } = [];
-
     /// <summary>The new value of the Deployment's revision annotation, or null if it does not change.</summary>
     public string? Revision { get; init; }
 
     public required DeploymentStatus Status { get; init; }
+
+    public IReadOnlyList<ReplicaSet> Delete { get; init; } = [];
 
     /// <summary>When to check again even if nothing changes, or null.</summary>
     public DateTimeOffset? CheckAgainAt { get; init; }

@@ -18,7 +18,9 @@ public static class DeploymentStatusPlan
         status = WithAvailability(deployment, status, now);
         if (!progress) return status;
         status = WithProgress(deployment, status, current, now);
-        var failure = sets.SelectMany(s => s.Status?.Conditions ?? []).FirstOrDefault(c => c.Type == ReplicaFailure && c.Status == "True");
+        var failure = sets.OrderByDescending(s => s.Name == current?.Name)
+            .SelectMany(s => s.Status?.Conditions ?? [])
+            .FirstOrDefault(c => c.Type == ReplicaFailure && c.Status == "True");
         return failure is null
             ? status with { Conditions = Without(status.Conditions, ReplicaFailure) }
             : Set(status, ReplicaFailure, "True", failure.Reason ?? "", failure.Message ?? "", now);

@@ -19,10 +19,10 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
     {
         if (actions.Create is { } set) await CreateAsync(deployment, set, cancellationToken);
         foreach (var update in actions.Update) await UpdateAsync(deployment, update, cancellationToken);
-        foreach (var old in actions.Delete) await DeleteAsync(old, cancellationToken);
-        var latest = actions.Revision is { } revision ? await AnnotateAsync(deployment, revision, cancellationToken) : deployment;
+        var latest = actions.Revision is null ? deployment : await AnnotateAsync(deployment, actions, cancellationToken);
         if (!Statuses.Same(deployment.Status, actions.Status))
             await WriteStatusAsync(latest, actions.Status, cancellationToken);
+        foreach (var old in actions.Delete) await DeleteAsync(old, cancellationToken);
     }
 
     private async Task CreateAsync(Deployment deployment, ReplicaSet set, CancellationToken cancellationToken)
@@ -87,10 +87,14 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
     }
 
     /// <summary>Through the status, where a change of annotations does not start a new generation.</summary>
-    private Task<Deployment> AnnotateAsync(Deployment deployment, string revision, CancellationToken cancellationToken)
+    private Task<Deployment> AnnotateAsync(Deployment deployment, DeploymentActions actions, CancellationToken cancellationToken)
     {
-        var annotations = new JsonObject { [RevisionAnnotations.Revision] = revision };
-        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = deployment.Uid, ["annotations"] = annotations } };
+        var annotations = new JsonObject { [RevisionAnnotations.Revision] = actions.Revision };
+        var metadata = new JsonObject { ["uid"] = deployment.Uid, ["annotations"] = annotations };
+        // The status is written with the version that the patch returns, so a plan from a stale cache must fail here. The step that
+        // creates a ReplicaSet is exempt, because no later step would set its condition.
+        if (actions.Create is null) metadata["resourceVersion"] = deployment.ResourceVersion;
+        var patch = new JsonObject { ["metadata"] = metadata };
         return _deployments.PatchAsync(deployment.Namespace, deployment.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 

@@ -1,0 +1,49 @@
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Client.Events;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class DeploymentWriterTests
+{
+    [Fact]
+    public async Task A_plan_from_a_stale_Deployment_does_not_overwrite_a_newer_status()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var stale = await deployments.CreateAsync(Deployment(3, "v1"), default);
+        await writer.ApplyAsync(stale, new() { Create = ReplicaSet(3), Revision = "1", Status = new() { Replicas = 3 } }, default);
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => writer.ApplyAsync(stale, new() { Revision = "1", Status = new() { Replicas = 1 } }, default));
+
+        Assert.True(refusal.IsConflict);
+        Assert.Equal(3, (await deployments.GetAsync("default", "web", default)).Status?.Replicas);
+    }
+
+    [Fact]
+    public async Task An_old_ReplicaSet_that_cannot_be_deleted_does_not_hold_back_the_status()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var deployment = await deployments.CreateAsync(Deployment(3, "v1"), default);
+        await client.Resource<ReplicaSet>().CreateAsync(ReplicaSet(0), default);
+
+        // The deletion is refused because the stored ReplicaSet has another uid.
+        await Assert.ThrowsAsync<StatusException>(
+            () => writer.ApplyAsync(deployment, new() { Delete = [ReplicaSet(0)], Status = new() { Replicas = 3 } }, default));
+
+        Assert.Equal(3, (await deployments.GetAsync("default", "web", default)).Status?.Replicas);
+    }
+
+    private sealed class NoEvents : IEventRecorder
+    {
+        public void Event(IKubeObject about, string type, string reason, string message)
+        {
+        }
+    }
+}
