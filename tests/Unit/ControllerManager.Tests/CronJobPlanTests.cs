@@ -66,6 +66,30 @@ public sealed class CronJobPlanTests
         Assert.Equal(Now, plan.Status.LastScheduleTime!.Value.Value);
     }
 
+    [Theory]
+    [InlineData(120, false)]
+    [InlineData(86_400, true)]
+    public void OnlyTimesWithinTheDeadlineCountAsMissed(long deadline, bool warns) =>
+        Assert.Equal(warns, CronJobPlan.For(Cron(last: Now.AddDays(-2), deadline: deadline), [], Now).Events.Count > 0);
+
+    [Theory]
+    [InlineData(null, "2026-01-01T12:00:00Z")]
+    [InlineData("Europe/London", "2026-01-01T12:00:00Z")]
+    [InlineData("Asia/Tokyo", "2026-01-01T21:00:00+09:00")]
+    public void TheScheduledTimeIsWrittenInTheTimeZone(string? zone, string expected)
+    {
+        var job = CronJobPlan.For(Cron() with { Spec = Cron().Spec! with { TimeZone = zone } }, [], Now).Create!;
+        Assert.Equal(expected, job.Annotations["batch.kubernetes.io/cronjob-scheduled-timestamp"]);
+    }
+
+    [Fact]
+    public void AChangeOfARunningJobDoesNotChangeTheStatus()
+    {
+        var cron = Cron() with { Status = CronJobPlan.For(Cron(last: Now), [Run(0)], Now).Status };
+        var changed = Run(0) with { Metadata = Run(0).Metadata! with { ResourceVersion = "2" } };
+        Assert.Equal(cron.Status.Active, CronJobPlan.For(cron, [changed], Now).Status.Active);
+    }
+
     [Fact]
     public void ForbidWaitsReplaceRemoves()
     {
@@ -74,9 +98,9 @@ public sealed class CronJobPlanTests
         Assert.Equal("JobAlreadyActive", Assert.Single(forbid.Events).Reason);
         var replace = CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [Run(10)], Now);
         Assert.NotNull(replace.Create);
-        Assert.Equal("tick-10", Assert.Single(replace.Delete).Metadata!.Name);
+        Assert.Equal("tick-10", Assert.Single(replace.Replace).Metadata!.Name);
         var manual = Run(10) with { Metadata = new ObjectMeta { Namespace = "default", Name = "manual", Uid = "manual" } };
-        Assert.Empty(CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [manual], Now).Delete);
+        Assert.Empty(CronJobPlan.For(Cron("Replace", Now.AddMinutes(-10)), [manual], Now).Replace);
     }
 
     [Fact]
@@ -85,7 +109,7 @@ public sealed class CronJobPlanTests
         var plan = CronJobPlan.For(Cron(last: Now),
             [Run(50, "Complete"), Run(40, "Complete"), Run(30, "Complete"), Run(20, "Complete"), Run(15, "Failed"), Run(14, "Failed")],
             Now);
-        Assert.Equal(["tick-50", "tick-15"], plan.Delete.Select(j => j.Metadata!.Name));
+        Assert.Equal(["tick-50", "tick-15"], plan.Expired.Select(j => j.Metadata!.Name));
         Assert.Equal(Now.AddMinutes(-19), plan.Status.LastSuccessfulTime!.Value.Value);
     }
 

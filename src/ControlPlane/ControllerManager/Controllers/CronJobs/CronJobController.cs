@@ -19,7 +19,8 @@ public sealed class CronJobController : KeyedController
         var crons = Watch<CronJob>();
         var jobs = Watch<Job>();
         (_crons, _jobs) = (crons.Lister, jobs.Lister);
-        EnqueueOnChange(crons);
+        crons.AddHandler(c => Queue.Add(c.Key), Changed);
+        Resync(crons, c => Queue.Add(c.Key));
         jobs.AddHandler(EnqueueOwner, (_, j) => EnqueueOwner(j), EnqueueOwner);
     }
 
@@ -36,12 +37,29 @@ public sealed class CronJobController : KeyedController
             Events.Event(cron, "Warning", "UnparseableSchedule", $"unparseable schedule: {cron.Spec?.Schedule} : {e.Message}");
             return;
         }
-        foreach (var job in plan.Delete) await DeleteAsync(job, cancellationToken);
-        if (plan.Create is { } created) await CreateAsync(cron, created, cancellationToken);
+        try
+        {
+            foreach (var job in plan.Replace) await DeleteAsync(cron, job, cancellationToken);
+            if (plan.Create is { } created) await CreateAsync(cron, created, cancellationToken);
+        }
+        catch (StatusException)
+        {
+            // The start remains due. Deleting expired Jobs may free the quota that it needs.
+            var notStarted = plan.Status with { LastScheduleTime = cron.Status?.LastScheduleTime };
+            await FinishAsync(cron, plan with { Status = notStarted }, cancellationToken);
+            throw;
+        }
+        await FinishAsync(cron, plan, cancellationToken);
+    }
+
+    /// <summary>Expired Jobs are deleted last, so that one that cannot be deleted does not stop the CronJob.</summary>
+    private async Task FinishAsync(CronJob cron, CronJobPlan plan, CancellationToken cancellationToken)
+    {
         foreach (var (type, reason, message) in plan.Events) Events.Event(cron, type, reason, message);
         if (!Statuses.Same(cron.Status, plan.Status))
             await Client.Resource<CronJob>().UpdateStatusAsync(cron with { Status = plan.Status }, cancellationToken);
-        EnqueueAt(key, plan.CheckAgainAt);
+        EnqueueAt(cron.Key, plan.CheckAgainAt);
+        await ForEachAsync(plan.Expired, job => DeleteAsync(cron, job, cancellationToken));
     }
 
     /// <summary>Before a Job starts, the concurrency policy must see the previous one, which may not be in the cache yet.</summary>
@@ -74,17 +92,46 @@ public sealed class CronJobController : KeyedController
         }
     }
 
-    private async Task DeleteAsync(Job job, CancellationToken cancellationToken)
+    private async Task DeleteAsync(CronJob cron, Job job, CancellationToken cancellationToken)
     {
         try
         {
             await Client.Resource<Job>().DeleteAsync(job.Namespace, job.Name,
                 new DeleteOptions { PropagationPolicy = "Background", Preconditions = new Preconditions { Uid = job.Uid } },
                 cancellationToken);
+            Events.Event(cron, "Normal", "SuccessfulDelete", $"Deleted job {job.Name}");
         }
         catch (StatusException e) when (e.IsNotFound)
         {
             // Already gone.
+        }
+        catch (StatusException e)
+        {
+            Events.Event(cron, "Warning", "FailedDelete", $"Error deleting job {job.Name}: {e.Message}");
+            throw;
+        }
+    }
+
+    /// <summary>After a change of the schedule, the CronJob waits for the next start time. As in Kubernetes, an earlier reconcile for
+    /// another reason still starts the Job that the new schedule appears to have missed.</summary>
+    private void Changed(CronJob before, CronJob now)
+    {
+        var isRescheduled = before.Uid == now.Uid
+            && (before.Spec?.Schedule, before.Spec?.TimeZone) != (now.Spec?.Schedule, now.Spec?.TimeZone);
+        if (isRescheduled && NextStart(now) is { } next) EnqueueAt(now.Key, next);
+        else Queue.Add(now.Key);
+    }
+
+    private DateTimeOffset? NextStart(CronJob cron)
+    {
+        try
+        {
+            return CronJobPlan.For(cron, [], Now).CheckAgainAt;
+        }
+        catch (FormatException)
+        {
+            // The reconcile reports it.
+            return null;
         }
     }
 

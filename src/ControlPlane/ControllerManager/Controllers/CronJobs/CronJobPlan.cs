@@ -1,3 +1,4 @@
+using System.Globalization;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -18,7 +19,11 @@ public sealed record CronJobPlan
 
     public Job? Create { get; init; }
 
-    public IReadOnlyList<Job> Delete { get; init; } = [];
+    /// <summary>The running Jobs that must be deleted before the new one is created.</summary>
+    public IReadOnlyList<Job> Replace { get; init; } = [];
+
+    /// <summary>The finished Jobs beyond the history limits.</summary>
+    public IReadOnlyList<Job> Expired { get; init; } = [];
 
     public IReadOnlyList<(string Type, string Reason, string Message)> Events { get; init; } = [];
 
@@ -30,14 +35,15 @@ public sealed record CronJobPlan
     {
         var events = new List<(string, string, string)>();
         var status = Settled(cron, jobs, events);
-        var plan = new CronJobPlan { Status = status, Delete = History(cron, jobs), Events = events };
+        var plan = new CronJobPlan { Status = status, Expired = History(cron, jobs), Events = events };
         if (cron.IsBeingDeleted || cron.Spec?.Suspend == true) return plan;
         var schedule = CronSchedule.Parse(cron.Spec?.Schedule ?? "", cron.Spec?.TimeZone);
         var last = cron.Status?.LastScheduleTime?.Value ?? cron.Metadata?.CreationTimestamp?.Value ?? now;
         var latest = schedule.Latest(last, now);
         plan = plan with { CheckAgainAt = schedule.Next(latest ?? last) };
-        if (latest is not { } due || (cron.Spec?.StartingDeadlineSeconds is { } deadline && due.PlusSeconds(deadline) < now)) return plan;
-        if (HasMissedMany(schedule, last, due))
+        var earliest = cron.Spec?.StartingDeadlineSeconds is { } limit && last.PlusSeconds(limit) < now ? now.AddSeconds(-limit) : last;
+        if (latest is not { } due || due < earliest) return plan;
+        if (HasMissedMany(schedule, earliest, due))
             events.Add(("Warning", "TooManyMissedTimes",
                 "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew"));
         return Start(cron, jobs, plan, due, events);
@@ -57,12 +63,10 @@ public sealed record CronJobPlan
                 "Not starting job because prior execution is running and concurrency policy is Forbid"));
             return plan;
         }
-        var replaced = cron.Spec?.ConcurrencyPolicy == "Replace" ? active : [];
-        foreach (var job in replaced) events.Add(("Normal", "SuccessfulDelete", $"Deleted job {job.Name}"));
         return plan with
         {
             Create = JobOf(cron, due),
-            Delete = [.. plan.Delete, .. replaced],
+            Replace = cron.Spec?.ConcurrencyPolicy == "Replace" ? active : [],
             Status = plan.Status with { LastScheduleTime = due },
         };
     }
@@ -98,7 +102,9 @@ public sealed record CronJobPlan
         var last = succeeded is { } at && (status.LastSuccessfulTime is not { } before || at > before.Value)
             ? (Time)at
             : status.LastSuccessfulTime;
-        IReadOnlyList<ObjectReference> active = [.. Active(cron, jobs).OrderBy(j => j.Name, StringComparer.Ordinal).Select(Reference)];
+        // A reference keeps its resource version, or every change of a Job would also change the CronJob.
+        IReadOnlyList<ObjectReference> active = [.. Active(cron, jobs).OrderBy(j => j.Name, StringComparer.Ordinal)
+            .Select(j => status.Active?.FirstOrDefault(known => known.Uid == j.Uid) ?? Reference(j))];
         return status with { Active = active.Count == 0 ? null : active, LastSuccessfulTime = last };
     }
 
@@ -142,10 +148,15 @@ public sealed record CronJobPlan
                 Labels = template?.Metadata?.Labels,
                 Annotations = new Dictionary<string, string>(template?.Metadata?.Annotations ?? new Dictionary<string, string>(),
                     StringComparer.Ordinal)
-                { [ScheduledKey] = new Time(due).ToString() },
+                { [ScheduledKey] = TimestampIn(cron.Spec?.TimeZone, due) },
                 OwnerReferences = [ControllerReference.To(cron)],
             },
             Spec = template?.Spec,
         };
     }
+
+    private static string TimestampIn(string? timeZone, DateTimeOffset time) =>
+        TimeZones.Find(timeZone ?? "") is { } zone && TimeZoneInfo.ConvertTime(time, zone) is { Offset.Ticks: not 0 } local
+            ? local.ToString("yyyy-MM-dd'T'HH:mm:sszzz", CultureInfo.InvariantCulture)
+            : new Time(time).ToString();
 }
