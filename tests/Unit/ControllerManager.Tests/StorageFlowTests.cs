@@ -218,7 +218,8 @@ public sealed class StorageFlowTests
         var volume = await world.CreateAsync(Volume("v", "1Gi"));
         await world.UntilCachedAsync<PersistentVolumeClaim>(c => c.Status?.Phase == "Bound");
         await world.UntilCachedAsync<PersistentVolume>(v => v.Status?.Phase == "Bound");
-        await world.CreateAsync(Claim("other"));
+        // The binder has worked off its queue when it reports this claim, which cannot compete for the volume.
+        await world.CreateAsync(Claim("other") with { Spec = Spec with { StorageClassName = "absent" } });
         await world.Api.UntilAsync(() => world.All<Event>().Any(e => e.InvolvedObject?.Name == "other"), "an event of the other claim");
         return volume;
     }

@@ -72,9 +72,9 @@ public sealed class PersistentVolumeBinder : KeyedController
 
     private void EnqueueClaims(PersistentVolume volume)
     {
+        EnqueueWaiting("volume/" + volume.Name);
         if (ClaimOf(volume) is { } reserved) Queue.Add(reserved);
         else EnqueueWaiting("class/" + volume.StorageClass);
-        EnqueueWaiting("volume/" + volume.Name);
     }
 
     private void EnqueueClaims(StorageClass storageClass)
