@@ -72,7 +72,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
         Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
-            errors.Rule(Spec.Child("podCIDRs").Index(i), ranges[i], NameRules.Cidr(ranges[i]));
+            errors.RuleIfNew(Spec.Child("podCIDRs").Index(i), ranges[i], AddressRules.Cidr);
         if (AddressRules.RepeatFamily(ranges))
             errors.Invalid(Spec.Child("podCIDRs"), ranges, "may specify no more than one CIDR for each IP family");
     }

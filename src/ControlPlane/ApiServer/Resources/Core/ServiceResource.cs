@@ -85,7 +85,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
     }
 
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old) =>
-        ServiceStatusRules.Check(obj.As<Service>(), old.As<Service>());
+        ServiceStatusRules.Check(obj.As<Service>());
 
     protected override Service Default(Service obj) => ServiceStatusRules.WithIpModes(
         obj.Spec is { } spec && ServiceDefaults.Of(spec) is var defaulted && !ReferenceEquals(spec, defaulted)

@@ -4,7 +4,6 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Discovery;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Discovery;
@@ -63,16 +62,14 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             errors.Required(addresses, "must contain at least 1 address");
         if (endpoint.Addresses.Count > MaxAddresses)
             errors.Add(FieldError.TooMany(addresses, endpoint.Addresses.Count, MaxAddresses));
+        Func<string, string?> spelling = addressType == "IPv6" ? AddressRules.CanonicalIp : AddressRules.Ip;
         for (int i = 0; i < endpoint.Addresses.Count; i++)
         {
             string address = endpoint.Addresses[i];
             if (addressType == "FQDN")
                 errors.Rule(addresses.Index(i), address, NameRules.Dns1123Subdomain(address));
-            else if (addressType == "IPv6" && EndpointRules.Canonical(address) is var canonical && canonical != address)
-                errors.InvalidIfNew(addresses.Index(i), address,
-                    canonical.Contains(':') ? $"must be in canonical form (\"{canonical}\")" : "must not be an IPv4-mapped IPv6 address");
             else
-                AddressRules.Endpoint(address, addresses.Index(i), errors);
+                AddressRules.Endpoint(address, spelling, addresses.Index(i), errors);
         }
         errors.IfPresent(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
         errors.IfPresent(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);

@@ -19,7 +19,7 @@ public static class IPAddressResource
 /// <summary>Addresses of Services. The name is the address, so that no two servers can allocate the same one.</summary>
 public sealed class IPAddressStrategy : TypedStrategy<IPAddress>
 {
-    public override string? CheckName(string name, bool prefix) => NameRules.IpAddress(name);
+    public override string? CheckName(string name, bool prefix) => AddressRules.CanonicalIp(name);
 
     protected override void Validate(RequestContext c, IPAddress obj, FieldErrors errors)
     {

@@ -40,7 +40,8 @@ public sealed class IngressStrategy : TypedStrategy<Ingress>
         var errors = new FieldErrors();
         errors.Each(FieldPath.Of("status", "loadBalancer", "ingress"), obj.As<Ingress>().Status?.LoadBalancer?.Ingress, (at, ingress) =>
         {
-            errors.IfSet(at.Child("ip"), ingress.Ip, NameRules.IpAddress);
+            if (ingress.Ip is { Length: > 0 })
+                errors.RuleIfNew(at.Child("ip"), ingress.Ip, AddressRules.Ip);
             errors.HostName(at.Child("hostname"), ingress.Hostname);
         });
         return errors;

@@ -104,8 +104,12 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
         Cidr(block.Cidr, at.Child("cidr"), errors);
         Limit(block.Except?.Count, MaxExceptions, at.Child("except"), errors);
         IPNetwork? whole = NameRules.Cidr(block.Cidr) is null ? IPNetwork.Parse(block.Cidr) : null;
-        errors.Each(at.Child("except"), block.Except,
-            (place, except) => errors.Rule(place, except, NameRules.Cidr(except) ?? StrictSubset(IPNetwork.Parse(except), whole)));
+        errors.Each(at.Child("except"), block.Except, (place, except) =>
+        {
+            errors.RuleIfNew(place, except, AddressRules.Cidr);
+            if (NameRules.Cidr(except) is null)
+                errors.Rule(place, except, StrictSubset(IPNetwork.Parse(except), whole));
+        });
     }
 
     private static string? StrictSubset(IPNetwork part, IPNetwork? whole) =>
@@ -122,6 +126,6 @@ public sealed class NetworkPolicyStrategy : DefaultingStrategy<NetworkPolicy>
     private static void Cidr(string text, FieldPath path, FieldErrors errors)
     {
         if (text.Length > 0)
-            errors.Rule(path, text, NameRules.Cidr(text));
+            errors.RuleIfNew(path, text, AddressRules.Cidr);
     }
 }

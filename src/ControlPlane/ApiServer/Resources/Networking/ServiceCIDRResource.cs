@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Networking;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Networking;
@@ -31,7 +30,7 @@ public sealed class ServiceCIDRStrategy : TypedStrategy<ServiceCIDR>
         else if (AddressRules.RepeatFamily(ranges))
             errors.Invalid(at, ranges, "may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64");
         for (int i = 0; i < ranges.Count; i++)
-            errors.Rule(at.Index(i), ranges[i], NameRules.Cidr(ranges[i]));
+            errors.Rule(at.Index(i), ranges[i], AddressRules.CanonicalCidr(ranges[i]));
     }
 
     protected override void ValidateUpdate(RequestContext c, ServiceCIDR obj, ServiceCIDR old, FieldErrors errors)

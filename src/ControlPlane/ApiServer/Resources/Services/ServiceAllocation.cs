@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -92,8 +93,9 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
     /// <returns>The address in its usual form, which is the name of its claim.</returns>
     private async ValueTask<string> ClaimIpAsync(string text, IpFamily family, CancellationToken cancellationToken)
     {
-        if (!IPAddress.TryParse(text, out IPAddress? address))
+        if (AddressRules.Ip(text) is not null)
             return text; // reported by validation
+        var address = IPAddress.Parse(text);
         IReadOnlyList<AddressRange> ranges = await _claims.RangesAsync(family, cancellationToken);
         if (family.Normalize(text) is not { } normal || !ranges.Any(r => r.Contains(address)))
             throw Refuse(Spec.Child("clusterIPs"), new JsonArray(text),

@@ -1,7 +1,7 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
@@ -24,8 +24,9 @@ internal static class ServiceAnnotations
             return;
         if (service.Spec?.Type != "LoadBalancer")
             errors.Forbidden(Annotations.Key(SourceRanges), "may only be used when `type` is 'LoadBalancer'");
-        if (!string.IsNullOrWhiteSpace(ranges)
-            && ranges.Split(',', StringSplitOptions.TrimEntries).FirstOrDefault(range => NameRules.Cidr(range) is not null) is { } bad)
-            errors.InvalidIfNew(Annotations.Key(SourceRanges), bad, NameRules.Cidr(bad)!);
+        if (string.IsNullOrWhiteSpace(ranges))
+            return;
+        foreach (string range in ranges.Split(',', ApiLimits.ListItems, StringSplitOptions.TrimEntries))
+            errors.RuleIfNew(Annotations.Key(SourceRanges), range, AddressRules.Cidr);
     }
 }

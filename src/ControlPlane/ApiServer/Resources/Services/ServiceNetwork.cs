@@ -64,5 +64,5 @@ public sealed record AddressRange(IPNetwork Network)
     public bool Contains(IPAddress address) => IpFamily.Of(address) == Family && Network.Contains(address)
         && !address.Equals(Address(0)) && !address.Equals(Address(Size + 1));
 
-    public override string ToString() => Network.ToString();
+    public override string ToString() => IpFamily.Text(Network);
 }

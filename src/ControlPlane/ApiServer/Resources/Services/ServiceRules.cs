@@ -75,9 +75,9 @@ internal static class ServiceRules
             errors.Invalid(at, string.Join(",", ips), "first value must match `clusterIP`");
         for (int i = 0; i < ips.Count; i++)
             if (ips[i] != ServiceTypes.Headless)
-                errors.Rule(at.Index(i), ips[i], NameRules.IpAddress(ips[i]));
+                errors.RuleIfNew(at.Index(i), ips[i], AddressRules.Ip);
         for (int i = 0; i < (spec.ExternalIPs?.Count ?? 0); i++)
-            AddressRules.Endpoint(spec.ExternalIPs![i], path.Child("externalIPs").Index(i), errors);
+            AddressRules.Endpoint(spec.ExternalIPs![i], AddressRules.Ip, path.Child("externalIPs").Index(i), errors);
     }
 
     private static void Ports(IReadOnlyList<ServicePort> ports, ServiceSpec spec, FieldPath path, FieldErrors errors)
@@ -138,6 +138,6 @@ internal static class ServiceRules
             errors.Forbidden(ranges, "may only be used when `type` is 'LoadBalancer'");
         if (MaxRangeRules / Math.Max(1, spec.Ports?.Count ?? 0) is var most && spec.LoadBalancerSourceRanges?.Count > most)
             errors.Add(FieldError.TooMany(ranges, spec.LoadBalancerSourceRanges.Count, most));
-        errors.Each(ranges, spec.LoadBalancerSourceRanges, (at, range) => errors.Rule(at, range, NameRules.Cidr(range.Trim())));
+        errors.Each(ranges, spec.LoadBalancerSourceRanges, (at, range) => errors.RuleIfNew(at, range.Trim(), AddressRules.Cidr));
     }
 }

@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
@@ -19,11 +18,9 @@ internal static class ServiceStatusRules
         ? With(service, [.. Addresses(service).Select(i => LacksMode(i) ? i with { IpMode = "VIP" } : i)])
         : service;
 
-    public static FieldErrors Check(Service service, Service old)
+    public static FieldErrors Check(Service service)
     {
         var errors = new FieldErrors();
-        if (JsonEquality.Same(service.Status?.LoadBalancer, old.Status?.LoadBalancer))
-            return errors;
         if (!IsLoadBalancer(service) && Addresses(service).Count > 0)
             errors.Forbidden(Ingress, "may only be used when `spec.type` is 'LoadBalancer'");
         else
@@ -33,7 +30,8 @@ internal static class ServiceStatusRules
 
     private static void Check(FieldPath path, LoadBalancerIngress address, FieldErrors errors)
     {
-        errors.IfSet(path.Child("ip"), address.Ip, NameRules.IpAddress);
+        if (address.Ip is { Length: > 0 })
+            errors.RuleIfNew(path.Child("ip"), address.Ip, AddressRules.Ip);
         if (address is { IpMode: not null, Ip: null or "" })
             errors.Forbidden(path.Child("ipMode"), "may not be specified when `ip` is not set");
         else if (address.IpMode is not (null or "Proxy" or "VIP"))

@@ -1,15 +1,13 @@
-using System.Globalization;
 using System.Net;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
-/// <summary>Warnings about IP addresses and ranges that are not in their usual spelling. Other texts get none.</summary>
+/// <summary>Warnings about IP addresses and ranges that are not in their usual spelling. Other texts get none. What
+/// <see cref="AddressRules"/> refuses gets here only in stored values and in <c>loadBalancerIP</c>, which is not validated.</summary>
 internal static class AddressWarnings
 {
-    private const string Future = "will be considered invalid in a future Kubernetes release";
-
     public static IEnumerable<string> OfIp(string path, string? text) => OfIps([text], _ => path);
 
     /// <param name="path">The path of the address with a given index.</param>
@@ -21,7 +19,7 @@ internal static class AddressWarnings
                 continue;
             yield return usual.Contains(':')
                 ? $"{path(i)}: IPv6 address \"{text}\" should be in RFC 5952 canonical format (\"{usual}\")"
-                : $"{path(i)}: non-standard IP address \"{text}\" {Future}: use \"{usual}\"";
+                : $"{path(i)}: non-standard IP address \"{text}\" is invalid: use \"{usual}\"";
         }
     }
 
@@ -41,14 +39,11 @@ internal static class AddressWarnings
             yield return $"{path}: CIDR value \"{text}\" is ambiguous in this context "
                 + $"(should be \"{usual}\" or \"{Canonical(written)}/{(written.Contains(':') ? 128 : 32)}\"?)";
         if (address.IsIPv4MappedToIPv6)
-            yield return $"{path}: non-standard CIDR value \"{text}\" {Future}: use \"{usual}\"";
+            yield return $"{path}: non-standard CIDR value \"{text}\" is invalid: use \"{usual}\"";
         else if (!isAmbiguous && usual != text)
             yield return $"{path}: IPv6 CIDR value \"{text}\" should be in RFC 5952 canonical format (\"{usual}\")";
     }
 
-    /// <summary>Kubernetes reads a number with leading zeros as decimal.</summary>
-    private static string Canonical(string text) => text.Split('.', 5) is { Length: 4 } parts
-        && parts.All(p => byte.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out _))
-            ? string.Join('.', parts.Select(p => byte.Parse(p, CultureInfo.InvariantCulture)))
-            : EndpointRules.Canonical(text);
+    private static string Canonical(string text) =>
+        AddressRules.WithoutLeadingZeros(text) is var plain && NameRules.IpAddress(plain) is null ? EndpointRules.Canonical(plain) : text;
 }

@@ -33,6 +33,13 @@ public sealed class FieldErrors : List<FieldError>
             AddRange(FieldError.OfRule(path, value, complaint));
     }
 
+    /// <summary>Applies a rule that a stored object may break.</summary>
+    public void RuleIfNew(FieldPath path, string value, Func<string, string?> rule)
+    {
+        if (rule(value) is { } complaint)
+            InvalidIfNew(path, value, complaint);
+    }
+
     public void RequireText(FieldPath path, string? value, string detail = "")
     {
         if (string.IsNullOrEmpty(value))

@@ -138,8 +138,8 @@ public static class DocumentRules
         bool isSame = errors.Count > 0 && HasSameContent(obj.Document, old.Document, withStatus: c.Resource.Schema.IsStructural);
         if (isSame || errors.Exists(e => e.OnlyIfNew))
         {
-            HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(e => e.ToString())];
-            errors.RemoveAll(e => (isSame || e.OnlyIfNew) && stored.Contains(e.ToString()));
+            HashSet<string> stored = [.. UpdateErrors(c, old, old).Select(Identity)];
+            errors.RemoveAll(e => (isSame || e.OnlyIfNew) && stored.Contains(Identity(e)));
         }
         Throw(c, obj, errors);
         if (c.Subresource == "status")
@@ -151,6 +151,8 @@ public static class DocumentRules
         if (!c.Resource.Strategy.TracksGeneration || obj.Metadata.Generation != old.Metadata.Generation)
             Warn(c, c.Resource.Strategy.Warn(c, obj));
     }
+
+    private static string Identity(FieldError error) => $"{(error.OnlyIfNew ? error.Path.WithoutIndexes() : error.Path)}: {error.Body}";
 
     private static bool HasSameContent(JsonObject now, JsonObject before, bool withStatus) => now.Concat(before).All(member =>
         member.Key == "metadata" || (member.Key == "status" && !withStatus) || JsonNode.DeepEquals(now[member.Key], before[member.Key]));
