@@ -2,9 +2,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Kubelets;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -70,6 +72,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     protected override void Validate(RequestContext c, Node obj, FieldErrors errors)
     {
         Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
+        ObsoleteAnnotations.CheckNode(obj.Annotations, FieldPath.Of("metadata", "annotations"), errors);
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
             errors.RuleIfNew(Spec.Child("podCIDRs").Index(i), ranges[i], AddressRules.Cidr);
@@ -86,7 +89,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
             errors.Forbidden(Spec.Child("providerID"), "node updates may not change providerID except from \"\" to valid");
     }
 
-    private static void Taints(IReadOnlyList<Taint> taints, FieldPath path, FieldErrors errors)
+    internal static void Taints(IReadOnlyList<Taint> taints, FieldPath path, FieldErrors errors)
     {
         var seen = new HashSet<(string, string)>();
         for (int i = 0; i < taints.Count; i++)
