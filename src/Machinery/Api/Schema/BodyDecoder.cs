@@ -13,7 +13,8 @@ namespace MiniKube.Machinery.Api.Schema;
 public static class BodyDecoder
 {
     /// <param name="body">JSON, or YAML with <paramref name="isYaml"/>.</param>
-    /// <param name="schema">Of a top-level kind. Absent <c>kind</c> and <c>apiVersion</c> are filled in from it.</param>
+    /// <param name="schema">Of a top-level kind. Absent <c>kind</c> and <c>apiVersion</c> are filled in from it, except for a
+    /// custom resource.</param>
     /// <param name="warn">Called for each dropped field under <see cref="FieldValidation.Warn"/>.</param>
     /// <exception cref="StatusException">400: not JSON, another kind or version, a type that does not fit, or strict validation
     /// failed.</exception>
@@ -22,9 +23,10 @@ public static class BodyDecoder
     {
         var kind = schema.Kind ?? throw new ArgumentException($"{schema} is not a top-level kind", nameof(schema));
         if (isYaml) body = FromYaml(body, kind);
-        var (dataVersion, dataKind) = Peek(body);
-        CheckKind(dataVersion, dataKind, kind, schema);
-        return Finish(Read(body, schema, kind, dataVersion, dataKind), kind, validation, warn);
+        var decoded = Read(body, schema, kind, out var dataVersion, out var dataKind);
+        if (schema.IsStructural && dataKind.Length == 0) throw ApiErrors.BadRequest(Unrecognized(kind, "Object 'Kind' is missing", body));
+        if (schema.IsStructural && dataVersion.Length == 0) throw OtherVersion(dataVersion, kind);
+        return Finish(decoded, kind, validation, warn);
     }
 
     /// <summary>The same for a document in memory, as a patch leaves it.</summary>
@@ -59,12 +61,13 @@ public static class BodyDecoder
             throw ApiErrors.BadRequest(
                 $"error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  {string.Join("\n  ", repeated)}");
         List<string> problems = [];
-        var config = Decode(json, isYaml: false, schema, FieldValidation.Warn, problems.Add);
+        var config = Finish(Read(json, schema, kind, out var dataVersion, out var dataKind), kind, FieldValidation.Warn, problems.Add);
         if (problems.Find(p => p.StartsWith(Unknown, StringComparison.Ordinal)) is { } unknown)
             throw ApiErrors.BadRequest(
                 $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
-        if (Peek(json) is ("", _) or (_, "")) throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
+        if (dataVersion.Length == 0 || dataKind.Length == 0)
+            throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
         if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
         if (keepNulls && json.IndexOf("null"u8) >= 0) RestoreNulls(json, config);
         return config;
@@ -93,8 +96,11 @@ public static class BodyDecoder
         }
     }
 
-    private static Decoded Read(ReadOnlySpan<byte> body, SchemaNode schema, ApiKindAttribute kind, string dataVersion, string dataKind)
+    private static Decoded Read(ReadOnlySpan<byte> body, SchemaNode schema, ApiKindAttribute kind, out string dataVersion,
+        out string dataKind)
     {
+        (dataVersion, dataKind) = Peek(body);
+        CheckKind(dataVersion, dataKind, kind, schema);
         try
         {
             return StrictDecoder.Decode(body, schema);
@@ -134,8 +140,7 @@ public static class BodyDecoder
         if (isOther && !schema.IsStructural && BuiltInResources.ForKind(dataVersion, kind.Kind) is null)
             throw ApiErrors.BadRequest(CannotHandle(kind.Kind, dataVersion[(dataVersion.IndexOf('/') + 1)..], kind.Kind,
                 $"no kind \"{kind.Kind}\" is registered for version \"{dataVersion}\" in scheme \"pkg/api/legacyscheme/scheme.go:30\""));
-        if (isOther)
-            throw ApiErrors.BadRequest($"the API version in the data ({dataVersion}) does not match the expected API version ({expected})");
+        if (isOther) throw OtherVersion(dataVersion, kind);
         if (dataKind.Length > 0 && dataKind != kind.Kind)
             throw ApiErrors.BadRequest(
                 CannotHandle(dataKind, kind.Version, kind.Kind, $"no kind \"{dataKind}\" can be converted to \"{kind.Kind}\""));
@@ -178,6 +183,9 @@ public static class BodyDecoder
             throw ApiErrors.BadRequest(Unrecognized(kind, $"couldn't get version/kind; json parse error: {e.Message}", body), e);
         }
     }
+
+    private static StatusException OtherVersion(string dataVersion, ApiKindAttribute kind) =>
+        ApiErrors.BadRequest($"the API version in the data ({dataVersion}) does not match the expected API version ({kind.ApiVersion})");
 
     private static string CannotHandle(string dataKind, string dataVersion, string expectedKind, string why) =>
         $"{dataKind} in version \"{dataVersion}\" cannot be handled as a {expectedKind}: {why}";

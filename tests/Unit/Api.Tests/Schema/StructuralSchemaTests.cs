@@ -142,6 +142,17 @@ public class StructuralSchemaTests
         Assert.Equal("""{"ports":[81]}""", live["spec"]!["free"]!.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("""{"apiVersion":"example.com/v1"}""", "(must be of type CronTab): Object 'Kind' is missing")]
+    [InlineData("""{"kind":"CronTab"}""", "the API version in the data () does not match the expected API version (example.com/v1)")]
+    public void A_body_must_name_its_kind_and_version(string json, string message)
+    {
+        var error = Assert.Throws<StatusException>(
+            () => BodyDecoder.Decode(System.Text.Encoding.UTF8.GetBytes(json), isYaml: false, Tabs, FieldValidation.Ignore));
+        Assert.Equal(400, error.Code);
+        Assert.Contains(message, error.Message, StringComparison.Ordinal);
+    }
+
     private static FieldWrite By(string manager) =>
         new()
         {
@@ -154,6 +165,7 @@ public class StructuralSchemaTests
     private static JsonObject Decode(string json, out List<string> warnings)
     {
         List<string> found = warnings = [];
+        json = json[..^1] + """, "apiVersion": "example.com/v1", "kind": "CronTab"}""";
         return BodyDecoder.Decode(System.Text.Encoding.UTF8.GetBytes(json), isYaml: false, Tabs, FieldValidation.Warn, found.Add);
     }
 }
