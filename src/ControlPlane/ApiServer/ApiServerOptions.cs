@@ -50,6 +50,9 @@ public sealed record ApiServerOptions
         "A port range to reserve for services with NodePort visibility. Example: '30000-32767'. Inclusive at both ends of the range.")]
     public string ServiceNodePortRange { get; init; } = "30000-32767";
 
+    [Flag("allow-privileged", "If true, allow privileged containers.")]
+    public bool AllowPrivileged { get; init; } = true;
+
     [Flag("max-requests-inflight", "This and --max-mutating-requests-inflight are summed to determine the server's total concurrency limit. There is no limit if both are 0.")]
     public int MaxRequestsInFlight { get; init; } = 400;
 

@@ -22,6 +22,7 @@ public static class ServerServices
         ILoggerFactory logs)
     {
         var services = new ServiceCollection();
+        services.AddSingleton(options);
         services.AddSingleton(time);
         services.AddSingleton(lifetime);
         services.AddSingleton<IObjectReader>(storage.Reader);

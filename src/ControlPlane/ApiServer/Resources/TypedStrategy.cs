@@ -15,14 +15,14 @@ public abstract class TypedStrategy<T> : ResourceStrategy
 
     public sealed override IEnumerable<FieldError> Validate(RequestContext c, ApiObject obj)
     {
-        var errors = new FieldErrors();
+        var errors = new FieldErrors(c);
         Validate(c, obj.As<T>(), errors);
         return errors;
     }
 
     public sealed override IEnumerable<FieldError> ValidateUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
-        var errors = new FieldErrors();
+        var errors = new FieldErrors(c);
         ValidateUpdate(c, obj.As<T>(), old.As<T>(), errors);
         return errors;
     }

@@ -4,10 +4,15 @@ using MiniKube.Machinery.Api.Meta.Validation;
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
 /// <summary>Collects the validation errors of an object, in order.</summary>
-public sealed class FieldErrors : List<FieldError>
+/// <param name="request">Needed if a rule depends on the flags of the server.</param>
+public sealed class FieldErrors(RequestContext? request = null) : List<FieldError>
 {
     public const string Immutable = "field is immutable";
     public const string NotAnAddress = "must be a DNS name, not an IP address";
+
+    /// <summary>The value of <c>--allow-privileged</c>, for the rules of pod specs.</summary>
+    public bool AllowPrivileged =>
+        request?.Services.GetService(typeof(ApiServerOptions)) is not ApiServerOptions { AllowPrivileged: false };
 
     public void Required(FieldPath path, string detail = "") => Add(FieldError.Required(path, detail));
 
