@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet.Containers;
 using MiniKube.Node.Kubelet.Eviction;
@@ -113,7 +114,7 @@ public sealed record KubeletSettings
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
             LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
-            NodeAddresses = flags.NodeIp,
+            NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],
             RegisterNode = flags.RegisterNode ?? true,
             Labels = NodeFlags.Labels(flags.NodeLabels),
             Taints = NodeFlags.Taints(flags.RegisterWithTaints),

@@ -19,9 +19,19 @@ public sealed class SettingsTests
 
         var again = KubeletSettings.From(new KubeletConfiguration(shown.ToJsonString()).Complete(flags), "node");
         Assert.Equal(settings.ClusterDns, again.ClusterDns);
-        Assert.Equal(settings,
-            again with { ClusterDns = settings.ClusterDns, Labels = settings.Labels, Taints = settings.Taints, Capacity = settings.Capacity });
+        Assert.Equal(settings, again with
+        {
+            ClusterDns = settings.ClusterDns,
+            Labels = settings.Labels,
+            Taints = settings.Taints,
+            Capacity = settings.Capacity,
+            NodeAddresses = settings.NodeAddresses,
+        });
     }
+
+    [Fact]
+    public void The_addresses_of_the_node_are_spelled_as_the_API_server_requires() => Assert.Equal(["10.0.0.1", "fd00::1"],
+        KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", NodeIp = ["::ffff:10.0.0.1", "FD00::1"] }, "node").NodeAddresses);
 
     [Fact]
     public void Flags_win_over_the_file_and_the_file_over_defaults()
