@@ -5,6 +5,8 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControllerManager.Tests;
 
+/// <summary>Runs alone: a value is not shared if other tests have filled its bucket of <see cref="SharedValues"/>.</summary>
+[CollectionDefinition(nameof(KeptPodsTests), DisableParallelization = true), Collection(nameof(KeptPodsTests))]
 public sealed class KeptPodsTests
 {
     [Fact]
@@ -46,6 +48,7 @@ public sealed class KeptPodsTests
     [Fact]
     public void Replicas_share_their_parts_although_their_token_volumes_differ()
     {
+        GC.Collect();
         var (a, b) = (Read("a"), Read("b"));
         Assert.Same(a.Spec!.Containers, b.Spec!.Containers);
         Assert.Same(a.Spec.Volumes, b.Spec.Volumes);
