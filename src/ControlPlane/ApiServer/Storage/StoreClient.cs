@@ -110,7 +110,7 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     public async Task<WriteResult> DeleteAsync(string key, long expected, CancellationToken cancellationToken)
     {
         var id = ByteString.CopyFromUtf8(key);
-        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = id } }, cancellationToken);
+        return await WriteAsync(id, expected, new RequestOp { RequestDeleteRange = new() { Key = id } }, cancellationToken);
     }
 
     /// <returns>The id of a new lease.</returns>
