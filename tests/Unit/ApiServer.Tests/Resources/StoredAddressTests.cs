@@ -16,6 +16,18 @@ public sealed class StoredAddressTests
     private const string Pod = "spec: {containers: [{name: c, image: i}]";
 
     [Theory]
+    [InlineData("IPv4", "fd00::1")]
+    [InlineData("IPv6", "1.2.3.4")]
+    public async Task A_slice_has_only_addresses_of_its_family(string family, string address)
+    {
+        RequestContext c = Context("endpointslices", "");
+        ApiObject With(string endpoints) => Stored(c, $"addressType: {family}, endpoints: [{endpoints}]");
+
+        Assert.Contains($"must be an {family} address",
+            await Strategies.UpdateErrorsAsync(c, With($"{{addresses: ['{address}']}}"), With("")));
+    }
+
+    [Theory]
     [InlineData("services", "", Balancer + "externalIPs: [LIST]}", Mapped, "1.1.1.1")]
     [InlineData("services", "", Balancer + "loadBalancerSourceRanges: [LIST]}", "1.2.3.4/8", "2.0.0.0/8")]
     [InlineData("services", "status", Balancer + "selector: {a: b}}, " + Ingress, "{ip: " + Mapped + "}", "{ip: 1.1.1.1}")]

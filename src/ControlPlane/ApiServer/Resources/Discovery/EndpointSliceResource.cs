@@ -62,7 +62,7 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             errors.Required(addresses, "must contain at least 1 address");
         if (endpoint.Addresses.Count > MaxAddresses)
             errors.Add(FieldError.TooMany(addresses, endpoint.Addresses.Count, MaxAddresses));
-        Func<string, string?> spelling = addressType == "IPv6" ? AddressRules.CanonicalIp : AddressRules.Ip;
+        Func<string, string?> spelling = addressType == "IPv6" ? IPv6 : IPv4;
         for (int i = 0; i < endpoint.Addresses.Count; i++)
         {
             string address = endpoint.Addresses[i];
@@ -76,6 +76,10 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
         if (endpoint.Hints?.ForZones is { } zones)
             Zones(zones, path.Child("hints").Child("forZones"), errors);
     }
+
+    private static string? IPv4(string text) => AddressRules.Ip(text) ?? (text.Contains(':') ? "must be an IPv4 address" : null);
+
+    private static string? IPv6(string text) => AddressRules.CanonicalIp(text) ?? (text.Contains(':') ? null : "must be an IPv6 address");
 
     private static void Zones(IReadOnlyList<ForZone> zones, FieldPath path, FieldErrors errors)
     {
