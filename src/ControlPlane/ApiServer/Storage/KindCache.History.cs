@@ -35,18 +35,20 @@ public sealed partial class KindCache
         }
     }
 
-    /// <summary>The revision at which an object was created: 0 if that has not happened after the given one, null if the cache does not
-    /// have all changes since.</summary>
+    /// <summary>The revision at which an object was created: 0 if that has not happened after the given one, null if the cache lacks
+    /// the changes to tell.</summary>
     internal long? CreationOf(string key, string uid, long after)
     {
         CachedEvent[] changes;
+        bool isComplete;
         lock (_gate)
         {
-            if (_contents is null || after < _window.Start)
+            if (_contents is null)
                 return null;
-            changes = [.. _window.After(after).Where(change => change.Object.Key == key)];
+            isComplete = after >= _window.Start;
+            changes = [.. _window.After(Math.Max(after, _window.Start)).Where(c => c.Type == ChangeType.Added && c.Object.Key == key)];
         }
-        return changes.FirstOrDefault(change => change.Object.Uid == uid)?.Revision ?? 0;
+        return changes.FirstOrDefault(c => c.Object.Uid == uid)?.Revision ?? (isComplete ? 0 : null);
     }
 
     /// <summary>The revision at which the cache was loaded, as long as earlier changes can be added; otherwise null.</summary>

@@ -11,7 +11,11 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// </summary>
 public sealed partial class StoreClient
 {
+    /// <summary>Includes those that only find that the fence has moved, which are quick.</summary>
     private const int CreateAttempts = 8;
+
+    /// <summary>An attempt whose call fails can take a whole <see cref="StoreOptions.WriteBudget"/>.</summary>
+    private const int FailedAttempts = 2;
 
     private readonly ByteString _fence = ByteString.CopyFromUtf8(new StorageKeys(options.Prefix).Root + "creation-fence");
 
@@ -26,7 +30,7 @@ public sealed partial class StoreClient
         Func<long, Task<long>> findAsync)
     {
         var id = ByteString.CopyFromUtf8(key);
-        for (int attempt = 0; attempt < CreateAttempts; attempt++)
+        for (int attempt = 0, failed = 0; attempt < CreateAttempts && failed < FailedAttempts; attempt++)
         {
             long fence = Volatile.Read(ref _fenceRevision);
             TxnRequest creation = Guarded(Put(id, value, lease), _fence, fence);
@@ -41,6 +45,8 @@ public sealed partial class StoreClient
             if (calls == 1 && (response.Succeeded || fenceNow == fence))
                 return new WriteResult(response.Succeeded, response.Header.Revision, Current(response, 1), Current(response, 2));
             Volatile.Write(ref _fenceRevision, fenceNow);
+            if (calls > 1)
+                failed++;
             if (mayHaveArrived && await findAsync(response.Header.Revision) is > 0 and var revision)
                 return new WriteResult(true, revision, null);
         }

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Etcdserverpb;
 using Grpc.Core;
 
@@ -107,8 +108,9 @@ public sealed class StoreConnection : IDisposable
     private CallOptions Options(TimeSpan patience, bool isLocal, CancellationToken cancellationToken) =>
         new(isLocal ? null : RequireLeader, (_time.GetUtcNow() + patience).UtcDateTime, cancellationToken);
 
-    private static bool MayHaveArrived(RpcException e) =>
-        e.StatusCode != StatusCode.Unavailable || !e.Status.Detail.Contains("no leader", StringComparison.Ordinal);
+    private static bool MayHaveArrived(RpcException e) => e.StatusCode != StatusCode.Unavailable
+        || !(e.Status.Detail.Contains("no leader", StringComparison.Ordinal)
+            || e.Status.DebugException?.GetBaseException() is SocketException { SocketErrorCode: SocketError.ConnectionRefused });
 
     private static TimeSpan Min(TimeSpan a, TimeSpan b) => a < b ? a : b > TimeSpan.Zero ? b : TimeSpan.FromMilliseconds(1);
 }

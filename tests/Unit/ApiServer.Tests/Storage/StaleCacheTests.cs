@@ -38,10 +38,7 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
         _app.MapGrpcService<SilentKv>();
         _app.MapGrpcService<SilentWatch>();
         await _app.StartAsync();
-        // A busy machine is not a store without a quorum.
-        var patient = TimeSpan.FromMinutes(1);
-        var store = new StoreOptions { Servers = [_app.Urls.First()], AttemptTimeout = patient, ReadBudget = patient, WriteBudget = patient };
-        var options = new ApiServerOptions { Store = store };
+        var options = new ApiServerOptions { Store = Patient([_app.Urls.First()]) };
         _storage = new StorageParts(options, TimeProvider.System, NullLoggerFactory.Instance);
         await CreateAsync("cached");
         _following = _storage.Caches.Feed.RunAsync(_end.Token);
@@ -267,6 +264,13 @@ public sealed partial class StaleCacheTests : IAsyncLifetime
 
     private async Task<JsonObject> StoredAsync(string name) =>
         (await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", name, default))!.Document;
+
+    /// <summary>A busy machine is not a store without a quorum.</summary>
+    private static StoreOptions Patient(string[] servers)
+    {
+        var limit = TimeSpan.FromMinutes(1);
+        return new StoreOptions { Servers = servers, AttemptTimeout = limit, ReadBudget = limit, WriteBudget = limit };
+    }
 
     private static RequestContext Context(string verb, string name, bool dryRun)
     {

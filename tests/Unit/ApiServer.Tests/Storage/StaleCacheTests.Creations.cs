@@ -1,0 +1,57 @@
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+public sealed partial class StaleCacheTests
+{
+    [Fact]
+    public async Task A_creation_is_not_repeated_if_the_watch_does_not_show_whether_it_was_applied()
+    {
+        FailEveryOtherWrite();
+
+        Assert.Equal(504, (await Assert.ThrowsAsync<StatusException>(() => CreateAsync("new"))).Code);
+    }
+
+    [Fact]
+    public async Task A_creation_that_a_member_did_not_receive_needs_no_history()
+    {
+        var result = await CreateKeyAsync(["http://127.0.0.1:1", _app.Urls.First()], _ => throw new InvalidOperationException());
+
+        Assert.True(result.Written);
+    }
+
+    [Fact]
+    public async Task A_creation_is_given_up_after_two_failed_attempts()
+    {
+        FailEveryOtherWrite();
+        int searches = 0;
+
+        await Assert.ThrowsAsync<RpcException>(() => CreateKeyAsync([_app.Urls.First()], _ =>
+        {
+            searches++;
+            return Task.FromResult(0L);
+        }));
+
+        Assert.Equal(2, searches);
+    }
+
+    /// <summary>Each attempt to create a key fails, and each write of the fence succeeds.</summary>
+    private void FailEveryOtherWrite()
+    {
+        int writes = 0;
+        _app.Services.GetRequiredService<SilentStore>().OnWrite = () =>
+        {
+            if (writes++ % 2 == 0) throw new RpcException(new(StatusCode.Unavailable, "etcdserver: leader changed"));
+        };
+    }
+
+    private static async Task<WriteResult> CreateKeyAsync(string[] servers, Func<long, Task<long>> findAsync)
+    {
+        var options = Patient(servers);
+        using var connection = new StoreConnection(options, TimeProvider.System);
+        return await new StoreClient(connection, options).CreateAsync("/new", [1], 0, null, findAsync);
+    }
+}
