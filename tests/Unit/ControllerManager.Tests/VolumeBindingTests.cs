@@ -256,6 +256,15 @@ public sealed class VolumeBindingTests
         Assert.Equal("Available", plan.VolumeStatus!.Status!.Phase);
     }
 
+    [Theory]
+    [InlineData("Bound", false)]
+    [InlineData("Available", true)]
+    public void A_claim_that_names_a_volume_without_a_reference_waits_until_it_is_no_longer_bound(string phase, bool binds)
+    {
+        _volumes.Set(Volume("v", phase: phase));
+        Assert.Equal(binds, Plan(Claim(volume: "v")).Volume is not null);
+    }
+
     [Fact]
     public void A_volume_that_was_provisioned_in_vain_is_not_offered_to_others()
     {
