@@ -55,7 +55,7 @@ public sealed class CronJobFlowTests
     }
 
     [Fact]
-    public async Task A_new_schedule_does_not_apply_to_the_past()
+    public async Task A_change_of_the_schedule_does_not_itself_start_a_job()
     {
         await using var world = new ControllerWorld(paused: true, time: _time);
         // An invalid schedule causes an event and no write, which shows that the controller is idle.

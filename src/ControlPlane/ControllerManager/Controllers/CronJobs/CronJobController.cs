@@ -112,8 +112,8 @@ public sealed class CronJobController : KeyedController
         }
     }
 
-    /// <summary>After a change of the schedule, the CronJob waits for the next start time. As in Kubernetes, an earlier reconcile for
-    /// another reason still starts the Job that the new schedule appears to have missed.</summary>
+    /// <summary>After a change of the schedule, the CronJob waits for the next start time. As in Kubernetes, an earlier reconcile, such
+    /// as at the next time of the old schedule, still starts the Job that the new schedule appears to have missed.</summary>
     private void Changed(CronJob before, CronJob now)
     {
         var isRescheduled = before.Uid == now.Uid
