@@ -188,15 +188,17 @@ internal sealed class LocalProvisioner
     {
         var deletes = volume.Spec?.PersistentVolumeReclaimPolicy == "Delete";
         var client = _client.Resource<PersistentVolume>();
+        var finalizers = volume.Metadata?.Finalizers ?? [];
         if (!volume.IsBeingDeleted)
         {
-            if (deletes && volume.Status?.Phase == "Released")
-                await client.DeleteAsync(null, volume.Name, new DeleteOptions { Preconditions = new Preconditions { Uid = volume.Uid } },
-                    cancellationToken);
+            if (!deletes || volume.Status?.Phase != "Released") return;
+            var unchanged = new Preconditions { Uid = volume.Uid, ResourceVersion = volume.ResourceVersion };
+            await client.DeleteAsync(null, volume.Name, new DeleteOptions { Preconditions = unchanged }, cancellationToken);
+            // A volume that was created again by hand may lack the finalizer, so it may not be seen again.
+            if (!finalizers.Contains(VolumePlan.Finalizer)) _folders.Delete(volume.Name);
             return;
         }
 
-        var finalizers = volume.Metadata?.Finalizers ?? [];
         if (volume.Status?.Phase == "Bound" || !finalizers.Contains(VolumePlan.Finalizer)) return;
         if (deletes) _folders.Delete(volume.Name);
         await client.UpdateAsync(

@@ -107,6 +107,21 @@ public sealed class LocalProvisionerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_folder_of_a_released_volume_without_the_finalizer_is_deleted_too()
+    {
+        await StartAsync("n1");
+        var name = "pvc-" + (await ClaimAsync("data", "standard", "n1")).Uid;
+        await _api.UntilAsync(() => Volume(name) is not null, "a volume");
+        await _client.Resource<PersistentVolume>().PatchAsync(null, name, PatchKind.Merge,
+            new JsonObject { ["metadata"] = new JsonObject { ["finalizers"] = null } }, null, default);
+
+        await SetPhaseAsync(name, "Released");
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(5));
+        while (Directory.Exists(Path.Combine(_folder.FullName, "n1", name))) await Task.Delay(20, limit.Token);
+    }
+
+    [Fact]
     public async Task The_data_of_a_retained_volume_stays()
     {
         await StartAsync("n1");
