@@ -31,7 +31,7 @@ public sealed record AdmissionConfiguration(
                 PodSecurityPlugin.PluginName => all with { PodSecurity = PodSecurityOf(plugin, folder) },
                 MutatingWebhooks.PluginName => all with { Mutating = CredentialsOf(plugin, folder, time) },
                 ValidatingWebhooks.PluginName => all with { Validating = CredentialsOf(plugin, folder, time) },
-                _ => throw new ConfigurationException($"plugin \"{plugin.Name}\" takes no configuration"),
+                _ => throw new ConfigurationException($"plugin \"{plugin.Name}\" is unknown or takes no configuration"),
             });
         });
 
@@ -50,7 +50,7 @@ public sealed record AdmissionConfiguration(
             return WebhookCredentials.None;
         settings.Expect("WebhookAdmissionConfiguration", Version);
         Require(Path.IsPathRooted(settings.KubeConfigFile), "kubeConfigFile", "must be an absolute file path");
-        return WebhookKubeconfig.LoadCredentials(Flag, settings.KubeConfigFile, time);
+        return WebhookKubeconfig.LoadCredentials(settings.KubeConfigFile, time);
     }
 
     internal sealed record Document : ConfigurationDocument

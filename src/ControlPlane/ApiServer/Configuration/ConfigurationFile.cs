@@ -32,16 +32,21 @@ public static class ConfigurationFile
 {
     /// <param name="build">Validates the contents and creates what they describe.</param>
     /// <exception cref="ConfigurationException">The file cannot be read, or has a mistake.</exception>
-    public static TResult Load<T, TResult>(string flag, string path, JsonTypeInfo<T> type, Func<T, TResult> build)
+    public static TResult Load<T, TResult>(string flag, string path, JsonTypeInfo<T> type, Func<T, TResult> build) =>
+        Within($"--{flag} {path}", () => build(Parse(File.ReadAllBytes(path), type)));
+
+    /// <summary>Reads a part of a configuration, and names that part in the message of any mistake.</summary>
+    /// <exception cref="ConfigurationException">It cannot be read, or has a mistake.</exception>
+    public static T Within<T>(string part, Func<T> read)
     {
         try
         {
-            return build(Parse(File.ReadAllBytes(path), type));
+            return read();
         }
         catch (Exception e)
             when (e is IOException or UnauthorizedAccessException or DecodeException or CryptographicException or ArgumentException)
         {
-            throw new ConfigurationException($"--{flag} {path}: {e.Message}");
+            throw new ConfigurationException($"{part}: {e.Message}");
         }
     }
 
@@ -68,7 +73,7 @@ public static class ConfigurationFile
         return value;
     }
 
-    /// <summary>Reads a part of a file, or a file that it names. Call it from the <c>build</c> function of <see cref="Load"/>.</summary>
+    /// <summary>Reads a part of a file, or a file that it names. Call it inside <see cref="Load"/> or <see cref="Within"/>.</summary>
     public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
     {
         try

@@ -68,14 +68,15 @@ public sealed class WebhookClient
             byte[] body = await ReadAsync(response, MostBytesFor(review.Span), stop.Token);
             return response.IsSuccessStatusCode
                 ? body
-                : throw new WebhookException(await ParseAsync(body, () => ApiErrors.FromResponse((int)response.StatusCode, body).Message));
+                : throw new WebhookException(
+                    await ParseAsync(body, () => ApiErrors.FromResponse((int)response.StatusCode, body).Message) + _user.Hint);
         }
         catch (Exception e) when (e is OperationCanceledException or HttpRequestException or IOException or CryptographicException
             or UriFormatException)
         {
             cancellationToken.ThrowIfCancellationRequested();
             string reason = deadline.IsCancellationRequested ? "context deadline exceeded" : Reason(e);
-            throw new WebhookException($"Post \"{url}\": {reason}", e);
+            throw new WebhookException($"Post \"{url}\": {reason}{_user.Hint}", e);
         }
     }
 

@@ -3,11 +3,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
 
 /// <summary>What the API server presents to a webhook. The functions return the current contents of files.</summary>
-public sealed record WebhookUser(Func<X509Certificate2>? Certificate = null, Func<string>? Token = null);
+public sealed record WebhookUser(Func<X509Certificate2>? Certificate = null, Func<string>? Token = null)
+{
+    /// <summary>Added to the error of a failed call, because a webhook that refuses credentials may only close the connection.</summary>
+    public string Hint { get; init; } = "";
+}
 
 /// <summary>The users of a kubeconfig, each named after the admission webhooks that it is for.</summary>
-/// <param name="fallback">The user of the current context.</param>
-public sealed class WebhookCredentials(IReadOnlyDictionary<string, WebhookUser> users, WebhookUser? fallback)
+/// <param name="fallback">The name of the user of the current context.</param>
+public sealed class WebhookCredentials(IReadOnlyDictionary<string, WebhookUser> users, string? fallback)
 {
     private const int HttpsPort = 443;
 
@@ -18,7 +22,9 @@ public sealed class WebhookCredentials(IReadOnlyDictionary<string, WebhookUser> 
     public WebhookUser For(Uri url)
     {
         string[] names = [.. Patterns($"{url.Host}:{url.Port}"), .. url.Port == HttpsPort ? Patterns(url.Host) : [], "*"];
-        return names.Select(users.GetValueOrDefault).FirstOrDefault(user => user is not null) ?? fallback ?? new WebhookUser();
+        string? name = Array.Find(names, users.ContainsKey) ?? fallback;
+        return name is not null ? users[name] with { Hint = $" (with the credentials of the user \"{name}\")" }
+            : new WebhookUser { Hint = users.Count > 0 ? $" (without credentials: no user matches \"{names[0]}\")" : "" };
     }
 
     private static IEnumerable<string> Patterns(string host) =>

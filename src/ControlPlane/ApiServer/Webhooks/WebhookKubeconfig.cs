@@ -34,20 +34,23 @@ internal sealed record WebhookKubeconfig
 
     /// <summary>Reads a kubeconfig whose users are for admission webhooks. Their addresses and authorities come from the API.</summary>
     /// <exception cref="ConfigurationException">The file cannot be read, or has a mistake.</exception>
-    public static WebhookCredentials LoadCredentials(string flag, string path, TimeProvider time) => ConfigurationFile.Load(flag, path,
-        KubeconfigJson.Default.WebhookKubeconfig, file => file.Credentials(Path.GetDirectoryName(path)!, time));
+    public static WebhookCredentials LoadCredentials(string path, TimeProvider time) => Within(path,
+        () => Parse(File.ReadAllBytes(path), KubeconfigJson.Default.WebhookKubeconfig).Credentials(Path.GetDirectoryName(path)!, time));
 
     private WebhookCredentials Credentials(string folder, TimeProvider time)
     {
         RequireKind();
         RequireUnique(Users.Select(u => u.Name), "users");
         Require(Clusters.Length == 0, "clusters", "must be empty: a webhook configuration has the address and the authority");
-        var users = Users.ToDictionary(u => u.Name, u => u.User is { } user
-            ? new WebhookUser(Certificate(user, folder, time), Token(user, folder, time))
-            : new WebhookUser(), StringComparer.Ordinal);
+        var users = Users.ToDictionary(u => u.Name, u => Within($"user \"{u.Name}\"", () =>
+        {
+            Require(!u.Name.Contains("://", StringComparison.Ordinal), "name", "must be a host with an optional port, not a URL");
+            UserEntry user = u.User ?? new UserEntry();
+            return new WebhookUser(Certificate(user, folder, time), Token(user, folder, time));
+        }), StringComparer.Ordinal);
         string fallback = CurrentContext.Length > 0 ? Context().User : "";
         Require(fallback.Length == 0 || users.ContainsKey(fallback), "contexts", $"user \"{fallback}\" does not exist");
-        return new WebhookCredentials(users, fallback.Length > 0 ? users[fallback] : null);
+        return new WebhookCredentials(users, fallback.Length > 0 ? fallback : null);
     }
 
     private void RequireKind() => Require(this is { ApiVersion: null or "v1", Kind: null or "Config" }, "kind", "expected Config of v1");
@@ -89,6 +92,7 @@ internal sealed record WebhookKubeconfig
         var (certificate, key) =
             (Pem(user.ClientCertificateData, user.ClientCertificate, folder), Pem(user.ClientKeyData, user.ClientKey, folder));
         if (certificate.Length + key.Length == 0) return null;
+        Require(certificate.Length > 0 && key.Length > 0, "client-certificate and client-key", "must be set together");
         var pair = X509Certificate2.CreateFromPem(certificate, key);
         return () => pair;
     }
@@ -102,7 +106,7 @@ internal sealed record WebhookKubeconfig
 
     private static string Printable(string token)
     {
-        Require(!token.AsSpan().Trim().ContainsAnyExceptInRange('!', '~'), "token", "must consist of printable ASCII characters");
+        Require(!token.AsSpan().Trim().ContainsAnyExceptInRange('!', '~'), "token", "must consist of printable ASCII characters, without spaces");
         return token.Trim();
     }
 

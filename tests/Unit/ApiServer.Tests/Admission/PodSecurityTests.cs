@@ -129,7 +129,7 @@ public sealed class PodSecurityTests
             await CheckAsync(Pod("base", Privileged), null, settings);
             await File.WriteAllTextAsync(file,
                 "apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins: [{name: ImagePolicyWebhook}]");
-            Assert.Contains("plugin \"ImagePolicyWebhook\" takes no configuration",
+            Assert.Contains("plugin \"ImagePolicyWebhook\" is unknown or takes no configuration",
                 Assert.Throws<ConfigurationException>(() => AdmissionConfiguration.Load(file, TimeProvider.System)).Message,
                 StringComparison.Ordinal);
         }

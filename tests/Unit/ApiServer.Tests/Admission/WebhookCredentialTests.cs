@@ -45,6 +45,8 @@ public sealed class WebhookCredentialTests : IDisposable
     [InlineData("users: [{name: a, user: {password: secret}}]", "unknown or unsupported field \"users[0].user.password\"")]
     [InlineData("users: [{name: a}, {name: a}]", "users: Duplicate value")]
     [InlineData("clusters: [{name: a, cluster: {server: 'https://a'}}]", "clusters: must be empty")]
+    [InlineData("users: [{name: 'https://a'}]", "user \"https://a\": name: must be a host")]
+    [InlineData("users: [{name: a, user: {client-key-data: YQ==}}]", "user \"a\": client-certificate and client-key: must be set together")]
     [InlineData("current-context: c", "context \"c\" does not exist")]
     public void What_would_have_no_effect_is_refused(string kubeconfig, string error) =>
         Assert.Contains(error, Assert.Throws<ConfigurationException>(() => Load(kubeconfig)).Message, StringComparison.Ordinal);
@@ -65,6 +67,19 @@ public sealed class WebhookCredentialTests : IDisposable
             .PostAsync("""{"request":{}}"""u8.ToArray(), TimeSpan.FromMinutes(5), default);
 
         Assert.Equal("CN=apiserver, Bearer t", seen);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1:1", "(with the credentials of the user \"127.0.0.1:1\")")]
+    [InlineData("127.0.0.1", "(without credentials: no user matches \"127.0.0.1:1\")")]
+    public async Task A_failed_call_says_which_credentials_it_had(string user, string hint)
+    {
+        var client = FakeWebhook.Clients(new InMemoryObjects()).With(Load($"users: [{{name: '{user}', user: {{token: t}}}}]").Validating)
+            .For(new WebhookClientConfig { Url = "https://127.0.0.1:1" });
+
+        var error = await Assert.ThrowsAsync<WebhookException>(() => client.PostAsync("{}"u8.ToArray(), TimeSpan.FromMinutes(5), default));
+
+        Assert.EndsWith(hint, error.Message, StringComparison.Ordinal);
     }
 
     private AdmissionConfiguration Load(string kubeconfig)
