@@ -181,10 +181,11 @@ public sealed class GarbageCollector : KeyedController
             return;
         }
 
-        foreach (var dependent in _graph.DependentsOf(owner.Uid))
+        // Objects of another namespace cannot belong to the owner. Their tenant could delay it by changing them all the time.
+        foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>()
+            .Where(d => owner.Namespace.Length == 0 || d.Namespace.Length == 0 || d.Namespace == owner.Namespace))
         {
-            if (dependent.Object is { } known && await LatestAsync(known, cancellationToken) is { } latest
-                && latest.Owners.Any(o => o.Uid == owner.Uid))
+            if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
                 await _client.KeepOwnersAsync(latest, latest.Owners.Where(o => o.Uid != owner.Uid), cancellationToken);
         }
         if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
