@@ -44,8 +44,10 @@ public sealed class ContainerKillerTests
         Assert.Equal(2, stops);
     }
 
-    [Fact]
-    public async Task A_container_whose_postStart_hook_fails_gets_its_preStop_hook_and_its_grace_period()
+    [Theory]
+    [InlineData(20, 20)]
+    [InlineData(3600, 30)]
+    public async Task A_container_whose_postStart_hook_fails_gets_its_preStop_hook_and_a_grace_period(long ofPod, long given)
     {
         await using var world = new WorkerWorld();
         world.Runtime.ExecResponse.ExitCode = 1;
@@ -58,9 +60,9 @@ public sealed class ContainerKillerTests
         static LifecycleHandler Run(string command) => new() { Exec = new() { Command = [command] } };
         var main = Container("main") with { Lifecycle = new() { PostStart = Run("join"), PreStop = Run("leave") } };
 
-        world.Start(Pod(main).With(s => s with { TerminationGracePeriodSeconds = 40 }));
+        world.Start(Pod(main).With(s => s with { TerminationGracePeriodSeconds = ofPod }));
 
-        Assert.Equal(TimeSpan.FromSeconds(40), await stop.Task.WaitAsync(TimeSpan.FromSeconds(20)));
+        Assert.Equal(TimeSpan.FromSeconds(given), await stop.Task.WaitAsync(TimeSpan.FromSeconds(20)));
         Assert.Contains("exec main leave", world.Runtime.Calls);
     }
 

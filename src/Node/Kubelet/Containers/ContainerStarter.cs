@@ -43,6 +43,9 @@ public sealed class ContainerStarter(
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
+    /// <summary>Of a container whose postStart hook has failed. While it stops, the pod's worker cannot enforce its deadline.</summary>
+    private const long LongestGraceSeconds = 30;
+
     /// <exception cref="StartException">It could not be started; carries the waiting reason.</exception>
     public async Task StartAsync(StartContext context, Container container, int restartCount, CancellationToken cancellationToken)
     {
@@ -208,7 +211,7 @@ public sealed class ContainerStarter(
         {
             // The preStop hook needs the address, which the status may not have yet.
             await killer.KillAsync(pod with { Status = new() { PodIP = address } }, container, id, "FailedPostStartHook",
-                pod.SpecGracePeriodSeconds, cancellationToken);
+                Math.Min(pod.SpecGracePeriodSeconds, LongestGraceSeconds), cancellationToken);
         }
         finally
         {
