@@ -121,7 +121,8 @@ public static class NameRules
     public static string? Cidr(string text)
     {
         var slash = text.IndexOf('/');
-        return slash >= 0 && IsIpAddress(text[..slash]) && text[(slash + 1)..] is "0" or [not '0', ..] && IPNetwork.TryParse(text, out _)
+        return slash >= 0 && IsIpAddress(text[..slash]) && text[(slash + 1)..] is "0" or [not '0', ..]
+            && char.IsAsciiDigit(text[^1]) && IPNetwork.TryParse(text, out _) // .NET allows NUL characters at the end
             ? null : "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
     }
 
