@@ -26,11 +26,12 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
         return response.Header.Revision;
     }
 
+    /// <summary>Has as much time as a write, because no cache can answer instead and a member that hangs takes a whole attempt.</summary>
     /// <param name="revision">0 for now.</param>
     public async Task<(KeyValue? Value, long Revision)> GetAsync(string key, long revision, CancellationToken cancellationToken)
     {
         var request = new RangeRequest { Key = ByteString.CopyFromUtf8(key), Revision = revision };
-        var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.ReadBudget, cancellationToken);
+        var (response, _) = await connection.CallAsync((m, o) => m.Kv.RangeAsync(request, o), options.WriteBudget, cancellationToken);
         return (response.Kvs.Count == 0 ? null : response.Kvs[0], response.Header.Revision);
     }
 

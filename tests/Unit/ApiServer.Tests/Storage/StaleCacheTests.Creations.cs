@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -36,6 +38,18 @@ public sealed partial class StaleCacheTests
         }));
 
         Assert.Equal(2, searches);
+    }
+
+    [Fact]
+    public async Task The_read_of_a_key_moves_on_from_a_member_that_hangs()
+    {
+        using var hanging = new TcpListener(IPAddress.Loopback, 0);
+        hanging.Start();
+        var second = TimeSpan.FromSeconds(1);
+        var options = Patient([$"http://{hanging.LocalEndpoint}", _app.Urls.First()]) with { AttemptTimeout = second, ReadBudget = second };
+        using var connection = new StoreConnection(options, TimeProvider.System);
+
+        Assert.NotNull((await new StoreClient(connection, options).GetAsync($"{Cache.Folder}default/cached", 0, default)).Value);
     }
 
     /// <summary>Each attempt to create a key fails, and each write of the fence succeeds.</summary>
