@@ -106,7 +106,8 @@ internal sealed record WebhookKubeconfig
 
     private static string Printable(string token)
     {
-        Require(!token.AsSpan().Trim().ContainsAnyExceptInRange('!', '~'), "token", "must consist of printable ASCII characters, without spaces");
+        Require(!token.AsSpan().Trim().ContainsAnyExceptInRange('!', '~'), "token",
+            "must consist of printable ASCII characters, without spaces");
         return token.Trim();
     }
 
