@@ -194,7 +194,7 @@ internal sealed class LocalProvisioner
             if (!deletes || volume.Status?.Phase != "Released") return;
             var unchanged = new Preconditions { Uid = volume.Uid, ResourceVersion = volume.ResourceVersion };
             await client.DeleteAsync(null, volume.Name, new DeleteOptions { Preconditions = unchanged }, cancellationToken);
-            // A volume that was created again by hand may lack the finalizer, so it may not be seen again.
+            // A manually recreated volume may lack the finalizer, and is then not reconciled after its deletion.
             if (!finalizers.Contains(VolumePlan.Finalizer)) _folders.Delete(volume.Name);
             return;
         }

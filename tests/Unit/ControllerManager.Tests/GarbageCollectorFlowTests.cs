@@ -8,6 +8,21 @@ namespace MiniKube.ControllerManager.Tests;
 public sealed class GarbageCollectorFlowTests
 {
     [Fact]
+    public async Task An_orphaning_deletion_ignores_objects_in_other_namespaces()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner" } });
+        var reference = new OwnerReference { ApiVersion = "v1", Kind = "Unknown", Name = "owner", Uid = owner.Uid };
+        await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "other", Name = "a", OwnerReferences = [reference] } });
+        await world.UntilCollectorHasSeenAsync(metadata => new ConfigMap { Metadata = metadata });
+
+        await world.Client.Resource<ConfigMap>().DeleteAsync("default", "owner", new() { PropagationPolicy = "Orphan" }, default);
+
+        await world.Api.UntilAsync(() => world.All<ConfigMap>().Count == 1, "the deletion of the owner");
+        Assert.Equal([reference], world.All<ConfigMap>()[0].Metadata!.OwnerReferences);
+    }
+
+    [Fact]
     public async Task A_restored_dependent_stays_although_its_owner_is_reported_later()
     {
         await using var world = new ControllerWorld();

@@ -35,7 +35,7 @@ public static class ConfigurationFile
     public static TResult Load<T, TResult>(string flag, string path, JsonTypeInfo<T> type, Func<T, TResult> build) =>
         Within($"--{flag} {path}", () => build(Parse(File.ReadAllBytes(path), type)));
 
-    /// <summary>Reads a part of a configuration, and names that part in the message of any mistake.</summary>
+    /// <summary>Reads a part of a configuration, and prefixes any error message with the name of that part.</summary>
     /// <exception cref="ConfigurationException">It cannot be read, or has a mistake.</exception>
     public static T Within<T>(string part, Func<T> read)
     {
@@ -73,7 +73,7 @@ public static class ConfigurationFile
         return value;
     }
 
-    /// <summary>Reads a part of a file, or a file that it names. Call it inside <see cref="Load"/> or <see cref="Within"/>.</summary>
+    /// <summary>Parses a nested configuration. Call it inside <see cref="Load"/> or <see cref="Within"/>.</summary>
     public static T Parse<T>(byte[] text, JsonTypeInfo<T> type)
     {
         try

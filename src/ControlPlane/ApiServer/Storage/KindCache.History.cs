@@ -35,8 +35,8 @@ public sealed partial class KindCache
         }
     }
 
-    /// <summary>The revision at which an object was created: 0 if that has not happened after the given one, null if the cache lacks
-    /// the changes to tell.</summary>
+    /// <summary>The revision at which an object was created: 0 if that has not happened after the given one, null if the cache's history
+    /// is incomplete.</summary>
     internal long? CreationOf(string key, string uid, long after)
     {
         CachedEvent[] changes;

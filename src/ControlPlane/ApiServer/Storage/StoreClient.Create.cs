@@ -5,16 +5,16 @@ using Grpc.Core;
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
 /// <summary>
-/// Creates a key at most once. An update compares a revision, which never returns, so it is safe to send it twice. But a key is absent
+/// Creates a key at most once. An update is safe to send twice, because revisions are never reused. But a key is absent
 /// again after it has been deleted, and a repeated or delayed creation would bring it back. So each creation also compares the revision of
 /// one shared key, the fence. Before a creation is repeated, the fence is written, which makes all earlier attempts fail.
 /// </summary>
 public sealed partial class StoreClient
 {
-    /// <summary>Includes those that only find that the fence has moved, which are quick.</summary>
+    /// <summary>The limit for all attempts, including those that are refused because the fence has changed.</summary>
     private const int CreateAttempts = 8;
 
-    /// <summary>An attempt whose call fails can take a whole <see cref="StoreOptions.WriteBudget"/>.</summary>
+    /// <summary>The limit for attempts with a failed call. Each can last as long as <see cref="StoreOptions.WriteBudget"/>.</summary>
     private const int FailedAttempts = 2;
 
     private readonly ByteString _fence = ByteString.CopyFromUtf8(new StorageKeys(options.Prefix).Root + "creation-fence");

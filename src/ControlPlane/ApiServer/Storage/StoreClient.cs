@@ -26,7 +26,7 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
         return response.Header.Revision;
     }
 
-    /// <summary>Has as much time as a write, because no cache can answer instead and a member that hangs takes a whole attempt.</summary>
+    /// <summary>Uses the timeout of a write, which leaves time to try another member if one hangs.</summary>
     /// <param name="revision">0 for now.</param>
     public async Task<(KeyValue? Value, long Revision)> GetAsync(string key, long revision, CancellationToken cancellationToken)
     {

@@ -33,7 +33,7 @@ public sealed record StoreOptions
     public TimeSpan AttemptTimeout { get; init; } = TimeSpan.FromSeconds(2);
 
     /// <summary>How long a write is retried before it fails: longer than an election, shorter than the timeouts of clients. A creation
-    /// can take it twice.</summary>
+    /// can take twice as long.</summary>
     public TimeSpan WriteBudget { get; init; } = TimeSpan.FromSeconds(4);
 
     /// <summary>How long a consistent read waits for the store before the cache answers with a warning.</summary>

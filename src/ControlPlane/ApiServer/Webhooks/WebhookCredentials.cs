@@ -9,7 +9,7 @@ public sealed record WebhookUser(Func<X509Certificate2>? Certificate = null, Fun
     public string Hint { get; init; } = "";
 }
 
-/// <summary>The users of a kubeconfig, each named after the admission webhooks that it is for.</summary>
+/// <summary>The users of a kubeconfig. The name of a user selects the admission webhooks that get its credentials.</summary>
 /// <param name="fallback">The name of the user of the current context.</param>
 public sealed class WebhookCredentials(IReadOnlyDictionary<string, WebhookUser> users, string? fallback)
 {

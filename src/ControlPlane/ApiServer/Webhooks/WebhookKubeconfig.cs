@@ -32,7 +32,7 @@ internal sealed record WebhookKubeconfig
     public static ConfiguredServer Load(string flag, string path, TimeProvider time) => ConfigurationFile.Load(flag, path,
         KubeconfigJson.Default.WebhookKubeconfig, file => file.Connect(Path.GetDirectoryName(Path.GetFullPath(path))!, time));
 
-    /// <summary>Reads a kubeconfig whose users are for admission webhooks. Their addresses and authorities come from the API.</summary>
+    /// <summary>Reads the credentials for admission webhooks from a kubeconfig, which must not have clusters.</summary>
     /// <exception cref="ConfigurationException">The file cannot be read, or has a mistake.</exception>
     public static WebhookCredentials LoadCredentials(string path, TimeProvider time) => Within(path,
         () => Parse(File.ReadAllBytes(path), KubeconfigJson.Default.WebhookKubeconfig).Credentials(Path.GetDirectoryName(path)!, time));

@@ -19,7 +19,7 @@ public sealed record FieldError(FieldErrorType Type, FieldPath Path, object? Val
 
     public string Detail { get; init; } = Shorten(Detail);
 
-    /// <summary>The error does not prevent an update if the stored object has it, too, at any position in a list.</summary>
+    /// <summary>An update is allowed if the stored object has the same error. List indexes are ignored in the comparison.</summary>
     public bool OnlyIfNew { get; init; }
 
     /// <summary>The message without the path: <c>Invalid value: -1: must be greater than or equal to 0</c>.</summary>

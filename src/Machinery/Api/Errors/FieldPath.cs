@@ -42,7 +42,7 @@ public sealed class FieldPath
     /// <summary>An entry of a map, or an element of a list named by its key.</summary>
     public FieldPath Key(string key) => new(this, key, true);
 
-    /// <summary>The path that all items of a list have in common, such as <c>spec.containers.image</c>.</summary>
+    /// <summary>The path without list indexes, such as <c>spec.containers.image</c>.</summary>
     public FieldPath WithoutIndexes() => _parent is null ? this
         : _isKey && _step.All(char.IsAsciiDigit) ? _parent.WithoutIndexes()
         : new(_parent.WithoutIndexes(), _step, _isKey);

@@ -43,7 +43,7 @@ public sealed class ContainerStarter(
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>Of a container whose postStart hook has failed. While it stops, the pod's worker cannot enforce its deadline.</summary>
+    /// <summary>The limit after a failed postStart hook, because activeDeadlineSeconds is not enforced during that stop.</summary>
     private const long LongestGraceSeconds = 30;
 
     /// <exception cref="StartException">It could not be started; carries the waiting reason.</exception>

@@ -55,7 +55,8 @@ public sealed class EndpointsStrategy : TypedStrategy<Endpoints>
     private static void Address(EndpointAddress address, FieldPath path, FieldErrors errors)
     {
         AddressRules.Endpoint(address.Ip, AddressRules.Ip, path.Child("ip"), errors);
-        if (NameRules.IpAddress(AddressRules.WithoutLeadingZeros(address.Ip)) is not null) // Kubernetes reports it twice
+        // Kubernetes reports it twice.
+        if (NameRules.IpAddress(address.Ip) is not null && NameRules.IpAddress(AddressRules.WithoutLeadingZeros(address.Ip)) is not null)
             errors.Invalid(path.Child("ip"), address.Ip, "must be a valid IP address");
         errors.IfSet(path.Child("hostname"), address.Hostname, NameRules.Dns1123Label);
         errors.IfSet(path.Child("nodeName"), address.NodeName, NameRules.Dns1123Subdomain);

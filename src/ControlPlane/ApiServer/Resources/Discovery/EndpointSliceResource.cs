@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Discovery;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Discovery;
@@ -62,14 +63,14 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             errors.Required(addresses, "must contain at least 1 address");
         if (endpoint.Addresses.Count > MaxAddresses)
             errors.Add(FieldError.TooMany(addresses, endpoint.Addresses.Count, MaxAddresses));
-        Func<string, string?> spelling = addressType == "IPv6" ? IPv6 : IPv4;
+        Func<string, string?> format = text => CheckFormat(text, addressType);
         for (int i = 0; i < endpoint.Addresses.Count; i++)
         {
             string address = endpoint.Addresses[i];
             if (addressType == "FQDN")
                 errors.Rule(addresses.Index(i), address, NameRules.Dns1123Subdomain(address));
             else
-                AddressRules.Endpoint(address, spelling, addresses.Index(i), errors);
+                AddressRules.Endpoint(address, format, addresses.Index(i), errors);
         }
         errors.IfPresent(path.Child("nodeName"), endpoint.NodeName, NameRules.Dns1123Subdomain);
         errors.IfPresent(path.Child("hostname"), endpoint.Hostname, NameRules.Dns1123Label);
@@ -77,9 +78,9 @@ public sealed class EndpointSliceStrategy : TypedStrategy<EndpointSlice>
             Zones(zones, path.Child("hints").Child("forZones"), errors);
     }
 
-    private static string? IPv4(string text) => AddressRules.Ip(text) ?? (text.Contains(':') ? "must be an IPv4 address" : null);
-
-    private static string? IPv6(string text) => AddressRules.CanonicalIp(text) ?? (text.Contains(':') ? null : "must be an IPv6 address");
+    private static string? CheckFormat(string address, string addressType) =>
+        (addressType == IpFamily.V6.Name ? AddressRules.CanonicalIp(address) : AddressRules.Ip(address))
+        ?? (IpFamily.Named(addressType) is { } family && IpFamily.Of(address) != family ? $"must be an {family} address" : null);
 
     private static void Zones(IReadOnlyList<ForZone> zones, FieldPath path, FieldErrors errors)
     {

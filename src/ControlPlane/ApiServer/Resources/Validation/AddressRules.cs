@@ -6,8 +6,8 @@ using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
-/// <summary>Validation of IP addresses and ranges. Spellings that programs read in different ways are refused. Like those of
-/// <see cref="NameRules"/>, a rule returns what is wrong, or null.</summary>
+/// <summary>Validation of IP addresses and ranges. Ambiguous formats, such as leading zeros, are refused. As in
+/// <see cref="NameRules"/>, each rule returns an error message, or null if the value is valid.</summary>
 internal static partial class AddressRules
 {
     private const string HasZeros = "must not have leading 0s";
@@ -17,6 +17,8 @@ internal static partial class AddressRules
     {
         if (NameRules.IpAddress(text) is { } complaint)
             return NameRules.IpAddress(WithoutLeadingZeros(text)) is null ? HasZeros : complaint;
+        if (!text.Contains(':'))
+            return null; // the remaining rules apply only to IPv6
         if (EndsWithPaddedIPv4(text))
             return HasZeros;
         return IPAddress.Parse(text).IsIPv4MappedToIPv6 ? "must not be an IPv4-mapped IPv6 address" : null;
@@ -40,10 +42,10 @@ internal static partial class AddressRules
     public static string? CanonicalCidr(string text) => Cidr(text) ?? Canonical(text, IpFamily.Text(IPNetwork.Parse(text)));
 
     /// <summary>An address that traffic can be sent to from another machine.</summary>
-    /// <param name="spelling"><see cref="Ip"/> or <see cref="CanonicalIp"/>.</param>
-    public static void Endpoint(string text, Func<string, string?> spelling, FieldPath path, FieldErrors errors)
+    /// <param name="format">The rule for the format of the address, such as <see cref="Ip"/>.</param>
+    public static void Endpoint(string text, Func<string, string?> format, FieldPath path, FieldErrors errors)
     {
-        errors.RuleIfNew(path, text, spelling);
+        errors.RuleIfNew(path, text, format);
         if (NameRules.IpAddress(text) is null)
             errors.Rule(path, text, EndpointRules.Address(text));
     }

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
-/// <summary>Warnings about IP addresses and ranges that are not in their usual spelling. Other texts get none. What
-/// <see cref="AddressRules"/> refuses gets here only in stored values and in <c>loadBalancerIP</c>, which is not validated.</summary>
+/// <summary>Warnings about IP addresses and ranges that are not in canonical form. <see cref="AddressRules"/> refuses ambiguous
+/// formats, so those are reported here only for stored values and for <c>loadBalancerIP</c>, which is not validated.</summary>
 internal static class AddressWarnings
 {
     public static IEnumerable<string> OfIp(string path, string? text) => OfIps([text], _ => path);

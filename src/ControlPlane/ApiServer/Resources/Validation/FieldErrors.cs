@@ -38,7 +38,7 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
             AddRange(FieldError.OfRule(path, value, complaint));
     }
 
-    /// <summary>Applies a rule that a stored object may break.</summary>
+    /// <summary>Validates a new value. An update may keep an invalid value that is already stored.</summary>
     public void RuleIfNew(FieldPath path, string value, Func<string, string?> rule)
     {
         if (rule(value) is { } complaint)

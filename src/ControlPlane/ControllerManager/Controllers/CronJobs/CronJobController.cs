@@ -130,7 +130,7 @@ public sealed class CronJobController : KeyedController
         }
         catch (FormatException)
         {
-            // The reconcile reports it.
+            // The next reconcile reports the invalid schedule.
             return null;
         }
     }

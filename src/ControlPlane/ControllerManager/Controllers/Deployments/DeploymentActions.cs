@@ -8,7 +8,7 @@ public sealed record ReplicaSetUpdate(ReplicaSet Set, int Before)
     public int After => Set.Spec?.Replicas ?? 0;
 }
 
-/// <summary>The next step of a Deployment, in this order. Each part is carried out if those before it succeeded.</summary>
+/// <summary>The actions for a Deployment. They are applied in this order, until one of them fails.</summary>
 public sealed record DeploymentActions
 {
     public ReplicaSet? Create { get; init; }

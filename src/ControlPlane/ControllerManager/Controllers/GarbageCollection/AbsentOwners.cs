@@ -50,8 +50,8 @@ public sealed class AbsentOwners
         }
     }
 
-    /// <summary>Forgets an object that was reported, and the owners that it has begun to name. A restore of the store brings deleted
-    /// objects back with their uids, and a dependent may be reported before its owner.</summary>
+    /// <summary>Removes an observed object and its newly referenced owners from the set. Restoring the store brings back deleted
+    /// objects with their uids, and a dependent may be observed before its owner.</summary>
     /// <param name="before">The state of the object that was reported last, if any.</param>
     public void Forget(PartialObject now, PartialObject? before)
     {

@@ -181,7 +181,7 @@ public sealed class GarbageCollector : KeyedController
             return;
         }
 
-        // Objects of another namespace cannot belong to the owner. Their tenant could delay it by changing them all the time.
+        // Skip objects in other namespaces. They cannot be dependents, and constant updates of them would delay the deletion.
         foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>()
             .Where(d => owner.Namespace.Length == 0 || d.Namespace.Length == 0 || d.Namespace == owner.Namespace))
         {

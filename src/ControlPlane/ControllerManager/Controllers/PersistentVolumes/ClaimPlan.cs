@@ -79,7 +79,7 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
         if (volume.IsReservedFor(claim)) return BindingPlan.Bind(claim, volume);
         if (volume.Spec?.ClaimRef is not null)
             return Explain(BindingEvent.Warning("FailedBinding", $"volume \"{name}\" already bound to a different claim."));
-        // It has lost its reference. Either its claim restores that, or it becomes available.
+        // The claimRef of a bound volume was removed. Wait until it is restored or the volume becomes available.
         if (volume.Status?.Phase == VolumePhase.Bound) return BindingPlan.Nothing;
         return VolumeMatch.WhyUnsuitable(claim, volume) is { } why
             ? Explain(BindingEvent.Warning("VolumeMismatch", $"Cannot bind to requested volume \"{name}\": {why}"))

@@ -23,7 +23,7 @@ public sealed class TaintEvictionController : KeyedController
     /// <summary>By UID, when pods were bound to a node that had such a taint already.</summary>
     private readonly ConcurrentDictionary<string, DateTimeOffset> _boundAt = new(StringComparer.Ordinal);
 
-    /// <summary>By key, when pods must leave a failed node.</summary>
+    /// <summary>The eviction deadlines of pods on failed nodes, by the key of the pod.</summary>
     private readonly ConcurrentDictionary<string, FailureDeadline> _failures = new(StringComparer.Ordinal);
 
     public TaintEvictionController(ControllerContext context)
