@@ -18,7 +18,12 @@ public sealed class OutageTests(LocalClusterFixture cluster)
             return (pods.ExitCode == 0 && pods.Error.Contains("Warning:", StringComparison.Ordinal)
                 && pods.Output.Contains("web-", StringComparison.Ordinal), pods.Output + pods.Error);
         });
-        (await cluster.KubectlAsync("create configmap during --from-literal=a=b")).MustFail().MustSay("the store cannot take the write");
+        await Shell.UntilAsync("refused writes", async () =>
+        {
+            // Until the last member has noticed that it has no leader, the outcome of a write is unknown.
+            var refused = (await cluster.KubectlAsync("create configmap during --from-literal=a=b")).MustFail();
+            return (refused.Error.Contains("the store cannot take the write", StringComparison.Ordinal), refused.Error);
+        });
         (await cluster.ShellAsync($"curl -s -m 60 {LocalClusterFixture.ExampleUrl(2)}")).MustSucceed().MustSay("Hello");
         (await cluster.MkAsync("start store-1")).MustSucceed();
         await Shell.UntilAsync("writes again", async () =>

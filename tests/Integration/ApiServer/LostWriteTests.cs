@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Integration.Tests.Parts;
 
@@ -141,6 +142,37 @@ public sealed class LostWriteTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_deleted_Service_is_reported_as_deleted_even_if_its_address_cannot_be_released()
+    {
+        const string Services = "/api/v1/namespaces/default/services";
+        await using var server = await RunningApiServer.StartAsync(_relay.Address);
+        var service = JsonNode.Parse("""{"metadata":{"name":"web"},"spec":{"ports":[{"port":80}]}}""");
+        var address = (string?)(await server.SendAsync(HttpMethod.Post, Services, service)).Body["spec"]!["clusterIP"];
+        var lost = _relay.LoseAsync(Encoding.UTF8.GetBytes($"/ipaddresses/{address}"), isDelivered: false, KillStoreAsync);
+
+        Assert.Equal(200, (await server.SendAsync(HttpMethod.Delete, Services + "/web")).Code);
+
+        await lost.WaitAsync(Limit);
+    }
+
+    [Theory]
+    [InlineData("POST", "", """{"metadata":{"name":"new"}}""")]
+    [InlineData("PUT", "/counter", """{"metadata":{"name":"counter"},"data":{"a":"b"}}""")]
+    [InlineData("DELETE", "/counter", "{}")]
+    public async Task A_write_that_the_store_never_confirms_gets_504(string method, string path, string body)
+    {
+        await using var server = await RunningApiServer.StartAsync(_relay.Address);
+        await server.GetAsync(Counter);
+        var lost = _relay.LoseAsync(method == "POST" ? "/default/new"u8 : "/default/counter"u8, isDelivered: true, KillStoreAsync);
+
+        var answer = await server.SendAsync(new HttpMethod(method), ConfigMaps + path, JsonNode.Parse(body));
+
+        await lost.WaitAsync(Limit);
+        Assert.Equal(504, answer.Code);
+        Assert.Contains("may or may not be applied", (string?)answer.Body["message"], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_request_that_waits_for_the_store_ends_at_the_timeout_of_its_client()
     {
         Assert.Equal(400, (await _relayed.GetAsync(Counter + "?timeout=soon")).Code);
@@ -167,6 +199,12 @@ public sealed class LostWriteTests : IAsyncLifetime
 
     private Task LoseAsync(bool isDelivered, Func<Task> meanwhile) =>
         _relay.LoseAsync("/configmaps/default/counter"u8, isDelivered, meanwhile).WaitAsync(Limit);
+
+    private Task KillStoreAsync()
+    {
+        _etcd.Kill();
+        return Task.CompletedTask;
+    }
 
     private async Task<int> CountAsync() => (await _other.GetAsync(Counter)).Body["metadata"]!["finalizers"]!.AsArray().Count;
 }

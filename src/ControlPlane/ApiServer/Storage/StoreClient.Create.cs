@@ -40,7 +40,7 @@ public sealed partial class StoreClient
             int calls = 0;
             var (response, mayHaveArrived) = await connection.CallAsync(
                 (m, o) => m.Kv.TxnAsync(++calls == 1 ? creation : Guarded(Put(_fence, [], 0), _fence, fence), o), options.WriteBudget,
-                CancellationToken.None);
+                CancellationToken.None, isWrite: true);
             long fenceNow = response.Succeeded ? response.Header.Revision : Current(response, 0)?.ModRevision ?? 0;
             if (calls == 1 && (response.Succeeded || fenceNow == fence))
                 return new WriteResult(response.Succeeded, response.Header.Revision, Current(response, 1), Current(response, 2));

@@ -161,7 +161,8 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
     {
         TxnRequest request = Guarded(operation, key, expected);
-        var (response, retried) = await connection.CallAsync((m, o) => m.Kv.TxnAsync(request, o), options.WriteBudget, cancellationToken);
+        var (response, retried) = await connection.CallAsync((m, o) => m.Kv.TxnAsync(request, o), options.WriteBudget, cancellationToken,
+            isWrite: true);
         KeyValue? current = Current(response, 0);
         if (!response.Succeeded && retried && (current?.ModRevision ?? 0) != expected)
         {
@@ -176,16 +177,24 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     }
 
     /// <summary>The first change of a key after a revision; there must be one.</summary>
+    /// <exception cref="UnconfirmedWriteException">The store does not report it.</exception>
     private async Task<Event> NextAsync(ByteString key, long after, CancellationToken cancellationToken)
     {
         using AsyncDuplexStreamingCall<WatchRequest, WatchResponse> call = StoreConnection.OpenWatch(connection.Current, cancellationToken,
             DateTime.UtcNow + options.AttemptTimeout);
-        await call.RequestStream.SendAsync(
-            new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key, StartRevision = after + 1 } }, cancellationToken);
-        while (await call.ResponseStream.MoveNext(cancellationToken))
-            if (call.ResponseStream.Current is { Events.Count: > 0 } response)
-                return response.Events[0];
-        throw new RpcException(new Status(StatusCode.Unavailable, "the store did not confirm whether the write was applied"));
+        try
+        {
+            await call.RequestStream.SendAsync(
+                new WatchRequest { CreateRequest = new WatchCreateRequest { Key = key, StartRevision = after + 1 } }, cancellationToken);
+            while (await call.ResponseStream.MoveNext(cancellationToken))
+                if (call.ResponseStream.Current is { Events.Count: > 0 } response)
+                    return response.Events[0];
+            throw new RpcException(new Status(StatusCode.Unavailable, "the store has ended the watch"));
+        }
+        catch (RpcException e)
+        {
+            throw new UnconfirmedWriteException(e);
+        }
     }
 
     private static KeyValue? Current(TxnResponse response, int guard) =>

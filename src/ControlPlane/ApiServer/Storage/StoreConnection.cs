@@ -39,8 +39,9 @@ public sealed class StoreConnection : IDisposable
     /// there is a quorum.</param>
     /// <returns>The response, and whether an earlier attempt may have reached the store too.</returns>
     /// <exception cref="OperationCanceledException">The caller cancelled the call.</exception>
-    public async Task<(T Response, bool Retried)> CallAsync<T>(
-        Func<StoreMember, CallOptions, AsyncUnaryCall<T>> call, TimeSpan budget, CancellationToken cancellationToken, bool isLocal = false)
+    /// <exception cref="UnconfirmedWriteException">A write has failed, but one of its attempts may have reached the store.</exception>
+    public async Task<(T Response, bool Retried)> CallAsync<T>(Func<StoreMember, CallOptions, AsyncUnaryCall<T>> call, TimeSpan budget,
+        CancellationToken cancellationToken, bool isLocal = false, bool isWrite = false)
     {
         long start = _time.GetTimestamp();
         bool ambiguous = false;
@@ -72,15 +73,19 @@ public sealed class StoreConnection : IDisposable
                 if (exhausted)
                 {
                     Health.GaveUp(telling);
-                    throw new RpcException(telling.Status, telling.Trailers);
+                    throw isWrite && ambiguous
+                        ? new UnconfirmedWriteException(telling)
+                        : new RpcException(telling.Status, telling.Trailers);
                 }
                 if (attempt % _members.Length == 0)
                     await Task.Delay(Pause, _time, cancellationToken);
             }
-            catch (RpcException)
+            catch (RpcException e)
             {
                 if (!isLocal)
                     Health.Answered();
+                if (isWrite && ambiguous)
+                    throw new UnconfirmedWriteException(e);
                 throw;
             }
         }

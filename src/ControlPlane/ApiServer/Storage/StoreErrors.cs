@@ -40,9 +40,11 @@ internal static class StoreErrors
     /// connections.</summary>
     public static bool SaysMore(RpcException e, RpcException than) => Weight(e) > Weight(than);
 
-    /// <summary>The API error for a failed call to the store.</summary>
+    /// <summary>The API error for a failed call to the store. A write that gets 503 or 429 has not been applied.</summary>
     public static StatusException ToStatus(RpcException e, bool write)
     {
+        if (e is UnconfirmedWriteException)
+            return ApiErrors.Timeout($"the store did not confirm the write, which may or may not be applied: {Reason(e)}");
         if (IsFull(e))
             return ApiErrors.ServiceUnavailable(
                 "the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded");
@@ -64,3 +66,6 @@ internal static class StoreErrors
 
     private static bool Says(RpcException e, string words) => e.Status.Detail.Contains(words, StringComparison.OrdinalIgnoreCase);
 }
+
+/// <summary>A write that has failed, but that the store may have applied, or may still apply.</summary>
+public sealed class UnconfirmedWriteException(RpcException cause) : RpcException(cause.Status, cause.Trailers);

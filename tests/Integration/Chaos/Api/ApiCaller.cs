@@ -24,9 +24,13 @@ internal sealed class ApiCaller(string name, ApiCluster cluster, ApiRecorder rec
 
     public ApiServerSeat Server => cluster.Servers[_server];
 
-    /// <summary>Null if the outcome is unknown. The next call goes to the other server.</summary>
+    /// <summary>Whether the last request got 503 or 429, which promise that it has had no effect.</summary>
+    public bool WasRefused { get; private set; }
+
+    /// <summary>Null if the request was refused or its outcome is unknown. The next call goes to the other server.</summary>
     public async Task<ApiReply?> SendAsync(HttpMethod method, string path, string? body = null, string type = "application/json")
     {
+        WasRefused = false;
         var (server, called) = (Server, Clients.Recorder.Now);
         try
         {
@@ -41,6 +45,7 @@ internal sealed class ApiCaller(string name, ApiCluster cluster, ApiRecorder rec
             if (reply.Revision is { } revision) recorder.Saw(revision);
             if (reply.IsOld) recorder.Add((string)response.Headers.GetValues("Warning").First());
             if (reply.Code is < 500 and not 429) return reply;
+            WasRefused = reply.Code is 503 or 429;
             recorder.Add($"{reply.Code} {(string?)answer["message"]}");
             await Task.Delay(random.Next(800)); // Many writes with unknown outcomes would make the check slow.
             if (reply.Code == 500) recorder.Problems.Enqueue($"{name} saw {answer.ToJsonString()}");

@@ -147,7 +147,7 @@ internal sealed class ObjectClient(ApiCaller caller, ObjectNames names, string f
             Called = Clients.Recorder.Now,
         };
         var reply = await caller.SendAsync(method, (path ?? $"{ApiObjects.Path(names.Namespace)}/{name}") + query, body, type);
-        if (reply is null && (method == HttpMethod.Get || operation.IsDryRun)) return;
+        if (reply is null && (method == HttpMethod.Get || operation.IsDryRun || caller.WasRefused)) return;
         if (reply is { IsOld: true } && method == HttpMethod.Get)
         {
             Add(name, reply, 0);

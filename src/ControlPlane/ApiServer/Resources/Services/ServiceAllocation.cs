@@ -23,10 +23,17 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
 
     public async ValueTask FinishAsync(bool written, CancellationToken cancellationToken)
     {
-        foreach (string ip in written ? _droppedIps : _takenIps)
-            await _claims.ReleaseIpAsync(ip, cancellationToken);
-        foreach (int port in written ? _droppedPorts : _takenPorts)
-            await _claims.ReleasePortAsync(port, cancellationToken);
+        try
+        {
+            foreach (string ip in written ? _droppedIps : _takenIps)
+                await _claims.ReleaseIpAsync(ip, cancellationToken);
+            foreach (int port in written ? _droppedPorts : _takenPorts)
+                await _claims.ReleasePortAsync(port, cancellationToken);
+        }
+        catch (StatusException e) when (e.Code >= 500)
+        {
+            // The client must learn what happened to the Service. The repair loop releases the rest.
+        }
     }
 
     /// <summary>Marks everything that the Service uses for release.</summary>
