@@ -211,7 +211,7 @@ public sealed class AggregatedServerTests
         private static string Groups()
         {
             var resources = Enumerable.Range(0, 60)
-                .Select(i => $$"""{"resource":"things{{i}}","responseKind":{"kind":"Thing"},"verbs":["list","watch","delete"]}""");
+                .Select(i => $$"""{"resource":"things{{i}}","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}""");
             return List([$$"""
                 {"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[{{string.Join(',', resources)}}]}]}
                 """]);

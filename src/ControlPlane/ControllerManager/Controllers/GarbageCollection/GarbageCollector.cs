@@ -206,8 +206,8 @@ public sealed class GarbageCollector : KeyedController
         if (_absent.Contains(owner, ns)) return OwnerState.Absent;
         // If the server does not know the kind, or cannot describe it now, the dependents are left alone.
         if (_monitors.Resources.ForKind(owner.ApiVersion, owner.Kind) is not { } resource) return OwnerState.Solid;
-        // A cluster-scoped dependent cannot have an owner in a namespace.
-        if (resource.Namespaced && ns.Length == 0) return OwnerState.Solid;
+        // A cluster-scoped dependent cannot have an owner in a namespace, and kinds such as Binding cannot be read.
+        if ((resource.Namespaced && ns.Length == 0) || !resource.Can("get")) return OwnerState.Solid;
         var latest = await _client.FindAsync(resource, ns, owner.Name, cancellationToken);
         if (latest?.Uid != owner.Uid)
         {
