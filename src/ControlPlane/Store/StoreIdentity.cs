@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Consensus.Peers;
 using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Raft.V1;
 
@@ -20,7 +21,7 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    /// <exception cref="InvalidOperationException">The flags contradict each other, or no member of the existing cluster answers or knows
+    /// <exception cref="ConfigurationException">The flags contradict each other, or no member of the existing cluster answers or knows
     /// this one.</exception>
     public static async Task<StoreIdentity> ResolveAsync(StoreOptions options, CancellationToken cancellationToken)
     {
@@ -35,10 +36,10 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
             return new StoreIdentity(owner.ClusterId, self with { Id = owner.MemberId }, []);
         var members = ParseCluster(options);
         if (!members.TryGetValue(options.Name, out var urls))
-            throw new InvalidOperationException($"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
+            throw new ConfigurationException($"couldn't find local name \"{options.Name}\" in the initial cluster configuration");
         if (!urls.Order(StringComparer.Ordinal).SequenceEqual(self.PeerUrls.Order(StringComparer.Ordinal)))
         {
-            throw new InvalidOperationException(
+            throw new ConfigurationException(
                 $"--initial-cluster has {options.Name}={string.Join(',', urls)} but --initial-advertise-peer-urls is {string.Join(',', self.PeerUrls)}");
         }
 
@@ -72,9 +73,9 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
                     new DescribeClusterRequest(), deadline: DateTime.UtcNow + RequestTimeout, cancellationToken: cancellationToken);
                 var theirs = ProtocolRange.Of(cluster.LowestProtocol, cluster.HighestProtocol);
                 if (ProtocolRange.Parse(options.PeerProtocol)!.Refuse(url, theirs) is { } refusal)
-                    throw new InvalidOperationException(refusal);
+                    throw new ConfigurationException(refusal);
                 var record = cluster.Members.FirstOrDefault(m => m.PeerUrls.Intersect(self.PeerUrls).Any())
-                    ?? throw new InvalidOperationException(
+                    ?? throw new ConfigurationException(
                         $"the cluster has no member with the peer URLs {string.Join(',', self.PeerUrls)}: add it first");
                 return new StoreIdentity(cluster.ClusterId, self with { Id = record.Id, IsLearner = record.IsLearner }, []);
             }
@@ -84,7 +85,7 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
             }
         }
 
-        throw new InvalidOperationException($"cannot fetch cluster info from peer urls: {string.Join("; ", failures)}");
+        throw new ConfigurationException($"cannot fetch cluster info from peer urls: {string.Join("; ", failures)}");
     }
 
     private static ChannelSettings PeerChannel(StoreOptions options)
@@ -105,8 +106,8 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
         foreach (var pair in text.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries))
         {
             if (pair.Split('=', 2) is not [{ Length: > 0 } name, var url] || !Uri.TryCreate(url, UriKind.Absolute, out var uri))
-                throw new InvalidOperationException($"--initial-cluster: {pair} is not NAME=URL");
-            if (uri.Scheme is not ("http" or "https")) throw new InvalidOperationException($"URL scheme must be http or https: {url}");
+                throw new ConfigurationException($"--initial-cluster: {pair} is not NAME=URL");
+            if (uri.Scheme is not ("http" or "https")) throw new ConfigurationException($"URL scheme must be http or https: {url}");
             if (!members.TryGetValue(name, out var urls)) members.Add(name, urls = []);
             urls.Add(url);
         }

@@ -1,6 +1,9 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Logging;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Hosting;
@@ -68,7 +71,7 @@ public static class ComponentHost
         catch (Exception e)
         {
             // The stack first, so that the last line of the log is the reason.
-            HostingLog.Failing(log, e, name);
+            HostingLog.Failing(log, IsDefect(e) ? LogLevel.Error : LogLevel.Debug, e, name);
             HostingLog.Failed(log, name, e.Message);
             return 1;
         }
@@ -77,4 +80,10 @@ public static class ComponentHost
             TaskScheduler.UnobservedTaskException -= OnUnobserved;
         }
     }
+
+    /// <summary>Whether the failure points to a mistake in the code. For a mistake in a flag or a file, or a port that is in use, the
+    /// message is enough, and the stack is logged only with <c>-v=4</c>.</summary>
+    private static bool IsDefect(Exception e) => e is LoopException { InnerException: { } cause }
+        ? IsDefect(cause)
+        : e is SystemException and not (IOException or UnauthorizedAccessException or CryptographicException or SocketException);
 }

@@ -13,8 +13,8 @@ internal static partial class HostingLog
     [LoggerMessage(Level = LogLevel.Information, Message = "{component} ended")]
     public static partial void Ended(ILogger log, string component);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "{component} cannot go on")]
-    public static partial void Failing(ILogger log, Exception error, string component);
+    [LoggerMessage(Message = "{component} cannot go on")]
+    public static partial void Failing(ILogger log, LogLevel level, Exception error, string component);
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "{component} failed: {reason}")]
     public static partial void Failed(ILogger log, string component, string reason);

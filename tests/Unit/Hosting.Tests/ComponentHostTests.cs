@@ -11,10 +11,20 @@ public sealed class ComponentHostTests
     {
         using var log = new ListLog();
         var code = await ComponentHost.RunAsync("mk-store", log,
-            new LoopGroup().Add("lease expiry", _ => throw new IOException("no space left")).RunAsync);
+            new LoopGroup().Add("lease expiry", _ => throw new KeyNotFoundException("no such lease")).RunAsync);
         Assert.Equal(1, code);
-        Assert.Equal("mk-store failed: lease expiry: no space left", log.Lines[^1]);
-        Assert.Contains(log.Errors, e => e is LoopException { InnerException: IOException });
+        Assert.Equal("mk-store failed: lease expiry: no such lease", log.Lines[^1]);
+        Assert.Contains(log.Errors, e => e is LoopException { InnerException: KeyNotFoundException });
+    }
+
+    [Fact]
+    public async Task A_missing_file_is_reported_without_a_stack_trace()
+    {
+        using var log = new ListLog();
+        var code = await ComponentHost.RunAsync("mk-store", log,
+            new LoopGroup().Add("server", stop => File.ReadAllTextAsync("/no-such-file", stop)).RunAsync);
+        Assert.Equal((1, "mk-store failed: server: Could not find file '/no-such-file'."), (code, log.Lines[^1]));
+        Assert.Empty(log.Errors);
     }
 
     private sealed class ListLog : ILoggerFactory, ILogger
@@ -30,7 +40,7 @@ public sealed class ComponentHostTests
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
 
-        public bool IsEnabled(LogLevel logLevel) => true;
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Information;
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
             Func<TState, Exception?, string> formatter)

@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Scheduler.Tests;
 

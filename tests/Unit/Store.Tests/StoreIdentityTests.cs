@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Store;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Store.Tests.Consensus;
 
 namespace MiniKube.Store.Tests;
@@ -30,10 +31,10 @@ public sealed class StoreIdentityTests
     [InlineData("a", "http://127.0.0.1:1", "a=nonsense")]
     [InlineData("a", "a.example:2380", "a=a.example:2380")]
     public async Task Contradictory_flags_are_refused(string name, string url, string cluster) =>
-        await Assert.ThrowsAsync<InvalidOperationException>(() => ResolveAsync(name, url, cluster));
+        await Assert.ThrowsAsync<ConfigurationException>(() => ResolveAsync(name, url, cluster));
 
     [Fact]
-    public async Task Joining_a_cluster_that_does_not_answer_is_refused() => await Assert.ThrowsAsync<InvalidOperationException>(
+    public async Task Joining_a_cluster_that_does_not_answer_is_refused() => await Assert.ThrowsAsync<ConfigurationException>(
         () => ResolveAsync("a", "http://127.0.0.1:1", "a=http://127.0.0.1:1,b=http://127.0.0.1:9", state: "existing"));
 
     [Fact]

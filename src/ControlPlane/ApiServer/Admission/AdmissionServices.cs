@@ -6,6 +6,7 @@ using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
@@ -57,12 +58,13 @@ public static class AdmissionServices
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>
-    /// <exception cref="ArgumentException">There is no plugin of that name.</exception>
+    /// <exception cref="ConfigurationException">There is no plugin of that name.</exception>
     public static IServiceCollection AddAdmission(this IServiceCollection services, AdmissionOptions options)
     {
         foreach (var name in options.Enabled.Concat(options.Disabled))
         {
-            if (!Plugins.Any(p => p.Name == name)) throw new ArgumentException($"enable-admission-plugins plugin \"{name}\" is unknown");
+            if (!Plugins.Any(p => p.Name == name))
+                throw new ConfigurationException($"enable-admission-plugins plugin \"{name}\" is unknown");
         }
 
         services.AddSingleton(s => AdmissionConfiguration.Load(options.ConfigFile, s.GetRequiredService<TimeProvider>()));

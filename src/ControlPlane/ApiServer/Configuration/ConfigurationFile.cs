@@ -9,9 +9,6 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;
 
-/// <summary>A flag or a file has a mistake. The message names the field, and never contains a key or a token.</summary>
-public sealed class ConfigurationException(string message) : IOException(message);
-
 /// <summary>The first fields of every configuration file.</summary>
 public abstract record ConfigurationDocument
 {

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Configuration;

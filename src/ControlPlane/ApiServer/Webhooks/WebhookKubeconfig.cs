@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Hosting.Options;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Configuration;
 

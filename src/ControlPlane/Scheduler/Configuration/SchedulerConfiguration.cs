@@ -45,6 +45,3 @@ public sealed record PluginSet(IReadOnlyList<EnabledPlugin> Enabled, IReadOnlySe
 
 /// <param name="Weight">Null for the plugin's default weight.</param>
 public sealed record EnabledPlugin(string Name, int? Weight);
-
-/// <summary>The configuration is invalid. The message names the field and the reason.</summary>
-public sealed class ConfigurationException(string message) : Exception(message);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using MiniKube.ControlPlane.Scheduler.Configuration;
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins;
 

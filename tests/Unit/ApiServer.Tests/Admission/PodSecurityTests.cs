@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema.Yaml;
 using MiniKube.Machinery.Api.Types.Core;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Hosting.Options;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 
 namespace MiniKube.ApiServer.Tests.Admission;

@@ -7,6 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ApiServer.Tests.Audit;
 

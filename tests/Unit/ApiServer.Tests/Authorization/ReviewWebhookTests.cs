@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ApiServer.Tests.Authorization;
 

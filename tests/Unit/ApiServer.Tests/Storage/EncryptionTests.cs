@@ -5,6 +5,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Encryption;
+using MiniKube.Machinery.Hosting.Options;
 using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.InterPodAffinity;
 

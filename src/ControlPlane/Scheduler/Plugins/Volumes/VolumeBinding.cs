@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.ControlPlane.Scheduler.Plugins.Volumes;
 
