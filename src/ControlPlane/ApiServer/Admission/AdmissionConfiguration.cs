@@ -5,18 +5,21 @@ using System.Text.Json.Serialization.Metadata;
 using MiniKube.ControlPlane.ApiServer.Admission.PodSecurity;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting.Options;
 using static MiniKube.ControlPlane.ApiServer.Configuration.ConfigurationFile;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>The settings of admission plugins: the policy of PodSecurity, and the credentials that are sent to webhooks.</summary>
+/// <summary>The settings of admission plugins: the policy of PodSecurity, the credentials that are sent to webhooks, and what needs a
+/// quota.</summary>
 public sealed record AdmissionConfiguration(
-    PodSecurityConfiguration PodSecurity, WebhookCredentials Mutating, WebhookCredentials Validating)
+    PodSecurityConfiguration PodSecurity, WebhookCredentials Mutating, WebhookCredentials Validating, LimitedResource[] LimitedResources)
 {
     private const string Flag = "admission-control-config-file";
     private const string Version = "apiserver.config.k8s.io/v1";
 
-    private static readonly AdmissionConfiguration Default = new(new(), WebhookCredentials.None, WebhookCredentials.None);
+    private static readonly AdmissionConfiguration Default = new(new(), WebhookCredentials.None, WebhookCredentials.None, []);
 
     /// <param name="path">Empty for the defaults.</param>
     /// <exception cref="ConfigurationException">The file cannot be read, or contains a setting that would have no effect.</exception>
@@ -31,6 +34,7 @@ public sealed record AdmissionConfiguration(
                 PodSecurityPlugin.PluginName => all with { PodSecurity = PodSecurityOf(plugin, folder) },
                 MutatingWebhooks.PluginName => all with { Mutating = CredentialsOf(plugin, folder, time) },
                 ValidatingWebhooks.PluginName => all with { Validating = CredentialsOf(plugin, folder, time) },
+                ResourceQuotaPlugin.PluginName => all with { LimitedResources = LimitedResourcesOf(plugin, folder) },
                 _ => throw new ConfigurationException($"plugin \"{plugin.Name}\" is unknown or takes no configuration"),
             });
         });
@@ -53,9 +57,35 @@ public sealed record AdmissionConfiguration(
         return WebhookKubeconfig.LoadCredentials(settings.KubeConfigFile, time);
     }
 
+    private static LimitedResource[] LimitedResourcesOf(Plugin plugin, string folder)
+    {
+        if (plugin.Read(folder, AdmissionJson.Default.QuotaSettings) is not { } settings)
+            return [];
+        settings.Expect("ResourceQuotaConfiguration", Version);
+        foreach (var (i, limited) in settings.LimitedResources.Index())
+        {
+            Require(limited?.Resource.Length > 0, $"limitedResources[{i}].resource", "Required value");
+            foreach (var (j, scope) in limited.MatchScopes.Index())
+            {
+                string field = $"limitedResources[{i}].matchScopes[{j}]";
+                RequireOneOf(scope?.ScopeName ?? "", $"{field}.scopeName", [.. QuotaScopes.Names]);
+                if (scope!.ScopeName is "PriorityClass" or "VolumeAttributesClass")
+                    RequireOneOf(scope.Operator, $"{field}.operator", "DoesNotExist", "Exists", "In", "NotIn");
+                else if (scope.Operator.Length > 0)
+                    RequireOneOf(scope.Operator, $"{field}.operator", "Exists");
+            }
+        }
+        return settings.LimitedResources;
+    }
+
     internal sealed record Document : ConfigurationDocument
     {
         public Plugin[] Plugins { get => field ?? []; init; }
+    }
+
+    internal sealed record QuotaSettings : ConfigurationDocument
+    {
+        public LimitedResource[] LimitedResources { get => field ?? []; init; }
     }
 
     internal sealed record WebhookSettings(string KubeConfigFile = "") : ConfigurationDocument;
@@ -75,5 +105,6 @@ public sealed record AdmissionConfiguration(
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(AdmissionConfiguration.Document))]
 [JsonSerializable(typeof(AdmissionConfiguration.WebhookSettings))]
+[JsonSerializable(typeof(AdmissionConfiguration.QuotaSettings))]
 [JsonSerializable(typeof(PodSecurityConfiguration))]
 internal sealed partial class AdmissionJson : JsonSerializerContext;

@@ -12,6 +12,6 @@ public sealed record AdmissionOptions
     public string[] Disabled { get; init; } = [];
 
     [Flag("admission-control-config-file",
-        "File with the admission control configuration: the defaults and exemptions of PodSecurity, and credentials for webhooks.")]
+        "File with the admission control configuration: the settings of PodSecurity and ResourceQuota, and credentials for webhooks.")]
     public string ConfigFile { get; init; } = "";
 }

@@ -54,7 +54,10 @@ public static class AdmissionServices
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Validating),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
-        (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())),
+        (ResourceQuotaPlugin.PluginName, s => new ResourceQuotaPlugin(s.GetRequiredService<IObjectReader>())
+        {
+            LimitedResources = s.GetRequiredService<AdmissionConfiguration>().LimitedResources,
+        }),
     ];
 
     /// <summary>Registers every enabled plugin as <see cref="IMutatingAdmission"/>, <see cref="IValidatingAdmission"/> or both.</summary>

@@ -29,6 +29,8 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
 
     public string Name => PluginName;
 
+    public IReadOnlyList<LimitedResource> LimitedResources { get; init; } = [];
+
     public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
 
     /// <summary>Checks the quota early, without modifying the object. Node ports are allocated before validation, so requests that
@@ -55,6 +57,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
             .Select(o => o.As<ResourceQuota>())
             .Where(q => q.Spec?.Hard is { Count: > 0 } && QuotaScopes.Covers(q.Spec, content))
             .ToList();
+        if (LimitedResources.Count > 0) RequireQuotas(attributes, content, [.. quotas.Select(q => q.Spec!)]);
         if (quotas.Count == 0) return;
         if (!QuotaUsage.IsCharged(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
             throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");
@@ -74,6 +77,20 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
                 ? QuotaUsage.Increase(QuotaUsage.Of(kind, before, now), usage)
                 : usage;
             await CheckAsync(attributes, quota, wanted, present, cancellationToken);
+        }
+    }
+
+    /// <summary>An object that already lacks its quota can be updated if it uses no more, so that its finalizers can be removed.</summary>
+    private void RequireQuotas(AdmissionAttributes a, IKubeObject? content, ResourceQuotaSpec[] quotas)
+    {
+        var (kind, now) = (a.Resource.Type.GroupResource, a.Context.Time.GetUtcNow());
+        var before = a.OldObject is { } old ? Content(a.Resource, old) : null;
+        var (usage, usedBefore) = (QuotaUsage.Of(kind, content, now), QuotaUsage.Of(kind, before, now));
+        var usesMore = before is null || QuotaUsage.Increase(usedBefore, usage).Count > 0;
+        foreach (var limited in LimitedResources.Where(l => l.ApiGroup == kind.Group && l.Resource == kind.Resource))
+        {
+            if (limited.Refusal(content, usage, quotas) is not { } reason) continue;
+            if (usesMore || limited.Refusal(before, usedBefore, quotas) != reason) throw a.Forbidden(reason);
         }
     }
 

@@ -7,21 +7,26 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <summary>Which objects a quota applies to: all if it has no scopes, otherwise the pods or claims that match every scope.</summary>
 public static class QuotaScopes
 {
+    public static IReadOnlyList<string> Names { get; } =
+        ["BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "PriorityClass", "Terminating",
+            "VolumeAttributesClass"];
+
     /// <param name="obj">A pod or a claim; others may be null.</param>
-    public static bool Covers(ResourceQuotaSpec spec, IKubeObject? obj)
+    public static bool Covers(ResourceQuotaSpec spec, IKubeObject? obj) => Of(spec).All(scope => Matches(scope, obj));
+
+    public static IEnumerable<ScopedResourceSelectorRequirement> Of(ResourceQuotaSpec spec) => (spec.Scopes ?? [])
+        .Select(name => new ScopedResourceSelectorRequirement { ScopeName = name, Operator = "Exists" })
+        .Concat(spec.ScopeSelector?.MatchExpressions ?? []);
+
+    public static bool Matches(ScopedResourceSelectorRequirement scope, IKubeObject? obj) => obj switch
     {
-        var scopes = (spec.Scopes ?? []).Select(s => new ScopedResourceSelectorRequirement { ScopeName = s, Operator = "Exists" })
-            .Concat(spec.ScopeSelector?.MatchExpressions ?? []).ToList();
-        return scopes.Count == 0 || obj switch
-        {
-            Pod { Spec: { } pod } => scopes.All(s => Matches(s, pod)),
-            PersistentVolumeClaim claim => scopes.All(s => Matches(s, claim)),
-            _ => false,
-        };
-    }
+        Pod { Spec: { } pod } => MatchesPod(scope, pod),
+        PersistentVolumeClaim claim => MatchesClaim(scope, claim),
+        _ => false,
+    };
 
     /// <summary>While the class of a volume changes, the claim counts for the old and for the new one.</summary>
-    private static bool Matches(ScopedResourceSelectorRequirement scope, PersistentVolumeClaim claim)
+    private static bool MatchesClaim(ScopedResourceSelectorRequirement scope, PersistentVolumeClaim claim)
     {
         if (scope.ScopeName != "VolumeAttributesClass") return false;
         string?[] classes = [claim.Spec?.VolumeAttributesClassName, claim.Status?.CurrentVolumeAttributesClassName,
@@ -29,7 +34,7 @@ public static class QuotaScopes
         return classes.Where(c => !string.IsNullOrEmpty(c)).DefaultIfEmpty(null).Any(c => Selects(scope, c));
     }
 
-    private static bool Matches(ScopedResourceSelectorRequirement scope, PodSpec pod) => scope.ScopeName switch
+    private static bool MatchesPod(ScopedResourceSelectorRequirement scope, PodSpec pod) => scope.ScopeName switch
     {
         "Terminating" => pod.ActiveDeadlineSeconds is not null,
         "NotTerminating" => pod.ActiveDeadlineSeconds is null,

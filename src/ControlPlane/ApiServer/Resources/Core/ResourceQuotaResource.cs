@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Quantities;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -21,10 +22,6 @@ public static class ResourceQuotaResource
 
 public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
 {
-    private static readonly string[] Scopes =
-        ["BestEffort", "CrossNamespacePodAffinity", "NotBestEffort", "NotTerminating", "PriorityClass", "Terminating",
-            "VolumeAttributesClass"];
-
     public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
     {
         var errors = new FieldErrors();
@@ -37,7 +34,7 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
     protected override void Validate(RequestContext c, ResourceQuota obj, FieldErrors errors)
     {
         Amounts(obj.Spec?.Hard, Spec.Child("hard"), errors);
-        if (obj.Spec?.Scopes?.Except(Scopes, StringComparer.Ordinal).Any() == true)
+        if (obj.Spec?.Scopes?.Except(QuotaScopes.Names, StringComparer.Ordinal).Any() == true)
             errors.Invalid(Spec.Child("scopes"), obj.Spec.Scopes, "unsupported scope");
         if (obj.Spec is not { } spec)
             return;
@@ -58,7 +55,7 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
     /// <param name="shown">The value in the errors.</param>
     private static void CheckScopes(ResourceQuotaSpec spec, IEnumerable<string>? names, FieldPath path, object? shown, FieldErrors errors)
     {
-        string[] scopes = [.. Scopes.Intersect(names ?? [], StringComparer.Ordinal)];
+        string[] scopes = [.. QuotaScopes.Names.Intersect(names ?? [], StringComparer.Ordinal)];
         IEnumerable<string> standard = (spec.Hard?.Keys ?? []).Where(name => !name.Contains('/') && (IsCount(name) || IsCompute(name)));
         if (standard.Any(name => !scopes.All(scope => Applies(scope, name))))
             errors.Invalid(path, shown, "unsupported scope applied to resource");
