@@ -59,6 +59,19 @@ public sealed class DeleteStepsTests
     }
 
     [Theory]
+    [InlineData(600, 1)]
+    [InlineData(0, 0)]
+    public void AShorterGraceThatIsAlreadyOverEndsNow(long wanted, long given)
+    {
+        ApiObject pod = RunningPod();
+        (pod.Metadata.DeletionTimestamp, pod.Metadata.DeletionGracePeriodSeconds) = (Now.AddHours(1), 7200);
+
+        Plan("", "pods", pod, new DeleteOptions { GracePeriodSeconds = wanted });
+
+        Assert.Equal((Now, given), (pod.Metadata.DeletionTimestamp, pod.Metadata.DeletionGracePeriodSeconds));
+    }
+
+    [Theory]
     [InlineData("Foreground", "Orphan", "orphan")]
     [InlineData("Orphan", "Foreground", "foregroundDeletion")]
     [InlineData("Orphan", null, "orphan")]

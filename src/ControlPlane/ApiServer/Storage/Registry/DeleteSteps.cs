@@ -60,8 +60,8 @@ public static class DeleteSteps
 
     private static Grace Begin(RequestContext c, ApiObject obj, ObjectMetadata metadata, DeleteOptions options, DateTimeOffset now)
     {
-        if (metadata.DeletionTimestamp is { } since)
-            return Shorten(metadata, options.GracePeriodSeconds, since);
+        if (metadata.DeletionTimestamp is { } deadline)
+            return Shorten(metadata, options.GracePeriodSeconds, deadline, now);
         if (c.Resource.Strategy.PlanDelete(c, obj, options).GracePeriodSeconds is not { } asked)
             return Grace.None;
         long seconds = Math.Min(asked, LongestGrace);
@@ -71,14 +71,19 @@ public static class DeleteSteps
         return Grace.Given;
     }
 
-    private static Grace Shorten(ObjectMetadata metadata, long? wanted, DateTimeOffset since)
+    /// <summary>The shorter period counts from the first deletion. If it is already over, the pod gets one more second: quotas stop
+    /// counting a pod after its deadline, but the kubelet would give it the whole period again.</summary>
+    private static Grace Shorten(ObjectMetadata metadata, long? wanted, DateTimeOffset deadline, DateTimeOffset now)
     {
         if (metadata.DeletionGracePeriodSeconds is not { } running || running == 0)
             return Grace.None;
         if (wanted is not { } seconds || seconds >= running)
             return Grace.Pending;
-        metadata.DeletionTimestamp = since.AddSeconds(seconds - running);
-        metadata.DeletionGracePeriodSeconds = seconds;
+        deadline = deadline.AddSeconds(seconds - running);
+        // Timestamps are stored in whole seconds.
+        bool isOver = deadline.ToUnixTimeSeconds() < now.ToUnixTimeSeconds();
+        metadata.DeletionTimestamp = isOver ? now : deadline;
+        metadata.DeletionGracePeriodSeconds = isOver ? Math.Min(seconds, 1) : seconds;
         return Grace.Given;
     }
 
