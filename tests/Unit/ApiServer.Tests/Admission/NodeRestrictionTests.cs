@@ -33,6 +33,7 @@ public sealed class NodeRestrictionTests
     [InlineData("nodes", "n1", """{"labels":{"node-restriction.kubernetes.io/safe":"yes"}}""", "node-restriction.kubernetes.io/safe")]
     [InlineData("nodes", "n1", """{"labels":{"kubernetes.io/hostname":"n1","mine":"x"}}""", null)]
     [InlineData("nodes", "n1", """{"labels":{"kubernetes.io/hostname":"n2"}}""", "to its own name")]
+    [InlineData("nodes", "n1", """{"ownerReferences":[{"kind":"CSINode","name":"n1"}]}""", "is not allowed to modify ownerReferences")]
     [InlineData("csinodes", "n2", "{}", "can only access CSINode with the same name")]
     [InlineData("leases", "n2", "{}", "can only access node lease with the same name")]
     [InlineData("leases", "n1", "{}", null)]

@@ -16,6 +16,10 @@ internal static class OwnNode
         var (now, old) = (a.Object!.As<Node>(), a.OldObject?.As<Node>() ?? new Node());
         if (Differ(now, old, s => new NodeSpec { PodCIDRs = s?.PodCIDRs }))
             throw a.Forbidden($"node \"{node}\" is not allowed to set podCIDRs");
+        // With an owner, the node could have its Node deleted, and register again without taints.
+        if (!JsonEquality.Same(new ObjectMeta { OwnerReferences = now.Metadata?.OwnerReferences },
+            new ObjectMeta { OwnerReferences = old.Metadata?.OwnerReferences }))
+            throw a.Forbidden($"node \"{node}\" is not allowed to modify ownerReferences");
         if (a.Operation == AdmissionOperation.Create)
         {
             if (now.Spec?.ConfigSource is not null)
@@ -28,9 +32,6 @@ internal static class OwnNode
             throw a.Forbidden($"node \"{node}\" is not allowed to update configSource to a new non-nil configSource");
         if (Differ(now, old, s => new NodeSpec { Taints = s?.Taints }))
             throw a.Forbidden($"node \"{node}\" is not allowed to modify taints");
-        if (!JsonEquality.Same(new ObjectMeta { OwnerReferences = now.Metadata?.OwnerReferences },
-            new ObjectMeta { OwnerReferences = old.Metadata?.OwnerReferences }))
-            throw a.Forbidden($"node \"{node}\" is not allowed to modify ownerReferences");
         Labels(a, now, old, "is not allowed to modify labels");
     }
 
