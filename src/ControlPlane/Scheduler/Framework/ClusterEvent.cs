@@ -44,6 +44,9 @@ public enum ClusterEvent
 /// <param name="Storage">The claim, volume, class and so on.</param>
 public sealed record ClusterChange(ClusterEvent Event, Node? Node = null, PodInfo? Pod = null, IKubeObject? Storage = null)
 {
+    /// <summary>The node without its pods. It is computed once, however many pods are waiting.</summary>
+    public NodeInfo? EmptyNode => Node is null ? null : field ??= NodeInfo.Of(Node);
+
     /// <summary>The relevant changes of a node. None for a heartbeat.</summary>
     public static ClusterEvent OfNode(Node before, Node after)
     {

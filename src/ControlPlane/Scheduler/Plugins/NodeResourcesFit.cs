@@ -22,7 +22,7 @@ public sealed class NodeResourcesFit(FitArguments arguments) : IPreFilterPlugin,
     [
         new(ClusterEvent.PodDeleted | ClusterEvent.PodScaledDown),
         new(ClusterEvent.NodeAdd | ClusterEvent.NodeAllocatable,
-            (pod, change) => change.Node is { } node && Insufficient(pod, NodeInfo.Of(node), arguments).Count == 0),
+            (pod, change) => change.EmptyNode is { } node && Insufficient(pod, node, arguments).Count == 0),
         new(ClusterEvent.PodUpdated),
     ];
 

@@ -29,6 +29,20 @@ public sealed class StatusRulesTests
         Assert.Equal(scenario.Expected, errors + string.Join('\n', context.Warnings));
     }
 
+    [Fact]
+    public async Task A_node_cannot_report_thousands_of_resources()
+    {
+        const string TooMany = "status.allocatable: Too many: 1001";
+        ResourceDescriptor nodes = Strategies.Named("v1/nodes");
+        RequestContext create = Strategies.Context(nodes), update = Strategies.Context(nodes, "status");
+        JsonObject old = await Strategies.CreateAsync(create, new() { ["metadata"] = new JsonObject { ["name"] = "n" } });
+        old["metadata"]!["resourceVersion"] = "1";
+        JsonObject large = WithStatus(old, $"allocatable: {{{string.Join(", ", Enumerable.Range(0, 1001).Select(i => $"r{i}: '1'"))}}}");
+
+        Assert.Contains(TooMany, await Strategies.UpdateErrorsAsync(update, new(large), new(old)), StringComparison.Ordinal);
+        Assert.Contains(TooMany, await Strategies.CreateErrorsAsync(create, large), StringComparison.Ordinal);
+    }
+
     private static JsonObject WithStatus(JsonObject obj, string yaml) => MergePatch.Apply((JsonObject)obj.DeepClone(),
         new JsonObject { ["status"] = JsonNode.Parse(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(yaml))) });
 }

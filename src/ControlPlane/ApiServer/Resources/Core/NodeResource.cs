@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Meta.Validation;
+using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -30,6 +31,9 @@ public static class NodeResource
 /// <summary>A kubelet creates its node with a status. The address ranges and the provider id can be set only once.</summary>
 public sealed class NodeStrategy : DefaultingStrategy<Node>
 {
+    /// <summary>The scheduler reads all resources of a node whenever one of them changes.</summary>
+    private const int MostResources = 1000;
+
     public override IReadOnlyDictionary<string, Func<JsonElement, string>> SelectableFields { get; } =
         Selectable.Of("spec.unschedulable=false");
 
@@ -40,7 +44,8 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     {
         var errors = new FieldErrors();
         NodeStatus? status = obj.As<Node>().Status;
-        foreach (var (member, amounts) in new[] { ("capacity", status?.Capacity), ("allocatable", status?.Allocatable) })
+        CountResources(status, errors);
+        foreach (var (member, amounts) in ResourceLists(status))
             foreach (var (name, amount) in amounts?.Where(amount => amount.Value.Sign < 0) ?? [])
                 errors.Invalid(FieldPath.Of("status", member, name), amount, "must be greater than or equal to 0");
         var seen = new HashSet<(string, string)>();
@@ -73,6 +78,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     {
         Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
         ObsoleteAnnotations.CheckNode(obj.Annotations, FieldPath.Of("metadata", "annotations"), errors);
+        CountResources(obj.Status, errors);
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
             errors.RuleIfNew(Spec.Child("podCIDRs").Index(i), ranges[i], AddressRules.Cidr);
@@ -87,6 +93,15 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
             errors.Forbidden(Spec.Child("podCIDRs"), "node updates may not change podCIDR except from \"\" to valid");
         if (old.Spec?.ProviderID is { Length: > 0 } id && id != obj.Spec?.ProviderID)
             errors.Forbidden(Spec.Child("providerID"), "node updates may not change providerID except from \"\" to valid");
+    }
+
+    private static (string Member, IReadOnlyDictionary<string, Quantity>? Amounts)[] ResourceLists(NodeStatus? status) =>
+        [("capacity", status?.Capacity), ("allocatable", status?.Allocatable)];
+
+    private static void CountResources(NodeStatus? status, FieldErrors errors)
+    {
+        foreach (var (member, amounts) in ResourceLists(status).Where(list => list.Amounts?.Count > MostResources))
+            errors.Add(FieldError.TooMany(FieldPath.Of("status", member), amounts!.Count, MostResources));
     }
 
     internal static void Taints(IReadOnlyList<Taint> taints, FieldPath path, FieldErrors errors)

@@ -15,7 +15,7 @@ public sealed class VolumeRestrictions : IPreFilterPlugin, IFilterPlugin, IEvent
     public IReadOnlyList<EventHint> Hints { get; } =
     [
         new(ClusterEvent.PodDeleted,
-            (pod, change) => change.Pod is { } gone && gone.Namespace == pod.Namespace && gone.Claims.Any(pod.Claims.Contains)),
+            (pod, change) => change.Pod is { } gone && gone.Namespace == pod.Namespace && gone.Claims.Intersect(pod.Claims).Any()),
         new(ClusterEvent.Claim, (pod, change) => change.Storage is PersistentVolumeClaim claim && pod.Uses(claim)),
         new(ClusterEvent.NodeDelete),
     ];
