@@ -94,7 +94,8 @@ spec:
           podSelector: { matchLabels: { k8s-app: kube-dns } }
       ports: [{ port: 53, protocol: UDP }, { port: 53, protocol: TCP }]
 ---
-# All tenants share this policy. The role "edit" alone would let them change NetworkPolicies and run as any user.
+# All tenants share this policy. The role "edit" alone would let them change NetworkPolicies, run as any user,
+# and keep their pods running after they are deleted.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: { name: tenants }
@@ -104,20 +105,26 @@ spec:
       matchExpressions: [{ key: example.mk.dev/user-id, operator: Exists }]
     resourceRules:
       - { apiGroups: [networking.k8s.io], apiVersions: [v1], operations: ["*"], resources: [networkpolicies] }
-      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE, DELETE], resources: [pods, pods/eviction] }
       - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/ephemeralcontainers] }
   variables:
     - { name: user, expression: "int(namespaceObject.metadata.labels['example.mk.dev/user-id'])" }
+    - name: grace
+      expression: >-
+        request.operation == 'DELETE' ? dyn(request.options).?gracePeriodSeconds.orValue(0)
+        : request.kind.kind == 'Eviction' ? dyn(object).?deleteOptions.?gracePeriodSeconds.orValue(0)
+        : request.kind.kind == 'Pod' && request.operation == 'CREATE' ? object.spec.terminationGracePeriodSeconds : 0
   validations:
     - expression: >-
         request.resource.resource != 'networkpolicies'
         || authorizer.group('networking.k8s.io').resource('networkpolicies').check('delete').allowed()
       message: only administrators can change NetworkPolicies
     - expression: >-
-        request.resource.resource != 'pods'
+        request.kind.kind != 'Pod' || request.operation == 'DELETE'
         || [object.spec.containers, object.spec.?initContainers.orValue([]), object.spec.?ephemeralContainers.orValue([])].all(list,
         list.all(c, c.?securityContext.?runAsUser.orValue(object.spec.?securityContext.?runAsUser.orValue(0)) == variables.user))
       messageExpression: "'runAsUser must be ' + string(variables.user)"
+    - { expression: variables.grace <= 300, message: a grace period must not exceed 300 seconds }
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -7,6 +7,7 @@ namespace MiniKube.EndToEnd.Tests;
 public sealed class TenantTests(LocalClusterFixture cluster)
 {
     private const string AsTenant = "--as ann --as-group tenant-a -n tenant-a";
+    private const string LongGrace = "a grace period must not exceed";
     private static readonly string Example = $"{LocalClusterFixture.Root}/deploy/examples/tenant.yaml";
 
     [Fact]
@@ -22,6 +23,10 @@ public sealed class TenantTests(LocalClusterFixture cluster)
             Pod(user: 10001) + "\n  resources: {requests: {memory: 3Gi}}");
         await ExpectAsync($"apply -f {LocalClusterFixture.Root}/deploy/examples/tenant-web.yaml", "service/web");
         await ExpectAsync("create -f -", "created", Pod(user: 10001));
+        await ExpectAsync("create --dry-run=server -f -", LongGrace, Pod(user: 10001) + "\n  terminationGracePeriodSeconds: 301");
+        await ExpectAsync("delete pod writer --grace-period=301 --dry-run=server", LongGrace);
+        await ExpectAsync("create --raw /api/v1/namespaces/tenant-a/pods/writer/eviction?dryRun=All -f -", LongGrace,
+            """{"apiVersion":"policy/v1","kind":"Eviction","metadata":{"name":"writer"},"deleteOptions":{"gracePeriodSeconds":301}}""");
         await ExpectAsync("exec writer -- busybox nslookup kubernetes.default.svc.cluster.local", "Address: 10.96.0.1\n");
         await ExpectAsync("exec writer -- busybox timeout 5 busybox wget -S -O- web", "200 OK");
 
