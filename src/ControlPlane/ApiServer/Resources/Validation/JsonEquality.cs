@@ -4,7 +4,8 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources.Validation;
 
-/// <summary>Compares records by their JSON. Absent members, nulls and empty lists and maps are equal.</summary>
+/// <summary>Compares records by the JSON that would be stored. An empty list or map equals an absent one, but an empty record does not:
+/// an empty selector matches everything, and an absent one nothing.</summary>
 public static class JsonEquality
 {
     public static bool Same<T>(T a, T b)
@@ -13,25 +14,18 @@ public static class JsonEquality
         // Most values have not changed at all, which their bytes show at a fraction of the cost.
         if (ReferenceEquals(a, b) || (a is not null && b is not null && ApiJson.Serialize(a).AsSpan().SequenceEqual(ApiJson.Serialize(b))))
             return true;
-        return JsonNode.DeepEquals(Compact(ToNode(a)), Compact(ToNode(b)));
+        return JsonNode.DeepEquals(Stored(a), Stored(b));
     }
 
     public static JsonNode? ToNode<T>(T value)
         where T : class? => value is null ? null : ApiJson.ToDocument(value);
 
-    private static JsonNode? Compact(JsonNode? node)
+    private static JsonObject? Stored(object? value)
     {
-        switch (node)
-        {
-            case JsonObject obj:
-                obj.RemoveAll((_, member) => Compact(member) is null);
-                return obj.Count == 0 ? null : obj;
-            case JsonArray list:
-                foreach (JsonNode? item in list)
-                    Compact(item);
-                return list.Count == 0 ? null : list;
-            default:
-                return node;
-        }
+        if (value is null)
+            return null;
+        JsonObject document = ApiJson.ToDocument(value);
+        ZeroValues.Normalize(document, SchemaRegistry.For(value.GetType()));
+        return document;
     }
 }
