@@ -80,6 +80,9 @@ public sealed class RequestContext
     /// <summary>The namespace as admission first saw it. A new object is stored only while that namespace is active.</summary>
     public Namespace? AdmittedNamespace { get; set; }
 
+    /// <summary>The uid of the pod that a node has been allowed to evict. Another pod may take its name before the eviction.</summary>
+    public string? AdmittedUid { get; set; }
+
     /// <summary>The cost of all policies and match conditions so far, plus the bytes of their parameters and of the objects that they have
     /// changed. It decides whether the request takes turns with other expensive ones, and is not limited.</summary>
     public long PolicyCost { get; set; }

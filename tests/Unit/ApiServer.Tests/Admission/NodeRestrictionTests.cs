@@ -7,6 +7,8 @@ using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 
@@ -140,6 +142,21 @@ public sealed class NodeRestrictionTests
     [InlineData("far", "can only evict pods with spec.nodeName set to itself")]
     public async Task It_evicts_its_own_pods(string pod, string? refusal) =>
         await CheckAsync(Write(_objects, "pods", "{}", name: pod, user: Node, subresource: "eviction"), refusal);
+
+    [Fact]
+    public async Task It_cannot_evict_a_pod_that_is_created_after_the_check()
+    {
+        var plugin = new NodeRestriction(new FixedAuthorizer(AuthorizationDecision.NoOpinion()));
+        var missing = Write(_objects, "pods", "{}", name: "new", user: Node, subresource: "eviction");
+        Assert.True((await Assert.ThrowsAsync<StatusException>(() => plugin.ValidateAsync(missing, default).AsTask())).IsNotFound);
+
+        var own = Write(_objects, "pods", "{}", name: "near", user: Node, subresource: "eviction");
+        await plugin.ValidateAsync(own, default);
+        _objects.With("", "pods", """{"metadata":{"name":"near","namespace":"default","uid":"next"},"spec":{"nodeName":"n2"}}""");
+        var eviction = new SubresourceRequest(own.Context, own.Resource, own.Resource.Subresource("eviction")!, null!, own.Object);
+        var refused = await Assert.ThrowsAsync<StatusException>(() => new PodEviction().HandleAsync(eviction, default).AsTask());
+        Assert.True(refused.IsNotFound);
+    }
 
     [Theory]
     [InlineData("n1", 109, null)]

@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
@@ -129,9 +130,11 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
     private static async ValueTask DemandOwnPodAsync(AdmissionAttributes a, string node, string verb, CancellationToken cancellationToken)
     {
         var pod = a.Subresource.Length == 0 && a.OldObject is { } old ? old
-            : await a.Context.Objects.GetFreshAsync(a.Context.Objects.Resource("", "pods"), a.Namespace, a.Name, cancellationToken);
-        if (pod is not null && pod.As<Pod>().Spec?.NodeName != node)
+            : await a.Context.Objects.GetFreshAsync(a.Context.Objects.Resource("", "pods"), a.Namespace, a.Name, cancellationToken)
+                ?? throw ApiErrors.NotFound(new GroupResource("", "pods"), a.Name);
+        if (pod.As<Pod>().Spec?.NodeName != node)
             throw a.Forbidden($"node \"{node}\" can only {verb} pods with spec.nodeName set to itself");
+        a.Context.AdmittedUid = pod.Metadata.Uid;
     }
 
     private static void DemandOwnName(AdmissionAttributes a, string node, string what)
