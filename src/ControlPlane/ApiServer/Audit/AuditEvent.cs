@@ -82,9 +82,14 @@ internal static class AuditEvent
             ("apiVersion", Text(a.Version)), ("subresource", Text(a.Subresource)));
     }
 
-    private static JsonObject Status(HttpContext http, AuditedRequest request) => request.Error is { } error
-        ? ApiJson.ToDocument(error.Status with { ApiVersion = null, Kind = null })
-        : Object(("metadata", new JsonObject()), ("code", http.Response.StatusCode));
+    private static JsonObject Status(HttpContext http, AuditedRequest request)
+    {
+        if (request.Error?.Status is not { } status) return Object(("metadata", new JsonObject()), ("code", http.Response.StatusCode));
+        // These errors quote the body.
+        if (request.Attributes.Resource == "secrets" && status.Code is 400 or 422 && request.Decision.Level < AuditLevel.Request)
+            status = status with { Message = null, Details = null };
+        return ApiJson.ToDocument(status with { ApiVersion = null, Kind = null });
+    }
 
     /// <summary>Uses the reader of request bodies, so that whatever the server accepts can be recorded.</summary>
     private static JsonNode? Document(ReadOnlyMemory<byte> json, AuditedRequest request)

@@ -81,6 +81,19 @@ public sealed class AuditTests : IDisposable
     }
 
     [Fact]
+    public async Task An_error_does_not_bring_a_malformed_Secret_into_the_log()
+    {
+        using Auditor auditor = Create("{level: Metadata}");
+        var (http, trace) = await BeginAsync(auditor, "/api/v1/namespaces/a/secrets");
+
+        await auditor.EndAsync(http, trace, ApiErrors.BadRequest("cannot decode hunter2"));
+
+        string line = File.ReadLines(_files["audit.log"]).Last();
+        Assert.Contains("BadRequest", line, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", line, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_long_annotation_hides_neither_itself_nor_the_next_one()
     {
         AuditedRequest request = Requests.Context(new InMemoryObjects(), "", "pods").Audit!;
