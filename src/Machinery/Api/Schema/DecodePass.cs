@@ -53,7 +53,7 @@ internal ref struct DecodePass
     }
 
     // What is not of its type is read as it is, and found by validation.
-    private JsonNode? ReadStructural(SchemaNode schema) => (_reader.TokenType, schema.Type) switch
+    private JsonNode? ReadStructural(SchemaNode schema) => (_reader.TokenType, schema.Shape) switch
     {
         (JsonTokenType.StartObject, SchemaType.Object) => ReadObject(schema),
         (JsonTokenType.StartObject, SchemaType.Map) => ReadMap(schema, null),

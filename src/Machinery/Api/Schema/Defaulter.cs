@@ -56,14 +56,14 @@ public sealed class Defaulter
     {
         switch (node)
         {
-            case JsonObject obj when schema.Type == SchemaType.Object:
+            case JsonObject obj when schema.Shape == SchemaType.Object:
                 FillObject(obj, schema);
                 break;
-            case JsonObject map when schema.Type == SchemaType.Map:
+            case JsonObject map when schema.Shape == SchemaType.Map:
                 for (var i = 0; i < map.Count; i++)
                     if (FillElement(map.GetAt(i).Value, schema.Element!) is { } value) map.SetAt(i, value);
                 break;
-            case JsonArray list when schema.Type == SchemaType.List:
+            case JsonArray list when schema.Shape == SchemaType.List:
                 for (var i = 0; i < list.Count; i++)
                     if (FillElement(list[i], schema.Element!) is { } value) list[i] = value;
                 break;

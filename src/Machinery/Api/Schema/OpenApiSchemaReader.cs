@@ -117,7 +117,7 @@ public sealed class OpenApiSchemaReader
         // The parts of allOf, anyOf, oneOf and not say nothing of the type, but they can restrict the elements of a list.
         var below = Member(schema, type == SchemaType.Map ? "additionalProperties" : "items");
         if (below is { ValueKind: JsonValueKind.Object } element && type is SchemaType.List or SchemaType.Map or SchemaType.Any)
-            return () => Read(element, preserves && type == SchemaType.List);
+            return () => Read(element, preserves && type != SchemaType.Map);
         return type is SchemaType.List or SchemaType.Map ? () => SchemaNode.Open : null;
     }
 

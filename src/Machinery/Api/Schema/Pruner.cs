@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Schema;
 public static class Pruner
 {
     /// <summary>How many unknown members were removed. Members that are null but not nullable are removed too, as in a request.</summary>
-    public static int Prune(JsonNode? node, SchemaNode schema) => (node, schema.Type) switch
+    public static int Prune(JsonNode? node, SchemaNode schema) => (node, schema.Shape) switch
     {
         (JsonObject obj, SchemaType.Object) => PruneObject(obj, schema),
         (JsonObject map, SchemaType.Map) => PruneMap(map, schema.Element!),

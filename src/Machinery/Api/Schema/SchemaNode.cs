@@ -131,7 +131,12 @@ public sealed class SchemaNode
     public long DefaultValues => _defaultValues >= 0 ? _defaultValues : _defaultValues = Defaulter.UnrepeatedValuesOf(this);
 
     /// <summary>Object, map or list: it has something below it.</summary>
-    public bool IsContainer => Type is SchemaType.Object or SchemaType.Map or SchemaType.List;
+    public bool IsContainer => Shape is SchemaType.Object or SchemaType.Map or SchemaType.List;
+
+    /// <summary>The type, or for a schema without one, the type that its items or properties apply to.</summary>
+    public SchemaType Shape => Type != SchemaType.Any ? Type
+        : Element is not null ? SchemaType.List
+        : Fields.Count > 0 ? SchemaType.Object : Type;
 
     public SchemaField? Find(string name) => _content is not null && _content.ByName.TryGetValue(name, out var field) ? field : null;
 

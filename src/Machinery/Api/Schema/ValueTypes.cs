@@ -51,8 +51,10 @@ internal static class ValueTypes
         _ => true,
     };
 
-    private static bool IsInteger(JsonNode value, JsonValueKind kind) =>
-        kind == JsonValueKind.Number && Number(value) is >= long.MinValue and <= long.MaxValue and var number && number % 1 == 0;
+    /// <summary>A decimal would round <c>1e-30</c> to zero, and a double would round the limits of a long.</summary>
+    private static bool IsInteger(JsonNode value, JsonValueKind kind) => kind == JsonValueKind.Number
+        && Number(value) is >= long.MinValue and <= long.MaxValue
+        && double.IsInteger(double.Parse(value.ToJsonString(), CultureInfo.InvariantCulture));
 
     private static string NameOf(JsonNode value, JsonValueKind kind) => kind switch
     {

@@ -18,6 +18,7 @@ public sealed class StructuralValueTests
     [InlineData("{'type':'integer','maximum':9007199254740992}", "9007199254740992", "9007199254740993")]
     [InlineData("{'type':'number','multipleOf':3}", "0", "1e-30")]
     [InlineData("{'type':'integer','format':'int32'}", "2147483647", "2147483648")]
+    [InlineData("{'type':'integer'}", "1e3", "1e-30")]
     [InlineData("{'type':'number','format':'float'}", "1e38", "1e39")]
     [InlineData("{'x-kubernetes-int-or-string':true,'enum':[1]}", "1", "'1'")]
     [InlineData("{'enum':[{'a':1,'b':'<'}]}", "{'b':'<','a':1}", "{'a':1}")]
@@ -28,6 +29,18 @@ public sealed class StructuralValueTests
     {
         Assert.Empty(SchemaValidator.Validate(Decode(schema, valid), Kind(schema)));
         Assert.NotEmpty(SchemaValidator.Validate(Decode(schema, invalid), Kind(schema)));
+    }
+
+    [Fact]
+    public void A_value_without_a_type_is_pruned_and_defaulted_by_its_properties()
+    {
+        const string Schema = "{'x-kubernetes-preserve-unknown-fields':true,'properties':{'tls':{'type':'boolean','default':true},"
+            + "'sub':{'type':'object','properties':{'a':{'type':'string'}}}}}";
+        var document = Decode(Schema, "{'sub':{'a':'x','b':'y'},'other':1}");
+
+        Defaulter.Apply(document, Kind(Schema));
+
+        Assert.Contains("""{"sub":{"a":"x"},"other":1,"tls":true}""", document.ToJsonString(), StringComparison.Ordinal);
     }
 
     [Theory]
