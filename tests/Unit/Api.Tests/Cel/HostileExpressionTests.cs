@@ -64,6 +64,12 @@ public sealed class HostileExpressionTests
         Assert.Contains("cost limit exceeded", outcome.Value.Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("self.isSorted()")]
+    [InlineData("!(2 in self)")]
+    public void An_element_that_cannot_be_read_does_not_let_a_rule_pass(string expression) =>
+        Assert.True(Compile(expression).Evaluate([CelValue.ListOf([3L, CelValue.Fail("invalid"), 1L])]).Value.IsError);
+
     [Fact]
     public void The_keys_of_maps_that_are_compared_are_counted()
     {

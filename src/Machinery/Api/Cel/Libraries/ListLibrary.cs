@@ -57,9 +57,12 @@ internal static class ListLibrary
     private static CelValue IsSorted(CelCall call)
     {
         var list = call[0].AsList;
-        for (var i = 1; i < list.Count; i++)
+        for (var i = 0; i < list.Count; i++)
         {
-            if (Equality.Compare(list[i - 1], list[i]) > 0) return false;
+            var next = list[i];
+            if (next.IsError) return next;
+            if (next.Kind == CelKind.Null) return CelValue.Fail("no such overload");
+            if (i > 0 && Equality.Compare(list[i - 1], next) > 0) return false;
         }
 
         return true;

@@ -60,12 +60,15 @@ internal static class Operators
     private static CelValue IsInList(CelCall call)
     {
         var list = call[1].AsList;
+        CelValue result = false;
         for (var i = 0; i < list.Count; i++)
         {
-            if (call.AreEqual(call[0], list[i])) return true;
+            var element = list[i];
+            if (call.AreEqual(call[0], element)) return true;
+            if (element.IsError && !result.IsError) result = element;
         }
 
-        return false;
+        return result;
     }
 
     private static CelValue At(CelList list, in CelValue index)
