@@ -10,14 +10,16 @@ public sealed class AuthorizerChain(IReadOnlyList<IAuthorizer> authorizers) : IA
     public async ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken)
     {
         List<string>? reasons = null;
+        var hasFailed = false;
         foreach (var authorizer in authorizers)
         {
             var decision = await authorizer.AuthorizeAsync(attributes, cancellationToken);
             if (decision.Verdict != AuthorizationVerdict.NoOpinion) return decision;
+            hasFailed |= decision.HasFailed;
             if (!string.IsNullOrEmpty(decision.Reason)) (reasons ??= []).Add(decision.Reason);
         }
 
-        return AuthorizationDecision.NoOpinion(reasons is null ? "" : string.Join("\n", reasons));
+        return AuthorizationDecision.NoOpinion(reasons is null ? "" : string.Join("\n", reasons)) with { HasFailed = hasFailed };
     }
 }
 

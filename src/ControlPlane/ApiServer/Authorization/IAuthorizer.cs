@@ -54,6 +54,9 @@ public enum AuthorizationVerdict
 /// <summary>The decision. The reason is appended to the error message that the user sees.</summary>
 public readonly record struct AuthorizationDecision(AuthorizationVerdict Verdict, string Reason)
 {
+    /// <summary>Whether an authorizer could not decide. The reason says which.</summary>
+    public bool HasFailed { get; init; }
+
     public bool IsAllowed => Verdict == AuthorizationVerdict.Allow;
 
     public static AuthorizationDecision NoOpinion(string reason = "") => new(AuthorizationVerdict.NoOpinion, reason);

@@ -38,7 +38,7 @@ internal sealed partial class WebhookAuthorizer : IAuthorizer
     {
         (_server, _settings, _log) = (server, settings, instruments.Log);
         _failure = new AuthorizationDecision(settings.DeniesOnFailure ? AuthorizationVerdict.Deny : AuthorizationVerdict.NoOpinion,
-            $"the authorization webhook \"{settings.Name}\" failed");
+            $"the authorization webhook \"{settings.Name}\" failed") with { HasFailed = true };
         _cache = new ReviewCache<AuthorizationDecision>(AskAsync, _failure, decision => !decision.IsAllowed, instruments.Time);
     }
 

@@ -65,6 +65,14 @@ public sealed class ObjectMetadata(ApiObject obj)
             Replace(member, null);
     }
 
+    /// <summary>For a body that is not stored. Admission must not see forged times: many policies exempt objects that are being deleted.
+    /// </summary>
+    public void RemoveTimestamps()
+    {
+        foreach (string member in (ReadOnlySpan<string>)["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"])
+            Remove(member);
+    }
+
     /// <summary>Adds the member <c>metadata</c> if the object has none.</summary>
     public void Ensure()
     {

@@ -80,7 +80,9 @@ public sealed class ReviewWebhookTests : IAsyncLifetime
     {
         _hook.Answer = _ => answer;
 
-        Assert.Equal(expected, (await FromFile($"failurePolicy: {policy}").AuthorizeAsync(ListPods, default)).Verdict);
+        AuthorizationDecision decision = await FromFile($"failurePolicy: {policy}").AuthorizeAsync(ListPods, default);
+        Assert.Equal(expected, decision.Verdict);
+        if (answer is null) Assert.True(decision.HasFailed);
     }
 
     [Fact]

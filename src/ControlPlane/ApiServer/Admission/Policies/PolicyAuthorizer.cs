@@ -32,7 +32,7 @@ internal sealed class PolicyAuthorizer(IAuthorizer authorizer, UserInfo user, Ca
                 LabelSelector = access.LabelSelector.Length == 0 ? null : access.LabelSelector,
             },
             cancellationToken);
-        _decisions[access] = new CelDecision(decision.IsAllowed, decision.Reason);
+        _decisions[access] = new CelDecision(decision.IsAllowed, decision.Reason, decision.HasFailed ? decision.Reason : "");
     }
 
     private static UserInfo ServiceAccount(string name) => new()

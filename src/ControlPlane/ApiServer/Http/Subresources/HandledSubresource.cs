@@ -42,9 +42,7 @@ public sealed class HandledSubresource(IAdmissionGate admission)
         if (body.Metadata.Name.Length > 0 && body.Metadata.Name != request.Context.Name)
             throw ApiErrors.BadRequest($"name in URL does not match name in {body.Kind} object");
         body.Metadata.Name = request.Context.Name;
-        // Many policies exempt objects that are being deleted.
-        foreach (string member in (ReadOnlySpan<string>)["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"])
-            body.Metadata.Remove(member);
+        body.Metadata.RemoveTimestamps();
         Defaulter.Apply(body.Edit(), schema);
         return body;
     }

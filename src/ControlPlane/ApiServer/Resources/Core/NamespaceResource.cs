@@ -71,9 +71,11 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
     {
         if (string.IsNullOrEmpty(obj.Status?.Phase))
             obj = obj with { Status = (obj.Status ?? new NamespaceStatus()) with { Phase = "Active" } };
-        if (obj.Name.Length == 0 || obj.Labels.GetValueOrDefault(NameLabel) == obj.Name)
+        if (obj.Labels.GetValueOrDefault(NameLabel, "") == obj.Name)
             return obj;
         var labels = new Dictionary<string, string>(obj.Labels, StringComparer.Ordinal) { [NameLabel] = obj.Name };
+        if (obj.Name.Length == 0)
+            labels.Remove(NameLabel); // webhooks select by it before the name is generated
         return obj with { Metadata = obj.Metadata! with { Labels = labels } };
     }
 
