@@ -73,7 +73,8 @@ public sealed class HostileTenantTests
     {
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp) { ReceiveBufferSize = 64 << 10 };
         socket.Bind(new IPEndPoint(IPAddress.Loopback, 0));
-        var clients = new BusiestClients(socket, new StoppedClock());
+        var clock = new StoppedClock();
+        var clients = new BusiestClients(socket, clock);
         var (flood, other) = (IPAddress.Parse("10.244.0.1"), IPAddress.Parse("10.244.0.2"));
         void Queue(int queries)
         {
@@ -91,10 +92,19 @@ public sealed class HostileTenantTests
         Queue(1000);
         Assert.True(clients.ShouldDrop(flood));
         Assert.False(clients.ShouldDrop(other));
+
+        var expensive = IPAddress.Parse("10.244.0.3");
+        clients.Charge(expensive, TimeSpan.FromMilliseconds(100));
+        Assert.False(clients.ShouldDrop(expensive));
+        clock.Timestamp += clock.TimestampFrequency;
+        clients.Charge(expensive, TimeSpan.FromMilliseconds(100));
+        Assert.True(clients.ShouldDrop(expensive));
     }
 
     private sealed class StoppedClock : TimeProvider
     {
-        public override long GetTimestamp() => 0;
+        public long Timestamp { get; set; }
+
+        public override long GetTimestamp() => Timestamp;
     }
 }

@@ -8,7 +8,8 @@ namespace MiniKube.Addons.Dns.Serving;
 /// server's time. Otherwise the kernel would soon drop queries from all clients. Not thread-safe.</summary>
 public sealed class BusiestClients(Socket socket, TimeProvider time)
 {
-    /// <summary>Clients up to this rate per second are always served, even if a process pause made a query look expensive.</summary>
+    /// <summary>Up to this rate per second, a client must exceed its share in two seconds in a row, because a pause of the process can make
+    /// one query look expensive.</summary>
     private const int FewQueries = 50;
 
     /// <summary>A client's share of each second is 500 ms divided by the number of clients, or by this value if it is larger.</summary>
@@ -29,11 +30,15 @@ public sealed class BusiestClients(Socket socket, TimeProvider time)
         used = (used.Queries + 1, used.Time + spent);
     }
 
-    public bool ShouldDrop(IPAddress client) => (IsBusy(_now, client) || IsBusy(_before, client)) && IsHalfFull();
+    public bool ShouldDrop(IPAddress client)
+    {
+        var (now, before) = (ExcessiveQueries(_now, client), ExcessiveQueries(_before, client));
+        return (Math.Max(now, before) > FewQueries || Math.Min(now, before) > 0) && IsHalfFull();
+    }
 
-    private static bool IsBusy(Dictionary<IPAddress, (int Queries, TimeSpan Time)> second, IPAddress client) =>
-        second.GetValueOrDefault(client) is { Queries: > FewQueries } used
-        && used.Time.TotalSeconds > 0.5 / Math.Max(FewestShares, second.Count);
+    /// <summary>The number of a client's queries in a second if they took more than its share of time, otherwise 0.</summary>
+    private static int ExcessiveQueries(Dictionary<IPAddress, (int Queries, TimeSpan Time)> second, IPAddress client) =>
+        second.TryGetValue(client, out var used) && used.Time.TotalSeconds > 0.5 / Math.Max(FewestShares, second.Count) ? used.Queries : 0;
 
     private bool IsHalfFull()
     {

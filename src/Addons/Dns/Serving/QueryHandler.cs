@@ -10,6 +10,9 @@ namespace MiniKube.Addons.Dns.Serving;
 /// <param name="records">The snapshot. While there is none, every query fails, so that clients ask another server.</param>
 public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwarder, DnsMetrics metrics, TimeProvider time)
 {
+    /// <summary>A tenant chooses the target of an ExternalName, which could have 4,000 records with long names.</summary>
+    private const int MostTargetRecords = 100;
+
     private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent / 2);
 
     /// <summary>Two dozen clients can exhaust the regular slots. The reserve allows up to four each and serves 250 clients.</summary>
@@ -61,7 +64,7 @@ public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwar
         return answer with
         {
             Code = ResponseReader.Code(response),
-            Records = [.. answer.Records, .. ResponseReader.Addresses(response, question.Length)],
+            Records = [.. answer.Records, .. ResponseReader.Addresses(response, question.Length, MostTargetRecords)],
         };
     }
 }

@@ -45,11 +45,11 @@ public static class ResponseReader
         return records;
     }
 
-    /// <summary>The addresses in a response, and the aliases that lead to them.</summary>
-    public static IReadOnlyList<DnsRecord> Addresses(byte[] packet, int questionLength)
+    /// <summary>The addresses in a response, and the aliases that lead to them. Only the first records are read.</summary>
+    public static IReadOnlyList<DnsRecord> Addresses(byte[] packet, int questionLength, int most)
     {
         List<DnsRecord> found = [];
-        foreach (var record in Records(packet, questionLength) ?? [])
+        foreach (var record in Records(packet, questionLength)?.Take(most) ?? [])
         {
             var (start, offset) = (record.NameOffset, record.DataOffset);
             if (record.Type is not (RecordType.A or RecordType.AAAA or RecordType.CNAME)
