@@ -14,6 +14,18 @@ public sealed class BadInputTests(LocalClusterFixture cluster)
 
     private static string Curl => $"curl -s -m 120 --cacert {LocalClusterFixture.Paths.Root}/pki/ca.crt";
 
+    [Fact]
+    public async Task An_object_cannot_send_commands_to_the_terminal_of_mk()
+    {
+        (await cluster.KubectlAsync("create -f -", """
+            {"apiVersion":"policy/v1","kind":"PodDisruptionBudget","metadata":{"name":"a\u001b[2Jb","labels":{"escape":""}}}
+            """)).MustSucceed();
+
+        var run = await cluster.ShellAsync($"script -qefc '{LocalClusterFixture.Root}/mk delete pdb -l escape' /dev/null");
+
+        run.MustSucceed().MustSay("a^[[2Jb");
+    }
+
     [Theory]
     [InlineData("{\"kind\": \"ConfigMap\", ", "create -f -", "error")]
     [InlineData("kind: ConfigMap\n  bad: [", "create -f -", "error")]

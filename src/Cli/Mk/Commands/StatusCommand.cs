@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.Text;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Cluster;
 
 namespace MiniKube.Cli.Mk.Commands;
@@ -6,7 +8,6 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <summary><c>mk status</c>. The exit code is 0 if every process is healthy, else 1.</summary>
 public static class StatusCommand
 {
-    private const string ClearScreen = "\u001b[H\u001b[2J";
     private static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
@@ -19,7 +20,11 @@ public static class StatusCommand
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             while (result.GetValue(watch))
-                await Console.Out.WriteAsync(ClearScreen + StatusTable.Full(await cluster.ReadStatusAsync(Interval, cancellationToken)));
+            {
+                var screen = TerminalText.Screen(StatusTable.Full(await cluster.ReadStatusAsync(Interval, cancellationToken)));
+                await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(screen), cancellationToken);
+            }
+
             var processes = await cluster.ReadStatusAsync(Sample, cancellationToken);
             await Console.Out.WriteAsync(StatusTable.Full(processes));
             return processes.All(p => p.IsHealthy) ? 0 : 1;

@@ -9,7 +9,6 @@ namespace MiniKube.Cli.Mk.Commands;
 /// <param name="shell">What a user types before <c>mk</c>.</param>
 internal sealed class WatchScreen(WatchedObjects objects, string shell)
 {
-    private const string ClearScreen = "\u001b[H\u001b[2J";
     private const int Entries = 10;
     private readonly Queue<Change> _latest = [];
 
@@ -29,6 +28,6 @@ internal sealed class WatchScreen(WatchedObjects objects, string shell)
 
         text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n').Append(objects.Text()).Append('\n');
         foreach (var change in _latest) text.Append(CultureInfo.InvariantCulture, $"{change.Time.ToLocalTime():HH:mm:ss}  {change.Text}\n");
-        return ClearScreen + TerminalText.Escape(text.ToString());
+        return TerminalText.Screen(text.ToString());
     }
 }

@@ -11,5 +11,8 @@ public static class TerminalText
         _ => IsUnsafe(c) ? $@"\x{(int)c:x2}" : c.ToString(),
     }));
 
+    /// <summary>The text that replaces what a terminal shows. Write it to <see cref="StandardOutput"/>, which does not escape it.</summary>
+    public static string Screen(string text) => "\e[H\e[2J" + Escape(text);
+
     private static bool IsUnsafe(char c) => char.IsControl(c) && c is not ('\n' or '\t');
 }
