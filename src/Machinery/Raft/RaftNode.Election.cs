@@ -184,9 +184,11 @@ public sealed partial class RaftNode
         }
     }
 
+    /// <summary>A candidate waits for its own vote even if the others are a quorum. If its term were not on disk, it could lead the same
+    /// term again after a power loss, with other entries.</summary>
     private void WinVote()
     {
         if (Role == RaftRole.PreCandidate) Campaign(CampaignKind.Election);
-        else BecomeLeader();
+        else if (_tracker.HasVoted(Id)) BecomeLeader();
     }
 }

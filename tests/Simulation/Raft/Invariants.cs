@@ -12,11 +12,11 @@ internal sealed class Invariants
 
     public ulong HighestCommitted { get; private set; }
 
-    /// <summary>There is at most one leader in each term, and its log contains everything that was committed in earlier terms.</summary>
+    /// <summary>Each term has at most one election, and the log of its leader contains everything that was committed before.</summary>
     public void LeaderElected(SimNode node)
     {
         RaftStatus status = node.Raft!.Status();
-        if (!_leaders.TryAdd(status.Term, status.Id) && _leaders[status.Term] != status.Id)
+        if (!_leaders.TryAdd(status.Term, status.Id))
             throw new InvariantBrokenException($"two leaders in term {status.Term}: {_leaders[status.Term]} and {status.Id}");
         ulong mustHold = _committedInTerm.Where(c => c.Key < status.Term).Select(c => c.Value).DefaultIfEmpty().Max();
         if (status.LastIndex < mustHold)

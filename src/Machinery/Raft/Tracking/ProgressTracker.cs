@@ -57,6 +57,8 @@ internal sealed class ProgressTracker(RaftConfig config)
 
     public void RecordVote(ulong id, bool granted) => _votes.TryAdd(id, granted);
 
+    public bool HasVoted(ulong id) => _votes.ContainsKey(id);
+
     public VoteResult CountVotes()
     {
         VoteResult incoming = MajorityQuorum.Count(Configuration.Voters.AsSpan(), _votes);

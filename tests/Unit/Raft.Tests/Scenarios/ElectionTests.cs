@@ -18,6 +18,19 @@ public sealed class ElectionTests
     }
 
     [Fact]
+    public void The_votes_of_all_others_do_not_elect_a_member_whose_term_is_not_stored()
+    {
+        var group = new Group(3);
+        group.HoldDisk(1, true);
+        group[1].Campaign();
+        group.Settle();
+        Assert.Equal((RaftRole.Candidate, group[1].Term), (group[1].Role, group[2].Term));
+        group.HoldDisk(1, false);
+        group.Settle();
+        Assert.Equal(RaftRole.Leader, group[1].Role);
+    }
+
+    [Fact]
     public void A_single_member_campaigns_at_once()
     {
         var group = new Group(1);
