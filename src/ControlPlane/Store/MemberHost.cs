@@ -27,6 +27,7 @@ internal static class MemberHost
 
     public static async Task RunAsync(StoreOptions options, ILoggerFactory logs, TimeProvider time, CancellationToken cancellationToken)
     {
+        using var folder = DataFolderLock.Take(options.DataFolder);
         await RecoverCommands.PrepareAsync(options, logs.CreateLogger("Store"), cancellationToken);
         var identity = await StoreIdentity.ResolveAsync(options, cancellationToken);
         var metrics = new MetricRegistry();
@@ -72,13 +73,9 @@ internal static class MemberHost
     }
 
     /// <summary>The size from which on garbage among the values is compacted. It is lower on a small disk.</summary>
-    private static long CompactionThreshold(StoreOptions options)
-    {
-        Directory.CreateDirectory(options.DataFolder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        return Math.Clamp(
-            new DriveInfo(Path.GetFullPath(options.DataFolder)).TotalSize / CompactionThresholdDivisor, MinCompactionThreshold,
-            MaxCompactionThreshold);
-    }
+    private static long CompactionThreshold(StoreOptions options) => Math.Clamp(
+        new DriveInfo(Path.GetFullPath(options.DataFolder)).TotalSize / CompactionThresholdDivisor, MinCompactionThreshold,
+        MaxCompactionThreshold);
 
     private static ConsensusOptions Settings(
         StoreOptions options, StoreIdentity identity, ILoggerFactory logs, TimeProvider time, MetricRegistry metrics) => new()

@@ -52,6 +52,7 @@ internal static class RecoverCommands
             return 2;
         }
 
+        using var folder = DataFolderLock.Take(best.DataDir);
         Console.Write(NextSteps(best, await MemberRecovery.RunAsync(best.DataDir, options.BumpRevision, CancellationToken.None)));
         return 0;
     }

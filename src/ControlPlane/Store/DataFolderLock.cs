@@ -1,0 +1,25 @@
+using MiniKube.Machinery.Hosting.Options;
+
+namespace MiniKube.ControlPlane.Store;
+
+/// <summary>Keeps a second process out of a data folder, where it would overwrite the files of the running member.</summary>
+internal static class DataFolderLock
+{
+    /// <summary>EWOULDBLOCK.</summary>
+    private const int Locked = 11;
+
+    /// <summary>Creates the folder if necessary. Disposing the result releases the lock, as does the end of the process.</summary>
+    /// <exception cref="ConfigurationException">Another process has the lock.</exception>
+    public static IDisposable Take(string folder)
+    {
+        Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        try
+        {
+            return File.OpenHandle(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException e) when (e.HResult == Locked)
+        {
+            throw new ConfigurationException($"data-dir \"{folder}\" is in use by another process");
+        }
+    }
+}
