@@ -92,6 +92,31 @@ public sealed class SnapshotFileTests : IDisposable
     }
 
     [Fact]
+    public async Task A_second_restore_of_a_file_gives_later_revisions_and_another_cluster()
+    {
+        await using var before = await StartOursAsync();
+        await before.EtcdctlAsync("snapshot", "save", _folder["s.db"]);
+        async Task<string[]> RestoreAsync(string folder, string flag) => (await Tool.RunAsync(
+            OurMember.Binary, ["snapshot", "restore", _folder["s.db"], $"--data-dir={_folder[folder]}", flag])).Require().Trim().Split(' ');
+
+        var first = await RestoreAsync("first", "--bump-from-revision=0");
+        var second = await RestoreAsync("second", $"--bump-from-revision={first[^1]}");
+
+        Assert.Equal(("1000000001", "2000000001"), (first[^1], second[^1]));
+        Assert.NotEqual(first[^3], second[^3]);
+    }
+
+    [Fact]
+    public async Task A_second_process_leaves_the_folder_of_a_running_member_alone()
+    {
+        await using var member = await StartOursAsync();
+
+        var second = await Tool.RunAsync(OurMember.Binary, [.. member.Identity, .. member.Listening]);
+
+        Assert.Contains("is in use by another process", second.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Two_members_restored_from_one_file_are_one_cluster()
     {
         await using var before = await StartOursAsync();

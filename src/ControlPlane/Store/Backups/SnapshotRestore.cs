@@ -21,6 +21,9 @@ public sealed record RestoreOptions
         "How much to increase the latest revision after restore, so that no client can see a revision twice; 0 keeps the revision and the history.")]
     public long BumpRevision { get; init; } = DefaultBump;
 
+    [Flag("bump-from-revision", "Count --bump-revision from this revision if the snapshot's is lower. Name that of the last restore.")]
+    public long BumpFromRevision { get; init; }
+
     [Flag("mark-compacted",
         "Mark the revisions before the restore as compacted, so that watchers list again (required if --bump-revision > 0).")]
     public bool MarkCompacted { get; init; } = true;
@@ -35,6 +38,7 @@ public sealed record RestoreOptions
     public string? Validate()
     {
         if (BumpRevision < 0) return "--bump-revision must not be negative";
+        if (BumpRevision == 0 && BumpFromRevision > 0) return "--bump-from-revision requires --bump-revision > 0";
         return BumpRevision > 0 && !MarkCompacted ? "--mark-compacted required if --bump-revision > 0" : null;
     }
 }
@@ -45,7 +49,7 @@ internal sealed record RestoredCluster(int Keys, long Revision, ulong ClusterId,
 /// <summary>
 /// <c>mk-store snapshot restore FILE</c>: creates the data folder of a member of a new cluster from a saved snapshot, ours or etcd's. Run
 /// it once for every member, with the same file and the same flags. Keys keep their create and mod revision, version and lease. The cluster
-/// id depends on the file, so that members of the old cluster cannot join.
+/// id depends on the file and the new revision, so that members of the old cluster cannot join.
 /// </summary>
 internal static class SnapshotRestore
 {
@@ -70,8 +74,9 @@ internal static class SnapshotRestore
         var identity = await StoreIdentity.ResolveAsync(options.Store with { InitialClusterState = "new" }, cancellationToken);
         var digest = await SnapshotIntegrity.CheckAsync(file, options.SkipHashCheck, cancellationToken);
         using var snapshot = new EtcdSnapshotReader(file);
-        if (options.BumpRevision > 0) snapshot.MoveRevision(options.BumpRevision);
-        var cluster = MemberIds.ForRestoredCluster(identity.Founders.Select(f => f.Id), digest);
+        if (options.BumpRevision > 0)
+            snapshot.MoveRevision(Math.Max(0, options.BumpFromRevision - snapshot.View.Revision) + options.BumpRevision);
+        var cluster = MemberIds.ForRestoredCluster(identity.Founders.Select(f => f.Id), digest, snapshot.View.Revision);
         var point = new SnapshotPoint(
             (ulong)identity.Founders.Length, 1, new ConfState { Voters = [.. identity.Founders.Select(f => f.Id)] });
         await WriteMemberAsync(folder, new WalOwner(cluster, identity.Self.Id), identity.Founders, snapshot, point, cancellationToken);

@@ -29,8 +29,8 @@ public static class MemberIds
     /// The id of a cluster restored from a snapshot. It also depends on the snapshot's digest, so that it differs from the original
     /// cluster's.
     /// </summary>
-    public static ulong ForRestoredCluster(IEnumerable<ulong> memberIds, ReadOnlySpan<byte> snapshotDigest) =>
-        ForCluster(memberIds, snapshotDigest);
+    public static ulong ForRestoredCluster(IEnumerable<ulong> memberIds, ReadOnlySpan<byte> snapshotDigest, long revision) =>
+        ForCluster(memberIds, [.. snapshotDigest, .. Encoding.ASCII.GetBytes($"{revision}")]);
 
     private static ulong ForCluster(IEnumerable<ulong> memberIds, ReadOnlySpan<byte> epoch)
     {

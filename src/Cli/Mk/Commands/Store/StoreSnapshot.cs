@@ -46,9 +46,15 @@ public static class StoreSnapshot
             throw new CommandException(
                 $"{running.Name} is running; stop all stores first: mk stop {string.Join(' ', stores.Select(s => s.Name))}");
         SetAside(cluster);
+        // A backup from before the last restore would otherwise repeat the revisions that followed it.
+        var record = Path.Combine(cluster.Paths.Root, "restored-revision");
+        var last = File.Exists(record) ? await File.ReadAllTextAsync(record, cancellationToken) : "0";
         foreach (var store in stores)
-            (await Tool.RunAsync(store.Spec.FileName, ["snapshot", "restore", file, .. store.Spec.Arguments.Where(IsIdentity)],
-                cancellationToken: cancellationToken)).Require();
+        {
+            string[] arguments = ["snapshot", "restore", file, $"--bump-from-revision={last}", .. store.Spec.Arguments.Where(IsIdentity)];
+            var report = (await Tool.RunAsync(store.Spec.FileName, arguments, cancellationToken: cancellationToken)).Require();
+            await File.WriteAllTextAsync(record, report.Split(' ')[^1].Trim(), cancellationToken); // it ends with the new revision
+        }
     }
 
     /// <summary>The flags that a restore has in common with a start.</summary>
