@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Commands;
@@ -33,16 +34,17 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
     public int HeldChains => _iptables.HeldChains + _nftables.HeldChains;
 
     /// <summary>Writes one batch of the changes. The first write includes all ports, as the kernel may already have their rules.</summary>
-    /// <param name="answered">The load balancer addresses for which this node answers.</param>
+    /// <param name="answered">The networks of the load balancer addresses for which this node answers.</param>
     /// <param name="addPodNetwork">Adds the rules that do not depend on Services.</param>
     /// <returns>The number of chains that had to be written or removed.</returns>
     /// <exception cref="CommandException">The kernel refused.</exception>
-    public async Task<int> ApplyAsync(IReadOnlyList<ServicePortState> ports, IReadOnlyList<string> answered, int healthCheckPort,
+    public async Task<int> ApplyAsync(IReadOnlyList<ServicePortState> ports, IEnumerable<IPNetwork> answered, int healthCheckPort,
         Action<RuleSet> addPodNetwork, CancellationToken cancellationToken)
     {
         if (!_isFirstWrite) ports = _batches.Next(Written, ports);
         var rules = usesNftables ? new RuleSet(Family) : ServiceRules.Build(ports, clusterCidr, healthCheckPort, _rulesOfPort);
         addPodNetwork(rules);
+        answered = answered.Where(network => IpFamily.Of(network) == Family);
         var changed = 0;
         if (usesNftables) changed = await _nftables.ApplyAsync(_nftRules.Build(ports, healthCheckPort, answered), cancellationToken);
         else AnsweredAddresses.AddRules(rules, answered);

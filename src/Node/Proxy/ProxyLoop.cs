@@ -136,7 +136,7 @@ public sealed class ProxyLoop
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
         var before = rules.Written;
-        var changed = await rules.ApplyAsync(ports, AnsweredAddresses.Of(ports, _loadBalancers), _healthChecks.Port, set =>
+        var changed = await rules.ApplyAsync(ports, _loadBalancers, _healthChecks.Port, set =>
         {
             if (family == IpFamily.V4) PodNetworkRules.AddLimits(set, podCidrs, ApiServers());
             PodNetworkRules.AddTo(set, podCidrs, rules.ClusterCidr);

@@ -22,7 +22,8 @@ public sealed record ProxyOptions
     public string ProxyMode { get; init; } = "iptables";
 
     [Flag("load-balancer-cidrs",
-        "Networks of load balancer addresses for which this node answers on its own network, because no other device does.")]
+        "Networks of load balancer addresses for which this node answers on its own network, because no other device does. "
+        + "They must not contain an address of the node, which would refuse all connections.")]
     public IReadOnlyList<string> LoadBalancerCidrs { get; init; } = [];
 
     [Flag("healthz-bind-address", "IP:port on which health is served; empty switches it off.")]

@@ -1,8 +1,6 @@
 using System.Net;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Proxy.LoadBalancers;
-using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
 namespace MiniKube.Proxy.Tests;
@@ -25,13 +23,5 @@ public sealed class AnsweredAddressesTests
         };
         var ports = Ports([service], podOn is null ? Slice("web") : Slice("web", Ready("10.244.1.2", podOn)));
         Assert.Equal(answers ? [address] : [], AnsweredAddresses.Of(ports, Networks));
-    }
-
-    [Fact]
-    public void WhatIsNotForAPortOfTheServiceDoesNotReachTheNode()
-    {
-        var rules = new RuleSet(IpFamily.V4);
-        AnsweredAddresses.AddRules(rules, ["192.0.2.7"]);
-        Assert.All(rules.Filter["KUBE-EXTERNAL-SERVICES"]!, r => Assert.Matches("^-d 192.0.2.7/32 -p (tcp|udp|sctp) .* -j REJECT", r));
     }
 }

@@ -17,6 +17,11 @@ internal static class ServiceScenario
         Spec = spec with { ClusterIP = spec.ClusterIP ?? "10.96.0.10", Ports = spec.Ports ?? [Port()] },
     };
 
+    public static Service Balancer(string name, string address, ServiceSpec spec) => Service(name, spec with { Type = "LoadBalancer" }) with
+    {
+        Status = new ServiceStatus { LoadBalancer = new LoadBalancerStatus { Ingress = [new LoadBalancerIngress { Ip = address }] } },
+    };
+
     public static ServicePort Port(int port = 80, int nodePort = 0, string protocol = "TCP", string name = "http") =>
         new() { Name = name, Port = port, Protocol = protocol, NodePort = nodePort == 0 ? null : nodePort };
 

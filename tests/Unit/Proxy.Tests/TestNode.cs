@@ -43,13 +43,17 @@ internal sealed partial class TestNode : ICommandRunner
         CancellationToken cancellationToken) =>
         _machine.RunAsync("nsenter", [$"--net=/run/netns/{Name}", program, .. arguments], input, cancellationToken);
 
-    /// <summary>Opens a socket that sends whole IP packets. It is created on a thread of its own, which enters the namespace.</summary>
-    public Task<Socket> OpenRawSocketAsync(AddressFamily family) => Task.Factory.StartNew(() =>
-    {
-        using var network = File.OpenHandle($"/run/netns/{Name}");
-        Assert.Equal(0, EnterNamespace(network, 0));
-        return new Socket(family, SocketType.Raw, ProtocolType.Raw);
-    }, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+    /// <summary>Opens a socket that sends whole IP packets.</summary>
+    public Task<Socket> OpenRawSocketAsync(AddressFamily family) => OpenSocketAsync(family, SocketType.Raw, ProtocolType.Raw);
+
+    /// <summary>The socket is created on a thread of its own, which enters the namespace.</summary>
+    public Task<Socket> OpenSocketAsync(AddressFamily family, SocketType type, ProtocolType protocol = default) =>
+        Task.Factory.StartNew(() =>
+        {
+            using var network = File.OpenHandle($"/run/netns/{Name}");
+            Assert.Equal(0, EnterNamespace(network, 0));
+            return new Socket(family, type, protocol);
+        }, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
     [LibraryImport("libc", EntryPoint = "setns")]
     private static partial int EnterNamespace(SafeHandle file, int type);

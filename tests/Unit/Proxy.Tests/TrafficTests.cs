@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Net;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Node.Proxy;
@@ -98,7 +99,8 @@ public sealed class TrafficTests : IAsyncLifetime
         ];
         var slices = services.Select(s => s.Metadata!.Name!).Where(name => name != "empty")
             .Select(name => Slice(name, Ready(endpoint)) with { AddressType = rules.Family.Name });
-        return rules.ApplyAsync(new ServiceTable(rules.Family, "node-1").Build(services, slices), [prefix + "50"], 40000,
+        IPNetwork[] answered = [new(IPAddress.Parse(prefix + "50"), rules.Family.Bits)];
+        return rules.ApplyAsync(new ServiceTable(rules.Family, "node-1").Build(services, slices), answered, 40000,
             set => PodNetworkRules.AddTo(set, [rules.ClusterCidr], rules.ClusterCidr), default);
     }
 

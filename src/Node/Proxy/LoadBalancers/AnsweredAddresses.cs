@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.LoadBalancers;
@@ -16,19 +17,20 @@ public static class AnsweredAddresses
             .Order(StringComparer.Ordinal),
     ];
 
-    /// <summary>Refuses what is not for a port of the Service. Otherwise it would reach the node's own servers and the node
-    /// ports of other Services. Pings are answered.</summary>
-    public static void AddRules(RuleSet rules, IReadOnlyList<string> addresses)
+    /// <summary>Refuses what is not for a port of a Service. Otherwise it would reach the node's own servers and the node ports of other
+    /// Services. Pings are answered. The rules name networks, so they hold whenever an address is added or removed.</summary>
+    public static void AddRules(RuleSet rules, IEnumerable<IPNetwork> networks)
     {
-        foreach (var address in addresses)
+        foreach (var network in networks.Select(IpFamily.Text))
         {
-            rules.Nat.Prepend("KUBE-NODEPORTS", new Rule { Destination = address, Comment = "not a node address", Target = "RETURN" });
+            rules.Nat.Prepend("KUBE-NODEPORTS", new Rule { Destination = network, Comment = "not a node address", Target = "RETURN" });
             foreach (var protocol in (string[])["tcp", "udp", "sctp"])
                 rules.Filter.Add("KUBE-EXTERNAL-SERVICES", new Rule
                 {
-                    Destination = address,
+                    Destination = network,
                     Protocol = protocol,
                     Comment = "not a port of the load balancer",
+                    Match = "-m addrtype --dst-type LOCAL",
                     Target = rules.Reject,
                 });
         }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Runtime.CompilerServices;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Services;
@@ -31,29 +32,29 @@ public sealed class NftRules(string clusterCidr)
     public static string TableOf(IpFamily family) => family == IpFamily.V4 ? "ip kube-proxy" : "ip6 kube-proxy";
 
     /// <param name="healthCheckPort">Where this node answers what is asked on the health check node ports.</param>
-    /// <param name="answered">The load balancer addresses for which this node answers.</param>
-    public NftTable Build(IReadOnlyList<ServicePortState> ports, int healthCheckPort, IEnumerable<string> answered)
+    /// <param name="answered">The networks of the load balancer addresses for which this node answers.</param>
+    public NftTable Build(IReadOnlyList<ServicePortState> ports, int healthCheckPort, IEnumerable<IPNetwork> answered)
     {
         _affinity.Update(ports);
-        var table = Base(healthCheckPort);
-        foreach (var address in answered) table.AddElement("load-balancer-ips", address);
+        var table = Base(healthCheckPort, answered);
         var all = ports.Select(port => _ofPort.GetValue(port, p => new PortRules(Internal(p), External(p)))).ToList();
         // Cluster IPs come first, so that nobody can take them over by naming them as external addresses.
         foreach (var part in all.Select(p => p.Internal).Concat(all.Select(p => p.External))) table.Add(part);
         return table;
     }
 
-    private NftTable Base(int healthCheckPort)
+    private NftTable Base(int healthCheckPort, IEnumerable<IPNetwork> answered)
     {
         var (table, loopback) = (new NftTable(TableOf(_family)), _family == IpFamily.V4 ? "127.0.0.0/8" : "::1");
         table.Declare("map", "service-ips", $"type {AddressType} . inet_proto . inet_service : verdict");
         table.Declare("map", "service-nodeports", "type inet_proto . inet_service : verdict");
-        table.Declare("set", "load-balancer-ips", $"type {AddressType}");
         table.Declare("set", "hairpins", $"type {AddressType} . {AddressType}");
         table.AddChain("services",
+        [
             $"{Ip} daddr . meta l4proto . th dport vmap @service-ips",
-            $"{Ip} daddr @load-balancer-ips meta l4proto {{ tcp, udp, sctp }} reject",
-            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports");
+            .. answered.Select(n => $"{Ip} daddr {IpFamily.Text(n)} fib daddr type local meta l4proto {{ tcp, udp, sctp }} reject"),
+            $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
+        ]);
         table.AddChain("health-check", $"meta l4proto tcp redirect to :{healthCheckPort}");
         table.AddHook("nat-prerouting", "type nat hook prerouting priority -100", "jump services");
         table.AddHook("nat-output", "type nat hook output priority -100", "jump services");

@@ -1,0 +1,95 @@
+using System.Net;
+using System.Net.Sockets;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Node.Proxy;
+using MiniKube.Node.Proxy.Commands;
+using MiniKube.Node.Proxy.PodNetwork;
+using MiniKube.Node.Proxy.Services;
+using static MiniKube.Proxy.Tests.ServiceScenario;
+
+namespace MiniKube.Proxy.Tests;
+
+/// <summary>Real connections in both modes, between a node that answers for a load balancer address, its pod, and a client.</summary>
+public sealed class LoadBalancerTrafficTests : IAsyncLifetime
+{
+    private const string NodeIp = "10.89.0.11", BalancerIp = "10.89.0.64", PodIp = "10.244.1.2";
+    private const int Refused = 0, Endpoint = 8080, NodeServer = 22;
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private readonly TestNode _node = new(), _pod = new(), _client = new();
+    private readonly List<Socket> _servers = [];
+
+    public async Task InitializeAsync()
+    {
+        await Task.WhenAll(_node.CreateAsync(), _pod.CreateAsync(), _client.CreateAsync());
+        await LinkAsync(_pod, "veth1", PodIp, "10.244.1.1");
+        await LinkAsync(_client, "eth0", "10.89.0.1", NodeIp);
+        await _node.RequireAsync("ip", ["address", "add", BalancerIp, "dev", "lo"], null, default);
+        await _node.RequireAsync("tee", ["/proc/sys/net/ipv4/ip_forward"], "1", default);
+        await ListenAsync(_pod, Endpoint);
+        await ListenAsync(_node, NodeServer);
+    }
+
+    public Task DisposeAsync()
+    {
+        _servers.ForEach(server => server.Dispose());
+        return Task.WhenAll(_node.RemoveAsync(), _pod.RemoveAsync(), _client.RemoveAsync());
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_address_whose_Service_is_gone_does_not_lead_to_the_node(bool usesNftables)
+    {
+        await ApplyAsync(usesNftables, Service("web", new() { Type = "NodePort", Ports = [Port(80, 30080)] }));
+        Assert.Equal((NodeServer, Endpoint), (await ConnectAsync(_client, NodeIp, NodeServer), await ConnectAsync(_client, NodeIp, 30080)));
+        Assert.Equal(Refused, await ConnectAsync(_client, BalancerIp, NodeServer));
+        Assert.Equal(Refused, await ConnectAsync(_client, BalancerIp, 30080));
+    }
+
+    private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
+    {
+        var ports = new ServiceTable(IpFamily.V4, "node-1").Build(services, [Slice("web", Ready(PodIp))]);
+        return new FamilyRules(ClusterCidr, usesNftables, _node).ApplyAsync(ports, [IPNetwork.Parse(BalancerIp + "/26")], 40000,
+            set => PodNetworkRules.AddTo(set, ["10.244.1.0/24"], ClusterCidr), default);
+    }
+
+    private async Task LinkAsync(TestNode peer, string link, string address, string gateway)
+    {
+        await _node.RequireAsync("ip", ["-batch", "-"], $"""
+            link add {link} up type veth peer name eth0 netns {peer.Name}
+            address add {gateway}/24 dev {link}
+            """, default);
+        await peer.RequireAsync("ip", ["-batch", "-"], $"""
+            link set eth0 up
+            address add {address}/24 dev eth0
+            route add default via {gateway}
+            """, default);
+    }
+
+    private async Task ListenAsync(TestNode host, int port)
+    {
+        var server = await host.OpenSocketAsync(AddressFamily.InterNetwork, SocketType.Stream);
+        _servers.Add(server);
+        server.Bind(new IPEndPoint(IPAddress.Any, port));
+        server.Listen();
+    }
+
+    /// <returns>The port of the server that got the connection, or <see cref="Refused"/>.</returns>
+    private async Task<int> ConnectAsync(TestNode from, string address, int port)
+    {
+        using var socket = await from.OpenSocketAsync(AddressFamily.InterNetwork, SocketType.Stream);
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Parse(address), port).WaitAsync(Patience);
+        }
+        catch (SocketException e) when (e.SocketErrorCode == SocketError.ConnectionRefused)
+        {
+            return Refused;
+        }
+        List<Socket> reached = [.. _servers];
+        Socket.Select(reached, null, null, Patience);
+        using var accepted = await Assert.Single(reached).AcceptAsync();
+        return ((IPEndPoint)accepted.LocalEndPoint!).Port;
+    }
+}
