@@ -14,7 +14,7 @@ namespace MiniKube.Proxy.Tests;
 public sealed class LoadBalancerTrafficTests : IAsyncLifetime
 {
     private const string NodeIp = "10.89.0.11", BalancerIp = "10.89.0.64", PodIp = "10.244.1.2";
-    private const int Refused = 0, Endpoint = 8080, NodeServer = 22;
+    private const int Refused = 0, Endpoint = 8080, HostPortServer = 9090, NodeServer = 22;
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private readonly TestNode _node = new(), _pod = new(), _client = new();
     private readonly List<Socket> _servers = [];
@@ -47,11 +47,42 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         Assert.Equal(Refused, await ConnectAsync(_client, BalancerIp, 30080));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_host_port_gets_nothing_that_is_for_a_load_balancer_or_a_node_port(bool usesNftables)
+    {
+        await ApplyAsync(usesNftables, Balancer("web", BalancerIp, new() { Ports = [Port(80, 30080)] }),
+            Balancer("empty", BalancerIp, new() { ClusterIP = "10.96.0.11", Ports = [Port(81)] }));
+        await AddHostPortsAsync(80, 81, 82, 30080);
+        foreach (var from in (TestNode[])[_client, _node])
+        {
+            Assert.Equal(HostPortServer, await ConnectAsync(from, NodeIp, 80));
+            Assert.Equal((Endpoint, Endpoint), (await ConnectAsync(from, BalancerIp, 80), await ConnectAsync(from, NodeIp, 30080)));
+            Assert.Equal((Refused, Refused), (await ConnectAsync(from, BalancerIp, 81), await ConnectAsync(from, BalancerIp, 82)));
+        }
+    }
+
     private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
     {
         var ports = new ServiceTable(IpFamily.V4, "node-1").Build(services, [Slice("web", Ready(PodIp))]);
         return new FamilyRules(ClusterCidr, usesNftables, _node).ApplyAsync(ports, [IPNetwork.Parse(BalancerIp + "/26")], 40000,
             set => PodNetworkRules.AddTo(set, ["10.244.1.0/24"], ClusterCidr), default);
+    }
+
+    private async Task AddHostPortsAsync(params int[] ports)
+    {
+        await ListenAsync(_pod, HostPortServer);
+        var mappings = ports.Select(port => $$"""{"hostPort": {{port}}, "containerPort": {{HostPortServer}}, "protocol": "tcp"}""");
+        string[] plugin = ["CNI_COMMAND=ADD", "CNI_CONTAINERID=pod", $"CNI_NETNS=/run/netns/{_pod.Name}", "CNI_IFNAME=eth0",
+            "CNI_PATH=/usr/lib/cni", "/usr/lib/cni/portmap"];
+        await _node.RequireAsync("env", plugin, $$"""
+            {
+              "cniVersion": "1.0.0", "name": "pods", "type": "portmap",
+              "runtimeConfig": {"portMappings": [{{string.Join(',', mappings)}}]},
+              "prevResult": {"cniVersion": "1.0.0", "ips": [{"address": "{{PodIp}}/24"}]}
+            }
+            """, default);
     }
 
     private async Task LinkAsync(TestNode peer, string link, string address, string gateway)

@@ -23,7 +23,8 @@ public static class AnsweredAddresses
     {
         foreach (var network in networks.Select(IpFamily.Text))
         {
-            rules.Nat.Prepend("KUBE-NODEPORTS", new Rule { Destination = network, Comment = "not a node address", Target = "RETURN" });
+            // ACCEPT ends the table, so the rules of host ports are not reached either.
+            rules.Nat.Prepend("KUBE-NODEPORTS", new Rule { Destination = network, Comment = "not a node address", Target = "ACCEPT" });
             foreach (var protocol in (string[])["tcp", "udp", "sctp"])
                 rules.Filter.Add("KUBE-EXTERNAL-SERVICES", new Rule
                 {

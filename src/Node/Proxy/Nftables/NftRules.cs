@@ -56,8 +56,9 @@ public sealed class NftRules(string clusterCidr)
             $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
         ]);
         table.AddChain("health-check", $"meta l4proto tcp redirect to :{healthCheckPort}");
-        table.AddHook("nat-prerouting", "type nat hook prerouting priority -100", "jump services");
-        table.AddHook("nat-output", "type nat hook output priority -100", "jump services");
+        // Before the table nat of iptables (-100), where the host ports of pods match every address of the node.
+        table.AddHook("nat-prerouting", "type nat hook prerouting priority -101", "jump services");
+        table.AddHook("nat-output", "type nat hook output priority -101", "jump services");
         // A pod that reaches itself through its Service must see another sender than itself.
         table.AddHook("nat-postrouting", "type nat hook postrouting priority 100",
             $"ct status dnat {Ip} saddr . {Ip} daddr @hairpins {Masquerade}",
