@@ -63,6 +63,23 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_pod_with_a_host_port_cannot_reach_the_loopback_address_of_the_node(bool usesNftables)
+    {
+        await ApplyAsync(usesNftables);
+        await AddHostPortsAsync(80);
+        await _pod.RequireAsync("ip", ["address", "flush", "dev", "lo"], null, default);
+        await _pod.RequireAsync("tee", ["/proc/sys/net/ipv4/conf/all/route_localnet"], "1", default);
+        using var server = await _node.OpenSocketAsync(AddressFamily.InterNetwork, SocketType.Dgram);
+        using var sender = await _pod.OpenSocketAsync(AddressFamily.InterNetwork, SocketType.Dgram);
+        server.Bind(new IPEndPoint(IPAddress.Any, 9));
+        await sender.SendToAsync(new byte[1], new IPEndPoint(IPAddress.Loopback, 9));
+        await sender.SendToAsync(new byte[2], new IPEndPoint(IPAddress.Parse(NodeIp), 9));
+        Assert.Equal(2, await server.ReceiveAsync(new byte[2]).WaitAsync(Patience));
+    }
+
     private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
     {
         var ports = new ServiceTable(IpFamily.V4, "node-1").Build(services, [Slice("web", Ready(PodIp))]);

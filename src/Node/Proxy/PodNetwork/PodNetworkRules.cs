@@ -1,4 +1,5 @@
 using System.Net;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Services;
 
 namespace MiniKube.Node.Proxy.PodNetwork;
@@ -9,6 +10,7 @@ public static class PodNetworkRules
 {
     private const string Chain = "MK-POD-MASQ";
     private const string LimitChain = "MK-POD-LIMIT";
+    private const string FirewallChain = "KUBE-FIREWALL";
     private const int ApiConnections = 400;
 
     /// <summary>Each pod is always allowed this many, so that one pod cannot lock out the others.</summary>
@@ -32,6 +34,23 @@ public static class PodNetworkRules
                 });
         rules.Jumps.Add(
             new Jump("nat", "POSTROUTING", new Rule { Comment = "pod network masquerade", Target = Chain }.ToString(), Append: true));
+        if (rules.Family == IpFamily.V4) AddLoopbackFirewall(rules);
+    }
+
+    /// <summary>Only the node may reach its loopback addresses (CVE-2020-8558). <c>route_localnet</c> opens them to others: it is set for
+    /// node ports with iptables, and in both modes by the CNI plugin <c>portmap</c> on the link of a pod with a host port.</summary>
+    private static void AddLoopbackFirewall(RuleSet rules)
+    {
+        rules.Filter.Add(FirewallChain, new Rule
+        {
+            Source = "!127.0.0.0/8",
+            Destination = "127.0.0.0/8",
+            Comment = "block incoming localnet connections",
+            Match = "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT",
+            Target = "DROP",
+        });
+        foreach (var chain in (string[])["INPUT", "OUTPUT"])
+            rules.Jumps.Add(new Jump("filter", chain, new Rule { Target = FirewallChain }.ToString()));
     }
 
     /// <summary>Limits the connections that the pods of this node have to API servers. They come from the node's address there: pods could

@@ -9,14 +9,13 @@ public static class BaseRules
 
     public static void AddTo(RuleSet rules)
     {
-        foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-EXTERNAL-SERVICES", "KUBE-NODEPORTS", "KUBE-FORWARD", "KUBE-FIREWALL",
+        foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-EXTERNAL-SERVICES", "KUBE-NODEPORTS", "KUBE-FORWARD",
             "KUBE-PROXY-FIREWALL"])
             rules.Filter.Declare(chain);
         foreach (var chain in (string[])["KUBE-SERVICES", "KUBE-NODEPORTS", "KUBE-POSTROUTING", "KUBE-MARK-MASQ"])
             rules.Nat.Declare(chain);
         AddMasquerade(rules.Nat);
         AddForwarding(rules.Filter);
-        if (rules.Family == IpFamily.V4) AddLoopbackFirewall(rules.Filter);
         AddJumps(rules.Jumps);
     }
 
@@ -54,16 +53,6 @@ public static class BaseRules
             });
     }
 
-    /// <summary><c>route_localnet</c> lets node ports answer on 127.0.0.1. Nobody else may reach loopback addresses through it.</summary>
-    private static void AddLoopbackFirewall(TableRules filter) => filter.Add("KUBE-FIREWALL", new Rule
-    {
-        Source = "!127.0.0.0/8",
-        Destination = "127.0.0.0/8",
-        Comment = "block incoming localnet connections",
-        Match = "-m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT",
-        Target = "DROP",
-    });
-
     private static void AddJumps(List<Jump> jumps)
     {
         Add("filter", "INPUT", "KUBE-EXTERNAL-SERVICES", "kubernetes externally-visible service portals", NewConnections);
@@ -74,13 +63,11 @@ public static class BaseRules
         Add("filter", "FORWARD", "KUBE-FORWARD", "kubernetes forwarding rules", null);
         foreach (var chain in (string[])["INPUT", "FORWARD", "OUTPUT"])
             Add("filter", chain, "KUBE-PROXY-FIREWALL", "kubernetes load balancer firewall", NewConnections);
-        foreach (var chain in (string[])["INPUT", "OUTPUT"])
-            Add("filter", chain, "KUBE-FIREWALL", null, null);
         Add("nat", "OUTPUT", "KUBE-SERVICES", "kubernetes service portals", null);
         Add("nat", "PREROUTING", "KUBE-SERVICES", "kubernetes service portals", null);
         Add("nat", "POSTROUTING", "KUBE-POSTROUTING", "kubernetes postrouting rules", null);
 
-        void Add(string table, string from, string to, string? comment, string? match) =>
+        void Add(string table, string from, string to, string comment, string? match) =>
             jumps.Add(new Jump(table, from, new Rule { Comment = comment, Match = match, Target = to }.ToString()));
     }
 }
