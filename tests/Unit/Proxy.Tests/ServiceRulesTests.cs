@@ -224,7 +224,7 @@ public sealed class ServiceRulesTests
         Assert.Equal(
             ["-D -p udp --orig-dst 10.96.0.10", "-D -p udp --orig-port-dst 30053"],
             ConntrackPlan.Between(none, one).Select(a => string.Join(' ', a)));
-        Assert.Equal(["-D -p udp --dst-nat 10.244.1.2"], ConntrackPlan.Between(one, none).Select(a => string.Join(' ', a)));
+        Assert.Equal(["-D -p udp --dst-nat --reply-src 10.244.1.2"], ConntrackPlan.Between(one, none).Select(a => string.Join(' ', a)));
         Assert.Empty(ConntrackPlan.Between(one, one));
         var idle = Ports([service], Slice("dns", "UDP", Ready("10.244.1.2"), Terminating("10.244.1.3", serving: false)));
         Assert.Empty(ConntrackPlan.Between(idle, idle));

@@ -17,23 +17,25 @@ public static class ConntrackPlan
     {
         var next = after.Where(p => p.Protocol == "udp").ToDictionary(p => p.Name);
         var previous = before.Where(p => p.Protocol == "udp").ToDictionary(p => p.Name);
-        var deletions = new List<(string Option, string Value)>();
+        var deletions = new List<string>();
         foreach (var (name, old) in previous)
         {
             var kept = next.TryGetValue(name, out var now) ? Addresses(now) : [];
-            deletions.AddRange(EndpointSelection.For(old).Reachable.Where(e => !kept.Contains(e.Address)).Select(e => ("--dst-nat", e.Ip)));
+            // conntrack 1.4.7 ignores an IPv6 address after --dst-nat, and deletes all translated flows.
+            deletions.AddRange(EndpointSelection.For(old).Reachable.Where(e => !kept.Contains(e.Address))
+                .Select(e => $"--dst-nat --reply-src {e.Ip}"));
         }
 
         foreach (var (name, now) in next)
         {
             var servedBefore = previous.TryGetValue(name, out var old) && EndpointSelection.For(old).HasAny;
             if (servedBefore || !EndpointSelection.For(now).HasAny) continue;
-            deletions.AddRange(VirtualIPs(now).Select(ip => ("--orig-dst", ip)));
-            if (now.NodePort > 0) deletions.Add((NodePort, $"{now.NodePort}"));
+            deletions.AddRange(VirtualIPs(now).Select(ip => $"--orig-dst {ip}"));
+            if (now.NodePort > 0) deletions.Add($"{NodePort} {now.NodePort}");
         }
 
         string[] command = family == IpFamily.V6 ? ["-D", "-f", "ipv6", "-p", "udp"] : ["-D", "-p", "udp"];
-        return [.. deletions.Distinct().Select(d => (string[])[.. command, d.Option, d.Value])];
+        return [.. deletions.Distinct().Select(d => (string[])[.. command, .. d.Split(' ')])];
     }
 
     private static HashSet<string> Addresses(ServicePortState port) =>
