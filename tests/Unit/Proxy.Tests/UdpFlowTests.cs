@@ -45,4 +45,20 @@ public sealed class UdpFlowTests : IAsyncLifetime
         var flows = await _node.RequireAsync("conntrack", ["-L", "-p", "udp", "-f", family.Name.ToLowerInvariant()], null, default);
         Assert.Equal(["11", "20"], receivers.Where(receiver => flows.Contains($"dst={prefix}{receiver} ", StringComparison.Ordinal)));
     }
+
+    [Fact]
+    public void An_endpoint_keeps_its_flows_while_it_serves()
+    {
+        var (here, there) = (Ready("10.244.1.2"), Ready("10.244.2.3", "node-2"));
+        var both = Ports([Service("dns", Udp)], Slice("dns", "UDP", here, there));
+        var local = Ports([Service("dns", Udp with { InternalTrafficPolicy = "Local" })], Slice("dns", "UDP", here, there));
+        var ending = Ports([Service("dns", Udp)], Slice("dns", "UDP", Terminating("10.244.1.2", serving: true), there));
+        var ended = Ports([Service("dns", Udp)], Slice("dns", "UDP", Terminating("10.244.1.2", serving: false), there));
+        Assert.Empty(Plan(both, local));
+        Assert.Empty(Plan(both, ending));
+        Assert.Equal(["--dst-nat --reply-src 10.244.1.2"], Plan(ending, ended));
+    }
+
+    private static IEnumerable<string> Plan(IReadOnlyList<ServicePortState> before, IReadOnlyList<ServicePortState> after) =>
+        ConntrackPlan.Between(before, after).Select(arguments => string.Join(' ', arguments.Skip(3)));
 }

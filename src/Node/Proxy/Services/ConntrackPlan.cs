@@ -20,10 +20,9 @@ public static class ConntrackPlan
         var deletions = new List<string>();
         foreach (var (name, old) in previous)
         {
-            var kept = next.TryGetValue(name, out var now) ? Addresses(now) : [];
+            var kept = Serving(next.GetValueOrDefault(name)).Select(e => e.Address).ToHashSet();
             // conntrack 1.4.7 ignores an IPv6 address after --dst-nat, and deletes all translated flows.
-            deletions.AddRange(EndpointSelection.For(old).Reachable.Where(e => !kept.Contains(e.Address))
-                .Select(e => $"--dst-nat --reply-src {e.Ip}"));
+            deletions.AddRange(Serving(old).Where(e => !kept.Contains(e.Address)).Select(e => $"--dst-nat --reply-src {e.Ip}"));
         }
 
         foreach (var (name, now) in next)
@@ -38,8 +37,9 @@ public static class ConntrackPlan
         return [.. deletions.Distinct().Select(d => (string[])[.. command, .. d.Split(' ')])];
     }
 
-    private static HashSet<string> Addresses(ServicePortState port) =>
-        [.. EndpointSelection.For(port).Reachable.Select(e => e.Address)];
+    /// <summary>The endpoints that keep their flows, even if new flows go to others.</summary>
+    private static IEnumerable<EndpointInfo> Serving(ServicePortState? port) =>
+        port?.Endpoints.Where(e => e.Ready || e.IsServingTerminating) ?? [];
 
     private static IEnumerable<string> VirtualIPs(ServicePortState port) => [port.ClusterIP, .. port.ExternalIPs, .. port.LoadBalancerIPs];
 }
