@@ -59,6 +59,18 @@ public sealed class UdpFlowTests : IAsyncLifetime
         Assert.Equal(["--dst-nat --reply-src 10.244.1.2"], Plan(ending, ended));
     }
 
+    [Fact]
+    public void Flows_are_deleted_where_a_port_gains_or_loses_an_address()
+    {
+        static IReadOnlyList<ServicePortState> Of(Service service) => Ports([service], Slice("dns", "UDP", Ready("10.244.1.2")));
+        var plain = Of(Service("dns", Udp));
+        var balanced = Of(Balancer("dns", "192.0.2.7",
+            new() { ExternalTrafficPolicy = "Local", HealthCheckNodePort = 30999, Ports = [Port(53, 30053, "UDP")] }));
+        Assert.Equal(["--orig-dst 192.0.2.7", "--orig-port-dst 30053"], Plan(plain, balanced));
+        Assert.Equal(["--orig-dst 192.0.2.7", "--orig-port-dst 30053"], Plan(balanced, plain));
+        Assert.Equal(["--orig-dst 10.96.0.10"], Plan(plain, Of(Service("dns", new() { Ports = [Port(54, protocol: "UDP")] }))));
+    }
+
     private static IEnumerable<string> Plan(IReadOnlyList<ServicePortState> before, IReadOnlyList<ServicePortState> after) =>
         ConntrackPlan.Between(before, after).Select(arguments => string.Join(' ', arguments.Skip(3)));
 }

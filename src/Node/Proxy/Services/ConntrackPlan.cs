@@ -2,8 +2,8 @@ using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.Node.Proxy.Services;
 
-/// <summary>UDP has no connection to close: flows the kernel remembers keep going to endpoints that are gone, or to nowhere
-/// when a Service had none. This names the entries to forget between two states, as arguments of <c>conntrack</c>. Pure.
+/// <summary>UDP has no connection to close: flows the kernel remembers keep going to endpoints that are gone, to the former owner of an
+/// address, or to nowhere. This names the entries to forget between two states, as arguments of <c>conntrack</c>. Pure.
 /// <para>A flow that is forgotten for nothing only goes to another endpoint. So flows are named by addresses, of which a Service has few,
 /// and not by ports, of which it can have thousands: each name takes a run of the program.</para>
 /// </summary>
@@ -25,12 +25,12 @@ public static class ConntrackPlan
             deletions.AddRange(Serving(old).Where(e => !kept.Contains(e.Address)).Select(e => $"--dst-nat --reply-src {e.Ip}"));
         }
 
-        foreach (var (name, now) in next)
+        foreach (var (name, now) in next.Where(p => Serving(p.Value).Any()))
         {
-            var servedBefore = previous.TryGetValue(name, out var old) && EndpointSelection.For(old).HasAny;
-            if (servedBefore || !EndpointSelection.For(now).HasAny) continue;
-            deletions.AddRange(VirtualIPs(now).Select(ip => $"--orig-dst {ip}"));
-            if (now.NodePort > 0) deletions.Add($"{NodePort} {now.NodePort}");
+            var old = previous.GetValueOrDefault(name);
+            var had = Serving(old).Any() ? old!.Entrances : [];
+            deletions.AddRange(now.Entrances.Except(had).Concat(had.Except(now.Entrances)).Where(e => e.Protocol == "udp")
+                .Select(e => e.Address.Length == 0 ? $"{NodePort} {e.Port}" : $"--orig-dst {e.Address}"));
         }
 
         string[] command = family == IpFamily.V6 ? ["-D", "-f", "ipv6", "-p", "udp"] : ["-D", "-p", "udp"];
@@ -40,6 +40,4 @@ public static class ConntrackPlan
     /// <summary>The endpoints that keep their flows, even if new flows go to others.</summary>
     private static IEnumerable<EndpointInfo> Serving(ServicePortState? port) =>
         port?.Endpoints.Where(e => e.Ready || e.IsServingTerminating) ?? [];
-
-    private static IEnumerable<string> VirtualIPs(ServicePortState port) => [port.ClusterIP, .. port.ExternalIPs, .. port.LoadBalancerIPs];
 }
