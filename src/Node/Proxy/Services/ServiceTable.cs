@@ -124,16 +124,12 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         return [.. byAddress.Values];
     }
 
-    private EndpointInfo Read(Endpoint endpoint, string ip, int port)
+    private EndpointInfo Read(Endpoint endpoint, string ip, int port) => new(ip, port, endpoint.NodeName == nodeName,
+        endpoint.Conditions?.Ready ?? true, endpoint.Conditions?.Serving ?? true, endpoint.Conditions?.Terminating ?? false)
     {
-        var ready = endpoint.Conditions?.Ready ?? true;
-        return new EndpointInfo(ip, port, endpoint.NodeName == nodeName, ready,
-            endpoint.Conditions?.Serving ?? ready, endpoint.Conditions?.Terminating ?? false)
-        {
-            ForNode = endpoint.Hints?.ForNodes is { Count: > 0 } nodes ? nodes.Any(n => n.Name == nodeName) : null,
-            ForZone = endpoint.Hints?.ForZones is { Count: > 0 } zones ? zones.Any(z => z.Name == zone) : null,
-        };
-    }
+        ForNode = endpoint.Hints?.ForNodes is { Count: > 0 } nodes ? nodes.Any(n => n.Name == nodeName) : null,
+        ForZone = endpoint.Hints?.ForZones is { Count: > 0 } zones ? zones.Any(z => z.Name == zone) : null,
+    };
 
     private IReadOnlyList<string> Sorted(IEnumerable<string>? addresses) =>
         [.. (addresses ?? []).Select(family.Normalize).OfType<string>().Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
