@@ -36,6 +36,14 @@ public sealed class LoadBalancerPlanTests
     }
 
     [Fact]
+    public void SourceRangesCanComeFromTheAnnotation()
+    {
+        var annotations = new Dictionary<string, string> { ["service.beta.kubernetes.io/load-balancer-source-ranges"] = "10.0.0.0/8" };
+        var service = new Service { Metadata = Web.Metadata! with { Annotations = annotations } };
+        Assert.Equal(["10.0.0.0/8"], LoadBalancerPlan.For(service, []).SourceRanges);
+    }
+
+    [Fact]
     public void NodesThatLeaveOrAreExcludedGetNoTraffic()
     {
         var excluded = new ObjectMeta

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Node.Proxy.Services;
 using static MiniKube.Proxy.Tests.ServiceScenario;
 
@@ -10,5 +11,17 @@ public sealed class ServiceTableTests
     {
         var endpoint = Ready("10.244.1.2") with { Conditions = new() { Ready = false, Terminating = true } };
         Assert.True(EndpointSelection.For(Ports([Service("web", new())], Slice("web", endpoint))[0]).HasAny);
+    }
+
+    [Theory]
+    [InlineData(null, "10.2.0.0/16, 10.1.0.0/16", "10.1.0.0/16 10.2.0.0/16")]
+    [InlineData("10.3.0.0/16", "10.1.0.0/16", "10.3.0.0/16")]
+    [InlineData(null, " ", "")]
+    public void Source_ranges_come_from_the_field_or_else_the_annotation(string? field, string annotation, string expected)
+    {
+        var service = Balancer("web", "192.0.2.7", new() { LoadBalancerSourceRanges = field is null ? null : [field] });
+        var annotations = new Dictionary<string, string> { [ServiceTypes.SourceRangesAnnotation] = annotation };
+        var port = Assert.Single(Ports([service with { Metadata = service.Metadata! with { Annotations = annotations } }]));
+        Assert.Equal(expected, string.Join(' ', port.SourceRanges));
     }
 }

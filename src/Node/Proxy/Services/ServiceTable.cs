@@ -66,7 +66,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         if (ClusterIPOf(service) is null || service.Spec is not { Ports: { } ports } spec) return 0;
         var addresses = 1L + (spec.ExternalIPs?.Count ?? 0) + IngressAddresses(service).Count() + (spec.HealthCheckNodePort > 0 ? 1 : 0);
         return PortSize.Of((ports.Count * addresses) + ports.Count(p => p.NodePort > 0),
-            (long)ports.Count * (spec.LoadBalancerSourceRanges?.Count ?? 0),
+            (long)ports.Count * ServiceTypes.SourceRanges(service).Count,
             slices.Sum(s => (long)(s.Ports?.Count ?? 0) * (s.Endpoints?.Count ?? 0)), spec.SessionAffinity == "ClientIP");
     }
 
@@ -80,6 +80,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
             .SelectMany(s => (s.Ports ?? []).Where(p => IsPort(p.Port)), (slice, port) => (Slice: slice, Port: port))
             .ToLookup(t => (t.Port.Name ?? "", t.Port.Protocol ?? "TCP"), t => (t.Slice, t.Port.Port!.Value));
         var external = spec.Type is "NodePort" or "LoadBalancer";
+        var ranges = spec.Type == "LoadBalancer" && ServiceTypes.SourceRanges(service) is { Count: > 0 } given ? SortedRanges(given) : [];
         foreach (var port in (spec.Ports ?? []).Where(p => IsPort(p.Port)))
         {
             yield return new ServicePortState
@@ -90,9 +91,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
                 NodePort = external && IsPort(port.NodePort) ? port.NodePort.Value : 0,
                 ExternalIPs = Sorted(spec.ExternalIPs),
                 LoadBalancerIPs = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [],
-                SourceRanges = spec.Type == "LoadBalancer" && spec.LoadBalancerSourceRanges is { Count: > 0 } ranges
-                    ? SortedRanges(ranges)
-                    : [],
+                SourceRanges = ranges,
                 AffinitySeconds = spec.SessionAffinity == "ClientIP"
                     ? spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds ?? DefaultAffinitySeconds
                     : null,
@@ -137,8 +136,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     /// <summary>In the form in which the kernel's tools print them: <c>10.1.2.3/24</c> becomes <c>10.1.2.0/24</c>. If no range is of
     /// this family, the result is one that contains no client.</summary>
     private IReadOnlyList<string> SortedRanges(IEnumerable<string> ranges) =>
-        [.. ranges.Select(r => r.Trim())
-            .Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
+        [.. ranges.Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
             .Select(r => IpFamily.Text(IPNetwork.Parse(r)))
             .Distinct(StringComparer.Ordinal)
             .Order(StringComparer.Ordinal)

@@ -82,13 +82,24 @@ public sealed class StoredAddressTests
         ], c.Warnings.Select(warning => warning.Split(": ", 2)[1]));
     }
 
+    [Fact]
+    public async Task The_annotation_for_source_ranges_has_the_limit_of_the_field()
+    {
+        RequestContext c = Context("services");
+        const string Spec = "spec: {type: LoadBalancer, ports: [{name: a, port: 1}, {name: b, port: 2}]}";
+        string ranges = string.Join(',', Enumerable.Repeat("10.0.0.0/8", 2501));
+        ApiObject annotated = Stored(c, Spec, $", annotations: {{service.beta.kubernetes.io/load-balancer-source-ranges: '{ranges}'}}");
+
+        Assert.EndsWith("must have at most 2500 items", await Strategies.UpdateErrorsAsync(c, annotated, Stored(c, Spec)));
+    }
+
     private static RequestContext Context(string resource, string subresource = "") =>
         Strategies.Context(ResourceTable.All.Single(r => r.Resource == resource), subresource);
 
-    private static ApiObject Stored(RequestContext c, string members)
+    private static ApiObject Stored(RequestContext c, string members, string metadata = "")
     {
         string ns = c.Resource.Namespaced ? ", namespace: default" : "";
-        string yaml = $"{{metadata: {{name: a, resourceVersion: '1', uid: {Strategies.Uid}{ns}}}, {members}}}";
+        string yaml = $"{{metadata: {{name: a, resourceVersion: '1', uid: {Strategies.Uid}{ns}{metadata}}}, {members}}}";
         var obj = new ApiObject(BodyDecoder.Decode(Encoding.UTF8.GetBytes(yaml), isYaml: true, c.Resource.Schema, FieldValidation.Strict));
         DocumentRules.Default(c.Resource, obj);
         return obj;

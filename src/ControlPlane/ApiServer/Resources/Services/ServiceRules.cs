@@ -119,6 +119,12 @@ internal static class ServiceRules
             errors.Duplicate(path, port.Name);
     }
 
+    public static void LimitSourceRanges(ServiceSpec? spec, int count, FieldPath path, FieldErrors errors)
+    {
+        if (MaxRangeRules / Math.Max(1, spec?.Ports?.Count ?? 0) is var most && count > most)
+            errors.Add(FieldError.TooMany(path, count, most));
+    }
+
     private static void Outside(ServiceSpec spec, FieldPath path, FieldErrors errors)
     {
         if (!string.IsNullOrEmpty(spec.ExternalTrafficPolicy) && !ServiceTypes.IsReachableFromOutside(spec))
@@ -136,8 +142,7 @@ internal static class ServiceRules
         FieldPath ranges = path.Child("LoadBalancerSourceRanges"); // spelled as in Kubernetes' messages
         if (spec.LoadBalancerSourceRanges?.Count > 0 && spec.Type != "LoadBalancer")
             errors.Forbidden(ranges, "may only be used when `type` is 'LoadBalancer'");
-        if (MaxRangeRules / Math.Max(1, spec.Ports?.Count ?? 0) is var most && spec.LoadBalancerSourceRanges?.Count > most)
-            errors.Add(FieldError.TooMany(ranges, spec.LoadBalancerSourceRanges.Count, most));
+        LimitSourceRanges(spec, spec.LoadBalancerSourceRanges?.Count ?? 0, ranges, errors);
         errors.Each(ranges, spec.LoadBalancerSourceRanges, (at, range) => errors.RuleIfNew(at, range.Trim(), AddressRules.Cidr));
     }
 }

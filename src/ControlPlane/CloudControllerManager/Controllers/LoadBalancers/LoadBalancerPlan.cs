@@ -42,7 +42,7 @@ public static class LoadBalancerPlan
             Ports = [.. (spec.Ports ?? []).Select(p => new LoadBalancerPort(p.Name ?? "", p.Protocol ?? "TCP", p.Port, p.NodePort ?? 0))
                 .OrderBy(p => p.Port).ThenBy(p => p.Protocol, StringComparer.Ordinal)],
             RequestedAddress = spec.LoadBalancerIP ?? "",
-            SourceRanges = [.. (spec.LoadBalancerSourceRanges ?? []).Select(r => r.Trim()).Order(StringComparer.Ordinal)],
+            SourceRanges = [.. ServiceTypes.SourceRanges(service).Order(StringComparer.Ordinal)],
             OnlyLocalPods = ServiceTypes.NeedsHealthCheckPort(spec),
             HealthCheckNodePort = spec.HealthCheckNodePort ?? 0,
             Annotations = [.. service.Annotations.Where(a => a.Key != WellKnownLabels.LastApplied)
