@@ -131,8 +131,9 @@ public sealed class ProxyLoop
     private async Task<int> WriteAsync(FamilyRules rules, CancellationToken cancellationToken)
     {
         var (family, self) = (rules.Family, _nodes.Lister.Get(null, _nodeName));
-        if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self))
-            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit);
+        var nodeIP = family.First(self?.InternalIPs ?? []);
+        if (!_tables.TryGetValue(family, out var table) || table.Zone != ZoneOf(self) || table.NodeIP != nodeIP)
+            _tables[family] = table = new ServiceTable(family, _nodeName, ZoneOf(self), _options.NamespaceSizeLimit) { NodeIP = nodeIP };
         var ports = table.Build(_services.Lister.List(), _slices.Lister.List());
         var podCidrs = RoutePlan.PodCidrs(self, family);
         var before = rules.Written;

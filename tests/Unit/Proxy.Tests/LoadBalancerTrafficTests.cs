@@ -80,9 +80,18 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         Assert.Equal(2, await server.ReceiveAsync(new byte[2]).WaitAsync(Patience));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Source_ranges_that_contain_the_node_admit_it(bool usesNftables)
+    {
+        await ApplyAsync(usesNftables, Balancer("web", BalancerIp, new() { LoadBalancerSourceRanges = [NodeIp + "/32"] }));
+        Assert.Equal(Endpoint, await ConnectAsync(_node, BalancerIp, 80));
+    }
+
     private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
     {
-        var ports = new ServiceTable(IpFamily.V4, "node-1").Build(services, [Slice("web", Ready(PodIp))]);
+        var ports = new ServiceTable(IpFamily.V4, "node-1") { NodeIP = NodeIp }.Build(services, [Slice("web", Ready(PodIp))]);
         return new FamilyRules(ClusterCidr, usesNftables, _node).ApplyAsync(ports, [IPNetwork.Parse(BalancerIp + "/26")], 40000,
             set => PodNetworkRules.AddTo(set, ["10.244.1.0/24"], ClusterCidr), default);
     }

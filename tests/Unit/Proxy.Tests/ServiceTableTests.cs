@@ -24,4 +24,12 @@ public sealed class ServiceTableTests
         var port = Assert.Single(Ports([service with { Metadata = service.Metadata! with { Annotations = annotations } }]));
         Assert.Equal(expected, string.Join(' ', port.SourceRanges));
     }
+
+    [Fact]
+    public void Source_ranges_without_the_node_do_not_admit_the_address_of_the_load_balancer()
+    {
+        var service = Balancer("web", "192.0.2.7", new() { LoadBalancerSourceRanges = ["10.1.0.0/16"] });
+        var table = new ServiceTable(IpFamily.V4, "node-1") { NodeIP = "10.89.0.11" };
+        Assert.Equal(["10.1.0.0/16"], Assert.Single(table.Build([service], [])).SourceRanges);
+    }
 }

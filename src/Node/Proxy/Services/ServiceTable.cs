@@ -27,6 +27,9 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
 
     public string? Zone => zone;
 
+    /// <summary>The node's address in this family; null if it is not known.</summary>
+    public string? NodeIP { get; init; }
+
     /// <summary>The Services that the last <see cref="Build"/> left out because their namespace exceeds the limit.</summary>
     public IReadOnlyList<Service> TooLarge { get; private set; } = [];
 
@@ -80,7 +83,8 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
             .SelectMany(s => (s.Ports ?? []).Where(p => IsPort(p.Port)), (slice, port) => (Slice: slice, Port: port))
             .ToLookup(t => (t.Port.Name ?? "", t.Port.Protocol ?? "TCP"), t => (t.Slice, t.Port.Port!.Value));
         var external = spec.Type is "NodePort" or "LoadBalancer";
-        var ranges = spec.Type == "LoadBalancer" && ServiceTypes.SourceRanges(service) is { Count: > 0 } given ? SortedRanges(given) : [];
+        var balancers = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [];
+        var ranges = spec.Type == "LoadBalancer" ? SortedRanges(ServiceTypes.SourceRanges(service), balancers) : [];
         foreach (var port in (spec.Ports ?? []).Where(p => IsPort(p.Port)))
         {
             yield return new ServicePortState
@@ -90,7 +94,7 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
                 Port = port.Port,
                 NodePort = external && IsPort(port.NodePort) ? port.NodePort.Value : 0,
                 ExternalIPs = Sorted(spec.ExternalIPs),
-                LoadBalancerIPs = spec.Type == "LoadBalancer" ? Sorted(IngressAddresses(service)) : [],
+                LoadBalancerIPs = balancers,
                 SourceRanges = ranges,
                 AffinitySeconds = spec.SessionAffinity == "ClientIP"
                     ? spec.SessionAffinityConfig?.ClientIP?.TimeoutSeconds ?? DefaultAffinitySeconds
@@ -135,12 +139,16 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
 
     /// <summary>In the form in which the kernel's tools print them: <c>10.1.2.3/24</c> becomes <c>10.1.2.0/24</c>. If no range is of
     /// this family, the result is one that contains no client.</summary>
-    private IReadOnlyList<string> SortedRanges(IEnumerable<string> ranges) =>
-        [.. ranges.Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
-            .Select(r => IpFamily.Text(IPNetwork.Parse(r)))
-            .Distinct(StringComparer.Ordinal)
-            .Order(StringComparer.Ordinal)
-            .DefaultIfEmpty($"{family.Address(0)}/{family.Bits}")];
+    private IReadOnlyList<string> SortedRanges(IReadOnlyList<string> ranges, IReadOnlyList<string> balancers)
+    {
+        if (ranges.Count == 0) return [];
+        var networks = ranges.Where(r => family.Normalize(r.Split('/')[0]) is not null && IPNetwork.TryParse(r, out _))
+            .Select(IPNetwork.Parse).DefaultIfEmpty(new IPNetwork(family.Address(0), family.Bits)).ToList();
+        // A node that answers for a load balancer address also connects from that address.
+        if (IPAddress.TryParse(NodeIP, out var node) && networks.Any(n => n.Contains(node)))
+            networks.AddRange(balancers.Select(ip => new IPNetwork(IPAddress.Parse(ip), family.Bits)));
+        return [.. networks.Select(IpFamily.Text).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+    }
 
     private static bool IsPort([NotNullWhen(true)] int? number) => number is > 0 and <= ushort.MaxValue;
 }
