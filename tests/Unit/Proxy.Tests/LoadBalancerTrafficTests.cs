@@ -89,6 +89,18 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         Assert.Equal(Endpoint, await ConnectAsync(_node, BalancerIp, 80));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task An_external_IP_does_not_take_over_a_cluster_IP_or_a_load_balancer(bool usesNftables)
+    {
+        await ApplyAsync(usesNftables, Service("web", new() { ExternalIPs = ["10.96.0.11", BalancerIp, "192.0.2.1"] }),
+            Balancer("without-endpoints", BalancerIp, new() { ClusterIP = "10.96.0.11" }));
+        await _node.RequireAsync("ip", ["route", "add", "default", "via", "10.89.0.1"], null, default);
+        Assert.Equal(Endpoint, await ConnectAsync(_client, "192.0.2.1", 80));
+        Assert.Equal((Refused, Refused), (await ConnectAsync(_pod, "10.96.0.11", 80), await ConnectAsync(_client, BalancerIp, 80)));
+    }
+
     private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
     {
         var ports = new ServiceTable(IpFamily.V4, "node-1") { NodeIP = NodeIp }.Build(services, [Slice("web", Ready(PodIp))]);

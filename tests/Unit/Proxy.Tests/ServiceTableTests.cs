@@ -32,4 +32,12 @@ public sealed class ServiceTableTests
         var table = new ServiceTable(IpFamily.V4, "node-1") { NodeIP = "10.89.0.11" };
         Assert.Equal(["10.1.0.0/16"], Assert.Single(table.Build([service], [])).SourceRanges);
     }
+
+    [Fact]
+    public void An_external_IP_does_not_bypass_the_source_ranges_of_its_own_load_balancer()
+    {
+        var port = Assert.Single(Ports([Balancer("web", "192.0.2.7", new() { ExternalIPs = ["192.0.2.7", "192.0.2.8"] })]));
+        Assert.Equal(["192.0.2.7"], port.LoadBalancerIPs);
+        Assert.Equal(["192.0.2.8"], port.ExternalIPs);
+    }
 }

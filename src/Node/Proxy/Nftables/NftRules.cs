@@ -19,11 +19,9 @@ public sealed class NftRules(string clusterCidr)
     private readonly IpFamily _family = IpFamily.Of(clusterCidr)!;
 
     /// <summary>The rules of a port are made once, so that a change of one Service costs little however many there are.</summary>
-    private readonly ConditionalWeakTable<ServicePortState, PortRules> _ofPort = [];
+    private readonly ConditionalWeakTable<ServicePortState, NftTable> _ofPort = [];
 
     private readonly AffinityKeys _affinity = new();
-
-    private sealed record PortRules(NftTable Internal, NftTable External);
 
     private string Ip => _family == IpFamily.V4 ? "ip" : "ip6";
 
@@ -37,9 +35,7 @@ public sealed class NftRules(string clusterCidr)
     {
         _affinity.Update(ports);
         var table = Base(healthCheckPort, answered);
-        var all = ports.Select(port => _ofPort.GetValue(port, p => new PortRules(Internal(p), External(p)))).ToList();
-        // Cluster IPs come first, so that nobody can take them over by naming them as external addresses.
-        foreach (var part in all.Select(p => p.Internal).Concat(all.Select(p => p.External))) table.Add(part);
+        foreach (var port in ports) table.Add(_ofPort.GetValue(port, RulesOf));
         return table;
     }
 
@@ -68,7 +64,7 @@ public sealed class NftRules(string clusterCidr)
         return table;
     }
 
-    private NftTable Internal(ServicePortState port)
+    private NftTable RulesOf(ServicePortState port)
     {
         var (table, selection) = (new NftTable(TableOf(_family)), EndpointSelection.For(port));
         if (port.UsesClusterEndpoints) Balance(table, port, "service", selection.Cluster, selection.HasAny);
@@ -76,16 +72,16 @@ public sealed class NftRules(string clusterCidr)
         table.AddElement("service-ips", Key(port, port.ClusterIP), "goto " + Chain(port.InternalLocal ? "local" : "service", port));
         // An endpoint that was written by hand can be a pod of this node without saying so.
         foreach (var endpoint in selection.Reachable) table.AddElement("hairpins", $"{endpoint.Ip} . {endpoint.Ip}");
+        AddExternal(table, port);
         return table;
     }
 
     /// <summary>Policy Cluster hides the client so that the answer returns through this node. Policy Local keeps it, except for pods and
     /// the node itself, which may use any endpoint.</summary>
-    private NftTable External(ServicePortState port)
+    private void AddExternal(NftTable table, ServicePortState port)
     {
-        var table = new NftTable(TableOf(_family));
         if (port.HealthCheckNodePort > 0) table.AddElement("service-nodeports", $"tcp . {port.HealthCheckNodePort}", "goto health-check");
-        if (!port.IsExternallyAccessible) return table;
+        if (!port.IsExternallyAccessible) return;
         var cluster = "goto " + Chain("service", port);
         var external = table.AddChain(Chain("external", port), !port.ExternalLocal
             ? [$"{Masquerade} {cluster}"]
@@ -95,7 +91,6 @@ public sealed class NftRules(string clusterCidr)
         foreach (var ip in port.ExternalIPs) table.AddElement("service-ips", Key(port, ip), external);
         foreach (var ip in port.LoadBalancerIPs) table.AddElement("service-ips", Key(port, ip), balancer);
         if (port.NodePort > 0) table.AddElement("service-nodeports", $"{port.Protocol} . {port.NodePort}", external);
-        return table;
     }
 
     /// <summary>With no endpoint anywhere, the client is told at once. With endpoints elsewhere, it must not learn of this node.</summary>

@@ -39,7 +39,7 @@ public sealed class NftTable(string name)
     public void AddElement(string set, string key, string? verdict = null) =>
         _elements[$"{name} {set} {{ {key} }}"] = $"add element {name} {set} {{ {key}{(verdict is null ? "" : " : " + verdict)} }}\n";
 
-    /// <summary>Adds what another table has and this one has not: two Services can claim the same external address.</summary>
+    /// <summary>Adds what another table has and this one has not.</summary>
     public void Add(NftTable part)
     {
         foreach (var (key, declaration) in part._declarations) _declarations.TryAdd(key, declaration);

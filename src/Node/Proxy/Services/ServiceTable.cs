@@ -33,7 +33,8 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
     /// <summary>The Services that the last <see cref="Build"/> left out because their namespace exceeds the limit.</summary>
     public IReadOnlyList<Service> TooLarge { get; private set; } = [];
 
-    /// <summary>The ports of a Service are the same objects as in the last call, unless it or one of its slices has changed.</summary>
+    /// <summary>The ports of a Service are the same objects as in the last call, unless it or one of its slices has changed, or one of
+    /// its addresses has another owner.</summary>
     public IReadOnlyList<ServicePortState> Build(IEnumerable<Service> services, IEnumerable<EndpointSlice> slices)
     {
         var slicesByService = slices
@@ -53,7 +54,23 @@ public sealed class ServiceTable(IpFamily family, string nodeName, string? zone 
         }
         TooLarge = tooLarge;
         ports.Sort((one, other) => one.Name.CompareTo(other.Name));
-        return ports;
+        return WithoutConflicts(ports);
+    }
+
+    /// <summary>Gives each pair of address and port one owner. Cluster IPs come first, then the addresses of load balancers, so that an
+    /// external IP can neither take them over nor bypass source ranges.</summary>
+    private static List<ServicePortState> WithoutConflicts(List<ServicePortState> ports)
+    {
+        var taken = ports.Select(p => (p.ClusterIP, p.Protocol, p.Port)).ToHashSet();
+        return ports.ConvertAll(p => Claim(p, p.LoadBalancerIPs) is { } free ? p with { LoadBalancerIPs = free } : p)
+            .ConvertAll(p => Claim(p, p.ExternalIPs) is { } free ? p with { ExternalIPs = free } : p);
+
+        // Returns the addresses that were free, or null if all were.
+        string[]? Claim(ServicePortState port, IReadOnlyList<string> addresses)
+        {
+            string[] free = [.. addresses.Where(ip => taken.Add((ip, port.Protocol, port.Port)))];
+            return free.Length < addresses.Count ? free : null;
+        }
     }
 
     private Joined Join(Service service, EndpointSlice[] slices)
