@@ -101,6 +101,13 @@ public sealed class LoadBalancerTrafficTests : IAsyncLifetime
         Assert.Equal((Refused, Refused), (await ConnectAsync(_pod, "10.96.0.11", 80), await ConnectAsync(_client, BalancerIp, 80)));
     }
 
+    [Fact]
+    public async Task With_nftables_a_cluster_IP_refuses_other_ports()
+    {
+        await ApplyAsync(usesNftables: true, Service("web", new()));
+        Assert.Equal((Endpoint, Refused), (await ConnectAsync(_client, "10.96.0.10", 80), await ConnectAsync(_client, "10.96.0.10", 81)));
+    }
+
     private Task<int> ApplyAsync(bool usesNftables, params Service[] services)
     {
         var ports = new ServiceTable(IpFamily.V4, "node-1") { NodeIP = NodeIp }.Build(services, [Slice("web", Ready(PodIp))]);

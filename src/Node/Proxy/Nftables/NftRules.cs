@@ -44,10 +44,12 @@ public sealed class NftRules(string clusterCidr)
         var (table, loopback) = (new NftTable(TableOf(_family)), _family == IpFamily.V4 ? "127.0.0.0/8" : "::1");
         table.Declare("map", "service-ips", $"type {AddressType} . inet_proto . inet_service : verdict");
         table.Declare("map", "service-nodeports", "type inet_proto . inet_service : verdict");
+        table.Declare("set", "cluster-ips", $"type {AddressType}");
         table.Declare("set", "hairpins", $"type {AddressType} . {AddressType}");
         table.AddChain("services",
         [
             $"{Ip} daddr . meta l4proto . th dport vmap @service-ips",
+            $"{Ip} daddr @cluster-ips reject",
             .. answered.Select(n => $"{Ip} daddr {IpFamily.Text(n)} fib daddr type local meta l4proto {{ tcp, udp, sctp }} reject"),
             $"fib daddr type local {Ip} daddr != {loopback} meta l4proto . th dport vmap @service-nodeports",
         ]);
@@ -70,6 +72,7 @@ public sealed class NftRules(string clusterCidr)
         if (port.UsesClusterEndpoints) Balance(table, port, "service", selection.Cluster, selection.HasAny);
         if (port.UsesLocalEndpoints) Balance(table, port, "local", selection.Local, selection.HasAny);
         table.AddElement("service-ips", Key(port, port.ClusterIP), "goto " + Chain(port.InternalLocal ? "local" : "service", port));
+        table.AddElement("cluster-ips", port.ClusterIP);
         // An endpoint that was written by hand can be a pod of this node without saying so.
         foreach (var endpoint in selection.Reachable) table.AddElement("hairpins", $"{endpoint.Ip} . {endpoint.Ip}");
         AddExternal(table, port);
