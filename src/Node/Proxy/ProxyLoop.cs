@@ -106,6 +106,7 @@ public sealed class ProxyLoop
         if (wait > TimeSpan.Zero) await Task.Delay(wait, _time, cancellationToken);
         _lastRules = _time.GetUtcNow();
         var started = _time.GetTimestamp();
+        _healthChecks.SyncStarted();
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
         await ((Task)writing).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a family that fails must not hold up the rest
         var ports = _families.SelectMany(f => f.Written).ToList();
@@ -116,6 +117,7 @@ public sealed class ProxyLoop
             await _addresses.ApplyAsync(AnsweredAddresses.Of(ports, _loadBalancers), cancellationToken);
             var (changed, took) = ((await writing).Sum(), _time.GetElapsedTime(started));
             _problem = null;
+            _healthChecks.SyncSucceeded();
             _metrics.RulesSynced(took, ports.Count, _families.Sum(f => f.HeldChains));
             if (changed > 0) _log.RulesSynced(changed, ports.Count, took.TotalMilliseconds);
         }

@@ -33,7 +33,7 @@ internal static class ProxyProcess
         await using var client = KubeClient.FromKubeConfig(options.Kubeconfig,
             new KubeClientOptions { UserAgent = "kube-proxy", LoggerFactory = logs });
         var informers = new InformerFactory(client, logs, TimeProvider.System);
-        await using var healthChecks = new HealthCheckPorts();
+        await using var healthChecks = new HealthCheckPorts(TimeProvider.System);
         await healthChecks.StartAsync(options.Families.Count > 1, logs, cancellationToken);
         var events = new EventRecorder(client, "kube-proxy", options.NodeName, TimeProvider.System, log);
         var loop = new ProxyLoop(options, options.NodeName, client.Server, informers, commands, healthChecks, new ProxyMetrics(registry),

@@ -11,8 +11,11 @@ namespace MiniKube.Node.Proxy.LoadBalancers;
 
 /// <summary>Answers on the health check node ports of Services, so that load balancers send traffic only to nodes with endpoints. Rules
 /// redirect all these ports to one: a tenant can have thousands of them, and each listener would take memory of every node.</summary>
-public sealed class HealthCheckPorts : IAsyncDisposable
+public sealed class HealthCheckPorts(TimeProvider time) : IAsyncDisposable
 {
+    private static readonly TimeSpan LongestSync = TimeSpan.FromMinutes(1);
+    private readonly Lock _gate = new();
+    private long? _syncingSince;
     private HealthServer? _server;
     private volatile IReadOnlyDictionary<int, LocalEndpoints> _answers = new Dictionary<int, LocalEndpoints>();
 
@@ -26,6 +29,24 @@ public sealed class HealthCheckPorts : IAsyncDisposable
     /// <param name="answers">By health check node port.</param>
     public void Apply(IReadOnlyDictionary<int, LocalEndpoints> answers) => _answers = answers;
 
+    /// <summary>Unless <see cref="SyncSucceeded"/> follows within a minute, all ports report that the node is not healthy.</summary>
+    public void SyncStarted()
+    {
+        lock (_gate) _syncingSince ??= time.GetTimestamp();
+    }
+
+    public void SyncSucceeded()
+    {
+        lock (_gate) _syncingSince = null;
+    }
+
+    /// <summary>Null if no Service has this health check node port.</summary>
+    public LocalEndpoints? AnswerFor(int port)
+    {
+        if (!_answers.TryGetValue(port, out var answer)) return null;
+        lock (_gate) return answer with { IsProxyHealthy = _syncingSince is not { } since || time.GetElapsedTime(since) < LongestSync };
+    }
+
     public async ValueTask DisposeAsync()
     {
         if (_server is not null) await _server.DisposeAsync();
@@ -33,7 +54,7 @@ public sealed class HealthCheckPorts : IAsyncDisposable
 
     private Task AnswerAsync(HttpContext http)
     {
-        if (!_answers.TryGetValue(OriginalPort(http), out var answer))
+        if (AnswerFor(OriginalPort(http)) is not { } answer)
         {
             http.Response.StatusCode = StatusCodes.Status404NotFound;
             return Task.CompletedTask;

@@ -7,7 +7,10 @@ namespace MiniKube.Node.Proxy.LoadBalancers;
 /// <param name="Count">The ready endpoints on this node.</param>
 public sealed record LocalEndpoints(string Namespace, string Service, int Count)
 {
-    public bool IsHealthy => Count > 0;
+    /// <summary>False if the rules of the node, and with them the count, may be out of date.</summary>
+    public bool IsProxyHealthy { get; init; } = true;
+
+    public bool IsHealthy => Count > 0 && IsProxyHealthy;
 
     /// <summary>The answers by health check node port.</summary>
     public static IReadOnlyDictionary<int, LocalEndpoints> Of(IEnumerable<ServicePortState> ports) => ports
@@ -21,6 +24,6 @@ public sealed record LocalEndpoints(string Namespace, string Service, int Count)
     {
         ["service"] = new JsonObject { ["namespace"] = Namespace, ["name"] = Service },
         ["localEndpoints"] = Count,
-        ["serviceProxyHealthy"] = true,
+        ["serviceProxyHealthy"] = IsProxyHealthy,
     }.ToJsonString();
 }
