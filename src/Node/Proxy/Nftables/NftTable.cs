@@ -47,6 +47,16 @@ public sealed class NftTable(string name)
         foreach (var (key, element) in part._elements) _elements.TryAdd(key, element);
     }
 
+    /// <summary>What the kernel holds after the update from another table to this one, without the cleanup.</summary>
+    public NftTable WithLeftoversOf(NftTable before)
+    {
+        var table = new NftTable(name) { LastHook = LastHook };
+        table.Add(this);
+        foreach (var (key, declaration) in before._declarations) table._declarations.TryAdd(key, declaration);
+        foreach (var chain in before._rules.Keys) table._rules.TryAdd(chain, []);
+        return table;
+    }
+
     /// <param name="held">Null if it is not known: the table is then replaced as a whole.</param>
     public NftChange ChangeFrom(NftTable? held)
     {

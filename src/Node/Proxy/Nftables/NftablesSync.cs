@@ -8,18 +8,27 @@ namespace MiniKube.Node.Proxy.Nftables;
 public sealed class NftablesSync(ICommandRunner commands, string table)
 {
     private NftTable? _held;
+    private bool _hasLeftovers;
 
     public int HeldChains => _held?.Chains ?? 0;
 
-    /// <summary>Returns the number of chains that had to be written or removed.</summary>
+    /// <summary>Returns the number of chains that had to be written or removed. If only unused chains and sets cannot be removed, the next
+    /// call tries that once more, because replacing the table empties its sets.</summary>
     /// <exception cref="CommandException">The kernel refused; the next call replaces the table.</exception>
     public async Task<int> ApplyAsync(NftTable wanted, CancellationToken cancellationToken)
     {
-        var change = wanted.ChangeFrom(_held);
+        var (before, change) = (_held, wanted.ChangeFrom(_held));
         _held = null;
-        foreach (var script in new[] { change.Update, change.Cleanup }.Where(s => s.Length > 0))
-            await commands.RequireAsync("nft", ["-f", "-"], script, cancellationToken);
-        _held = wanted;
+        if (change.Update.Length > 0) await commands.RequireAsync("nft", ["-f", "-"], change.Update, cancellationToken);
+        try
+        {
+            if (change.Cleanup.Length > 0) await commands.RequireAsync("nft", ["-f", "-"], change.Cleanup, cancellationToken);
+            (_held, _hasLeftovers) = (wanted, false);
+        }
+        catch (CommandException) when (!_hasLeftovers)
+        {
+            (_held, _hasLeftovers) = (wanted.WithLeftoversOf(before!), true);
+        }
         return change.ChangedChains;
     }
 
