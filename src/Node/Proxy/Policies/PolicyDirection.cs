@@ -34,13 +34,17 @@ public sealed class PolicyDirection
 
     public string PodChain(PolicyPod pod) => Name("POD", pod.Key);
 
-    public string PolicyChain(NetworkPolicy policy) => Name("POL", policy.Key);
+    public string PolicyChain(NetworkPolicy policy) => Name("POL", Version(policy));
 
-    public string PeerChain(NetworkPolicy policy, int rule) => Name("SET", $"{policy.Key}/{rule}");
+    public string PeerChain(NetworkPolicy policy, int rule) => Name("SET", $"{Version(policy)}/{rule}");
 
     /// <summary>The peers of a rule that are in one network.</summary>
     /// <param name="network">Distinguishes it from the other networks of the rule.</param>
-    public string NetworkChain(NetworkPolicy policy, int rule, string network) => Name("NET", $"{policy.Key}/{rule}/{network}");
+    public string NetworkChain(NetworkPolicy policy, int rule, string network) => Name("NET", $"{Version(policy)}/{rule}/{network}");
+
+    /// <summary>A large change takes several commits. An edited policy gets new chains, so that a pod changes to all of them at once.
+    /// </summary>
+    private static string Version(NetworkPolicy policy) => $"{policy.Key}/{policy.Metadata?.Uid}/{policy.Metadata?.Generation}";
 
     private string Name(string what, string key) => $"MK-NP{_letter}-{what}-{ChainName.Hash(key)}";
 }
