@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
@@ -52,6 +53,38 @@ public sealed class PolicyTrafficTests : IAsyncLifetime
             Assert.Equal((false, true), (await PassesAsync(22), await PassesAsync(80)));
         }
     }
+
+    [Theory]
+    [InlineData(null, "web")]
+    [InlineData(null, "client")]
+    [InlineData("10.244.7.0/24", "web")]
+    [InlineData("10.244.7.0/24", "client")]
+    public async Task Policies_hold_while_the_network_of_the_node_is_unknown_or_has_changed(string? network, string selected)
+    {
+        NetworkPolicyPort[] ports = [new() { Protocol = "UDP", Port = 80 }];
+        var policy = selected == "web"
+            ? Policy(new() { Ingress = [new() { Ports = ports }] }, selected)
+            : Policy(new() { Egress = [new() { Ports = ports }] }, selected);
+        var rules = PolicyRules.Build([policy], Objects(Pods), "node-1", network is null ? null : [network]);
+
+        await ApplyAsync(rules);
+
+        Assert.Equal((false, true, false), (await PassesAsync(22), await PassesAsync(80), await PassesAsync(80, sender: V4 + "3")));
+        Assert.Equal(0, await ApplyAsync(rules));
+    }
+
+    [Fact]
+    public async Task A_pod_of_an_earlier_network_stays_closed_after_its_object_is_deleted()
+    {
+        LocalPod web = new("uid", "default", "veth9", [V4 + "9"]);
+
+        await ApplyAsync(PolicyRules.Build([Policy(new() { Ingress = [] })], Objects([]), "node-1", ["10.244.7.0/24"], running: [web]));
+
+        Assert.False(await PassesAsync(80));
+    }
+
+    private static PolicyObjects Objects(PolicyPod[] pods) =>
+        new(IpFamily.V4, pods, new Dictionary<string, IReadOnlyDictionary<string, string>>());
 
     private static NetworkPolicyIngressRule Allow(string cidr, IEnumerable<int> ports) => new()
     {

@@ -24,6 +24,9 @@ public sealed class PolicyDirection
     /// <summary>Matches the end of the connection that the policy selects.</summary>
     public Rule Own(string? address) => this == Ingress ? new Rule { Destination = address } : new Rule { Source = address };
 
+    /// <summary>Matches that end if it is any pod of this node, whatever its address.</summary>
+    public Rule OwnLink => new() { Match = this == Ingress ? "-o veth+" : "-i veth+" };
+
     /// <summary>Matches the other end.</summary>
     public Rule Peer(string? address) => this == Ingress ? new Rule { Source = address } : new Rule { Destination = address };
 

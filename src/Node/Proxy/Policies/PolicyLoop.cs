@@ -127,7 +127,8 @@ public sealed class PolicyLoop : IDisposable
         foreach (var (family, iptables) in _iptables)
         {
             var objects = new PolicyObjects(family, pods, namespaces);
-            var rules = PolicyRules.Build(policies, objects, _options.NodeName, RoutePlan.PodCidrs(_self, family), tooLarge);
+            var networks = _self is null ? null : RoutePlan.PodCidrs(_self, family);
+            var rules = PolicyRules.Build(policies, objects, _options.NodeName, networks, tooLarge, LocalPods);
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
         }

@@ -46,24 +46,38 @@ public sealed class PolicyRules
     }
 
     /// <param name="podCidrs">The networks of the node's pods. While there are policies, addresses in them that belong to no known pod get
-    /// no connections: a pod that has just started may be selected by a policy.</param>
+    /// no connections: a pod that has just started may be selected by a policy. Null if the networks are unknown.</param>
     /// <param name="tooLarge">Gets the policies that need too many rules. They allow nothing.</param>
+    /// <param name="running">The pods that the container runtime has. They can outlive their objects.</param>
     public static RuleSet Build(IReadOnlyCollection<NetworkPolicy> policies, PolicyObjects objects, string nodeName,
-        IReadOnlyList<string> podCidrs, ICollection<string>? tooLarge = null)
+        IReadOnlyList<string>? podCidrs, ICollection<string>? tooLarge = null, IReadOnlyList<LocalPod>? running = null)
     {
         var builder = new PolicyRules(objects, nodeName, tooLarge ?? []);
         var rules = builder._rules;
         Enter(rules, "mangle", "FORWARD", Entry);
-        if (podCidrs.Count > 0) CheckSenders(rules);
+        var byLink = podCidrs is null || builder.HasPodsOutside(podCidrs, running ?? []);
+        var hasPods = byLink || podCidrs is { Count: > 0 };
+        if (hasPods) CheckSenders(rules);
         if (policies.Count == 0) return rules;
         if (objects.Family == IpFamily.V6) BlockLinkLocal(rules);
-        if (podCidrs.Count == 0) return rules;
+        if (!hasPods) return rules;
         // A SYN is always checked: the kernel takes it for established if an earlier pod with the address had such a connection.
         foreach (var packets in (string[])["-p tcp -m tcp ! --tcp-flags SYN,ACK SYN", "! -p tcp"])
             rules.Mangle.Add(Entry, new Rule { Match = packets + " -m conntrack --ctstate RELATED,ESTABLISHED", Target = "RETURN" });
         foreach (var direction in (PolicyDirection[])[PolicyDirection.Egress, PolicyDirection.Ingress])
-            builder.Add(direction, [.. policies.Where(direction.IsIn).OrderBy(p => p.Key, StringComparer.Ordinal)], podCidrs);
+        {
+            var entries = (podCidrs ?? []).Select(direction.Own).Concat(byLink ? [direction.OwnLink] : []);
+            builder.Add(direction, [.. policies.Where(direction.IsIn).OrderBy(p => p.Key, StringComparer.Ordinal)], entries);
+        }
         return rules;
+    }
+
+    /// <summary>Pods keep their addresses if their node registers again and gets other networks.</summary>
+    private bool HasPodsOutside(IReadOnlyList<string> podCidrs, IReadOnlyList<LocalPod> running)
+    {
+        IPNetwork[] networks = [.. podCidrs.Select(cidr => IPNetwork.Parse(cidr))];
+        return _local.Select(p => p.Ip).Concat(running.Select(p => _objects.Family.First(p.Addresses))).OfType<string>()
+            .Select(ip => System.Net.IPAddress.Parse(ip)).Any(ip => !networks.Any(n => n.Contains(ip)));
     }
 
     /// <summary>Pods must not avoid policies through the IPv6 addresses that the kernel gives each interface.</summary>
@@ -93,10 +107,11 @@ public sealed class PolicyRules
         ? ip[..ip.LastIndexOf('.')] + ".0/24"
         : $"{IpFamily.V6.Address(IpFamily.Number(System.Net.IPAddress.Parse(ip)) >> 64 << 64)}/64";
 
-    private void Add(PolicyDirection direction, IReadOnlyList<NetworkPolicy> policies, IReadOnlyList<string> podCidrs)
+    /// <param name="entries">Match the packets of this node's pods.</param>
+    private void Add(PolicyDirection direction, IReadOnlyList<NetworkPolicy> policies, IEnumerable<Rule> entries)
     {
         if (policies.Count == 0) return;
-        foreach (var cidr in podCidrs) _rules.Mangle.Add(Entry, direction.Own(cidr) with { Target = direction.Chain });
+        foreach (var entry in entries) _rules.Mangle.Add(Entry, entry with { Target = direction.Chain });
         var local = _local.ToLookup(p => p.Namespace, StringComparer.Ordinal);
         // Selecting has its own budget, so that a policy with too many peers does not affect pods that no policy selects.
         var selected = policies.GroupBy(p => p.Namespace, StringComparer.Ordinal)
