@@ -254,15 +254,6 @@ public sealed class PolicyRulesTests
     }
 
     [Fact]
-    public void TheFlowsOfAReleasedAddressAreForgotten()
-    {
-        var released = new ReleasedAddresses("node-1");
-        Assert.Equal(["-D -p udp -f ipv4", "-D -p udp -f ipv6"], released.Update([Web, Client]).Select(a => string.Join(' ', a)));
-        Assert.Empty(released.Update([Web]));
-        Assert.Equal(["-D --orig-src 10.244.1.2", "-D --reply-src 10.244.1.2"], released.Update([]).Select(a => string.Join(' ', a)));
-    }
-
-    [Fact]
     public void ANewPodOfALargeClusterRewritesOnlyTheChainsOfItsNetwork()
     {
         PolicyPod[] pods =

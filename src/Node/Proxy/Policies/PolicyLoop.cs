@@ -22,7 +22,7 @@ public sealed class PolicyLoop : IDisposable
 
     /// <summary>Changes of pods on other nodes wait so many times as long as the last write took. In a large cluster, there is always one.
     /// </summary>
-    private const int PauseFactor = 4;
+    internal const int PauseFactor = 4;
     private readonly ProxyOptions _options;
     private readonly InformerFactory _informers;
     private readonly Dictionary<IpFamily, IptablesSync> _iptables;
@@ -34,7 +34,6 @@ public sealed class PolicyLoop : IDisposable
     private readonly WorkQueue<string> _queue;
     private readonly PodAddresses _addresses = new();
     private readonly ReleasedAddresses _released;
-    private readonly FlowRemoval _flows;
     private SharedInformer<PolicyPod>? _pods;
     private SharedInformer<Namespace>? _namespaces;
     private KubeNode? _self;
@@ -47,7 +46,7 @@ public sealed class PolicyLoop : IDisposable
         _iptables = KernelSettings.Families.ToDictionary(f => f, f => new IptablesSync(new ProcessIptables(commands, f), Tables));
         _podPackets = new PodPacketLoop(options, _addresses, commands, time, log);
         _queue = new WorkQueue<string>(time, new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(30)));
-        (_released, _flows) = (new ReleasedAddresses(options.NodeName), new FlowRemoval(commands, time, log));
+        _released = new ReleasedAddresses(options.NodeName, commands, time, log);
         _policies = informers.For<NetworkPolicy>();
         _nodes = informers.For<KubeNode>();
         _policies.AddHandler(Changed, (_, _) => _queue.Add(Rules), Changed);
@@ -78,7 +77,7 @@ public sealed class PolicyLoop : IDisposable
         await Task.WhenAll(_policies.WaitForSyncAsync(cancellationToken), _nodes.WaitForSyncAsync(cancellationToken));
         _queue.Add(Rules);
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
-        await Task.WhenAll(_flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
+        await Task.WhenAll(_released.RunAsync(cancellationToken), ReconcileLoop.RunAsync(
             _queue, 1, (key, token) => key == Check ? CheckAsync(token) : SyncAsync(token), _log, cancellationToken));
     }
 
@@ -132,7 +131,7 @@ public sealed class PolicyLoop : IDisposable
             changed += await iptables.ApplyAsync(rules, cancellationToken);
             addressed.AddRange(objects.Pods);
         }
-        if (_pods is not null) _flows.Add(_released.Update(addressed));
+        _released.Update(addressed, hasPolicies: policies.Count > 0);
         if (tooLarge.Count > 0 && !tooLarge.SetEquals(_tooLarge))
             _log.PoliciesTooLarge(string.Join(", ", tooLarge), PolicyRules.MaxRulesPerNamespace);
         _tooLarge = tooLarge;

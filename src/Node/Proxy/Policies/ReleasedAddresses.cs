@@ -1,18 +1,87 @@
+using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Client.WorkQueues;
+using MiniKube.Node.Proxy.Commands;
+
 namespace MiniKube.Node.Proxy.Policies;
 
-/// <summary>Finds the addresses that the pods of a node have given up. Tracked flows pass all policies, so the kernel has to forget those
-/// of an address before another pod gets it.</summary>
-public sealed class ReleasedAddresses(string nodeName)
+/// <summary>Makes the kernel forget the flows of addresses that pods have given up. Tracked flows pass all policies, so the next pod with
+/// the address would inherit them. Most pods of other nodes have no flows here, so their addresses are looked up together first.</summary>
+public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, TimeProvider time, ILogger log)
 {
-    private HashSet<(string Pod, string Address)>? _held;
+    private const int MaxWaiting = 10_000;
 
-    /// <returns>The arguments of <c>conntrack</c> for the addresses that have been released since the last call. It is not known
-    /// which were released before the first call, so that one forgets all UDP flows.</returns>
-    public IReadOnlyList<string[]> Update(IEnumerable<PolicyPod> pods)
+    /// <summary>Reads addresses, and prints the arguments of <c>conntrack</c> that delete their flows: at most four lines for each,
+    /// however large the table is. TCP needs no deletion, because each SYN is checked.</summary>
+    private const string Search = """
+        { cat; conntrack -L; } | awk '
+            NF == 1 { released["src=" $1] = 1 }
+            $1 != "tcp" {
+                side = "--orig-src "
+                for (i = 3; i <= NF; i++) if ($i ~ /^src=/) {
+                    if ($i in released) found[($1 == "udp" ? "-D -p udp " : "-D ") side substr($i, 5)] = 1
+                    side = "--reply-src "
+                }
+            }
+            END { for (deletion in found) print deletion }'
+        """;
+
+    private readonly FlowRemoval _flows = new(commands, time, log);
+    private readonly WorkQueue<string> _searches = new(time);
+    private readonly Lock _gate = new();
+    private HashSet<(string? Pod, string Address, bool IsLocal)> _held = [];
+
+    /// <summary>The released addresses of other nodes. Null if they are unknown: at the start, and if there were too many.</summary>
+    private HashSet<string>? _waiting;
+    private TimeSpan _pause;
+
+    /// <summary>Call it after the rules for these pods are written, so that a flow that starts again is checked against them.</summary>
+    /// <param name="hasPolicies">Without policies, the addresses of other nodes wait for the next one.</param>
+    public void Update(IEnumerable<PolicyPod> pods, bool hasPolicies)
     {
-        var before = _held;
-        _held = [.. pods.Where(p => p.NodeName == nodeName).Select(p => (p.Metadata.Uid ?? "", p.Ip!))];
-        if (before is null) return [["-D", "-p", "udp", "-f", "ipv4"], ["-D", "-p", "udp", "-f", "ipv6"]];
-        return [.. before.Except(_held).SelectMany(p => (string[][])[["-D", "--orig-src", p.Address], ["-D", "--reply-src", p.Address]])];
+        var released = _held;
+        _held = [.. pods.Select(p => (p.Metadata.Uid, p.Ip!, p.NodeName == nodeName))];
+        released.ExceptWith(_held);
+        _flows.Add(released.Where(p => p.IsLocal).SelectMany(p => FlowsOf(p.Address)));
+        lock (_gate)
+        {
+            _waiting?.UnionWith(released.Where(p => !p.IsLocal).Select(p => p.Address));
+            if (_waiting?.Count > MaxWaiting) _waiting = null;
+            if (hasPolicies && _waiting is not { Count: 0 }) _searches.AddAfter("released addresses", _pause);
+        }
+    }
+
+    /// <summary>Runs until cancelled.</summary>
+    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(
+        _flows.RunAsync(cancellationToken), ReconcileLoop.RunAsync(_searches, 1, (_, stop) => SearchAsync(stop), log, cancellationToken));
+
+    private static string[][] FlowsOf(string address) => [["-D", "--orig-src", address], ["-D", "--reply-src", address]];
+
+    private static string[][] AllFlowsOf(string protocol) => [["-D", "-p", protocol, "-f", "ipv4"], ["-D", "-p", protocol, "-f", "ipv6"]];
+
+    private async Task SearchAsync(CancellationToken cancellationToken)
+    {
+        HashSet<string>? addresses;
+        lock (_gate) (addresses, _waiting) = (_waiting, []);
+        var started = time.GetTimestamp();
+        _flows.Add(addresses is null ? [.. AllFlowsOf("udp"), .. AllFlowsOf("sctp")] : await FindAsync(addresses, cancellationToken));
+        lock (_gate) _pause = time.GetElapsedTime(started) * PolicyLoop.PauseFactor;
+    }
+
+    /// <summary>If the search fails, each address is assumed to have flows.</summary>
+    private async Task<IEnumerable<string[]>> FindAsync(HashSet<string> addresses, CancellationToken cancellationToken)
+    {
+        if (addresses.Count == 0) return [];
+        try
+        {
+            var result = await commands.RunAsync("sh", ["-c", Search], string.Join('\n', addresses) + '\n', cancellationToken);
+            if (result.ExitCode == 0 && result.Error.Contains("flow entries have been shown", StringComparison.Ordinal))
+                return result.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(' '));
+            log.ConntrackFailed(result.Error.Trim());
+        }
+        catch (CommandException e)
+        {
+            log.ConntrackFailed(e.Message);
+        }
+        return addresses.SelectMany(FlowsOf);
     }
 }
