@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Options;
 
@@ -23,7 +24,7 @@ public sealed record ProxyOptions
 
     [Flag("load-balancer-cidrs",
         "Networks of load balancer addresses for which this node answers on its own network, because no other device does. "
-        + "They must not contain an address of the node, which would refuse all connections.")]
+        + "They must not contain an address of the node.")]
     public IReadOnlyList<string> LoadBalancerCidrs { get; init; } = [];
 
     [Flag("healthz-bind-address", "IP:port on which health is served; empty switches it off.")]
@@ -78,6 +79,8 @@ public sealed record ProxyOptions
         if (ProxyMode is not ("iptables" or "nftables")) return $"--proxy-mode: \"{ProxyMode}\" is not supported; use iptables or nftables";
         if (LoadBalancerCidrs.FirstOrDefault(c => !IPNetwork.TryParse(c, out var n) || IpFamily.Of(n) != IpFamily.V4) is { } wrong)
             return $"--load-balancer-cidrs: \"{wrong}\" is not a valid IPv4 CIDR";
+        if (OwnAddresses().FirstOrDefault(own => LoadBalancerCidrs.Any(c => IPNetwork.Parse(c).Contains(own))) is { } contained)
+            return $"--load-balancer-cidrs must not contain {contained}, which is an address of this node";
         if (MetricsClients.FirstOrDefault(c => !IPAddress.TryParse(c, out _)) is { } client)
             return $"--metrics-clients: \"{client}\" is not a valid IP address";
         if (ApiServers.FirstOrDefault(s => !IPEndPoint.TryParse(s, out var at) || at.Port == 0 || IpFamily.Of(at.Address) != IpFamily.V4)
@@ -94,4 +97,9 @@ public sealed record ProxyOptions
         if (IptablesSyncPeriod < TimeSpan.FromSeconds(1)) return "--iptables-sync-period must be at least 1s";
         return IptablesMinSyncPeriod < TimeSpan.Zero ? "--iptables-min-sync-period must not be negative" : null;
     }
+
+    /// <summary>The addresses of load balancers are on the loopback interface.</summary>
+    private static IEnumerable<IPAddress> OwnAddresses() => NetworkInterface.GetAllNetworkInterfaces()
+        .Where(link => link.NetworkInterfaceType != NetworkInterfaceType.Loopback)
+        .SelectMany(link => link.GetIPProperties().UnicastAddresses.Select(unicast => unicast.Address));
 }
