@@ -178,6 +178,7 @@ public sealed record StoreOptions
         var needsCertificate = ListenClientUrls.Any(u => u.StartsWith("https:", StringComparison.Ordinal));
         if (needsCertificate && (CertFile.Length == 0 || KeyFile.Length == 0))
             return "--cert-file and --key-file must be set for https client URLs";
+        if (PeerClientCertAuth && PeerTrustedCaFile.Length == 0) return "--peer-client-cert-auth needs --peer-trusted-ca-file";
         return ClientCertAuth && TrustedCaFile.Length == 0 ? "--client-cert-auth needs --trusted-ca-file" : null;
     }
 }

@@ -9,6 +9,26 @@ public sealed class KubeadmFlagsTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public async Task An_authority_alone_requires_client_certificates()
+    {
+        StoreCertificates.Make(_folder);
+        var (client, metrics) = ($"https://127.0.0.1:{Ports.Take()}", $"http://127.0.0.1:{Ports.Take()}");
+        await using var process = ChildProcess.Start(OurMember.Binary,
+        [
+            $"--data-dir={_folder["data"]}", $"--listen-client-urls={client}", $"--listen-metrics-urls={metrics}",
+            $"--listen-peer-urls=http://127.0.0.1:{Ports.Take()}", $"--cert-file={_folder["server.crt"]}",
+            $"--key-file={_folder["server.key"]}", $"--trusted-ca-file={_folder["ca.crt"]}",
+        ]);
+        using var http = new HttpClient { BaseAddress = new Uri(metrics) };
+        await process.WaitUntilAsync(async () => await IsReadyAsync(http));
+        string[] get = [$"--endpoints={client}", $"--cacert={_folder["ca.crt"]}", "get", "a"];
+
+        (await Etcdctl.RunAsync([.. get, $"--cert={_folder["client.crt"]}", $"--key={_folder["client.key"]}"])).Require();
+        Assert.NotEqual(0, (await Etcdctl.RunAsync([.. get, "--command-timeout=2s"])).ExitCode);
+        Assert.NotEqual(0, (await Etcdctl.RunAsync([$"--endpoints={metrics}", "get", "a", "--command-timeout=2s"])).ExitCode);
+    }
+
     /// <summary>For etcd 3.6 (kubeadm 1.36) and etcd 3.5 (earlier versions).</summary>
     [Theory]
     [InlineData("--feature-gates=InitialCorruptCheck=true", "--watch-progress-notify-interval=5s")]

@@ -38,7 +38,8 @@ internal sealed class StoreTls(StoreOptions options)
 
     public void Configure(Microsoft.AspNetCore.Server.Kestrel.Https.HttpsConnectionAdapterOptions https)
     {
-        var clients = options.ClientCertAuth ? ClientCertificates.Required : ClientCertificates.None;
+        // As in etcd, an authority alone makes certificates mandatory, even without --client-cert-auth.
+        var clients = _trust is null ? ClientCertificates.None : ClientCertificates.Required;
         ServerTls.Configure(https, () => _certificate!.Current, _trust is null ? null : () => _trust.Current, clients);
     }
 }
