@@ -68,6 +68,18 @@ public sealed class EncryptionTests : IDisposable
     }
 
     [Fact]
+    public async Task An_old_key_is_not_mistaken_for_a_new_one_of_the_same_name()
+    {
+        using var before = Load($"{{resources: [secrets], providers: [{Gcm}]}}");
+        byte[] value = await before.EncryptAsync(Secrets, Path, Plain, default);
+        string renewed = Key2.Replace("two", "one", StringComparison.Ordinal);
+
+        using var after = Load($"{{resources: [secrets], providers: [{{aesgcm: {{keys: [{renewed}]}}}}, {Gcm}]}}");
+
+        Assert.NotEqual(after.CurrentKey(Secrets), after.Decrypt(Secrets, Stored(value)).Key);
+    }
+
+    [Fact]
     public void Unencrypted_values_need_the_provider_identity()
     {
         using var with = Load($"{{resources: [secrets], providers: [{Gcm}, {{identity: {{}}}}]}}");
@@ -121,9 +133,9 @@ public sealed class EncryptionTests : IDisposable
         using var encryption = Load($"{{resources: [secrets], providers: [{Gcm}]}}");
 
         _files.Write("encryption.yaml", File($"{{resources: [secrets], providers: [{{secretbox: {{keys: [{Key2}]}}}}]}}"));
-        Assert.Equal("k8s:enc:secretbox:v1:two:", encryption.CurrentKey(Secrets));
+        Assert.StartsWith("k8s:enc:secretbox:v1:two:", encryption.CurrentKey(Secrets), StringComparison.Ordinal);
         _files.Write("encryption.yaml", "");
-        Assert.Equal("k8s:enc:secretbox:v1:two:", encryption.CurrentKey(Secrets));
+        Assert.StartsWith("k8s:enc:secretbox:v1:two:", encryption.CurrentKey(Secrets), StringComparison.Ordinal);
         Assert.Contains("automatic_reloads_total{status=\"failure\"} 1", _files.Instruments.Metrics.Render(), StringComparison.Ordinal);
     }
 

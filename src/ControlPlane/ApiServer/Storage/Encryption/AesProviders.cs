@@ -4,7 +4,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 
 /// <summary>AES-GCM: a random nonce, the ciphertext, the tag. The tag covers the path, so a value cannot be copied to another
 /// one.</summary>
-internal sealed class AesGcmProvider(string name, byte[] key) : LocalProvider("aesgcm", name)
+internal sealed class AesGcmProvider(string name, byte[] key) : LocalProvider("aesgcm", name, key)
 {
     private const int NonceSize = 12;
     private const int TagSize = 16;
@@ -28,13 +28,13 @@ internal sealed class AesGcmProvider(string name, byte[] key) : LocalProvider("a
         return plain;
     }
 
-    protected override byte[] Seal(byte[] plain, byte[] path) => Seal(key, plain, path);
+    protected override byte[] Seal(byte[] plain, byte[] path) => Seal(Key, plain, path);
 
-    protected override byte[] Open(ReadOnlySpan<byte> data, ReadOnlySpan<byte> path) => Open(key, data, path);
+    protected override byte[] Open(ReadOnlySpan<byte> data, ReadOnlySpan<byte> path) => Open(Key, data, path);
 }
 
 /// <summary>AES-CBC with PKCS#7 padding: a random initialization vector, the ciphertext. Changes to a value are not detected.</summary>
-internal sealed class AesCbcProvider(string name, byte[] key) : LocalProvider("aescbc", name)
+internal sealed class AesCbcProvider(string name, byte[] key) : LocalProvider("aescbc", name, key)
 {
     private const int BlockSize = 16;
 
@@ -57,7 +57,7 @@ internal sealed class AesCbcProvider(string name, byte[] key) : LocalProvider("a
     private Aes Cipher()
     {
         var cipher = Aes.Create();
-        cipher.Key = key;
+        cipher.Key = Key;
         return cipher;
     }
 }

@@ -9,7 +9,7 @@ internal interface IEncryptionProvider
     string Prefix { get; }
 
     /// <summary>Identifies the key that new values are encrypted with.</summary>
-    string CurrentKey => Prefix;
+    string CurrentKey { get; }
 
     /// <param name="path">The key of the value in the store. Providers that can do so bind the value to it.</param>
     /// <returns>The value without the prefix.</returns>
@@ -28,13 +28,18 @@ internal interface IEncryptionProvider
 public readonly record struct Plaintext(ReadOnlyMemory<byte> Value, string Key);
 
 /// <summary>A provider whose key is in the configuration file.</summary>
-internal abstract class LocalProvider(string algorithm, string name) : IEncryptionProvider
+internal abstract class LocalProvider(string algorithm, string name, byte[] key) : IEncryptionProvider
 {
     public string Prefix { get; } = $"k8s:enc:{algorithm}:v1:{name}:";
 
+    /// <summary>The prefix is not enough, because an old and a new key can have the same name.</summary>
+    public string CurrentKey => field ??= Prefix + Convert.ToHexString(HMACSHA256.HashData(Key, "key id"u8), 0, 8);
+
+    protected byte[] Key => key;
+
     public ValueTask<byte[]> EncryptAsync(byte[] plain, byte[] path, CancellationToken cancellationToken) => new(Seal(plain, path));
 
-    public Plaintext Decrypt(ReadOnlySpan<byte> data, ReadOnlySpan<byte> path) => new(Open(data, path), Prefix);
+    public Plaintext Decrypt(ReadOnlySpan<byte> data, ReadOnlySpan<byte> path) => new(Open(data, path), CurrentKey);
 
     /// <exception cref="CryptographicException">The data is too short.</exception>
     public static void RequireLength(ReadOnlySpan<byte> data, int length)

@@ -6,7 +6,7 @@ using Org.BouncyCastle.Crypto.Parameters;
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 
 /// <summary>The secretbox of NaCl (XSalsa20 and Poly1305): a random nonce, the tag, the ciphertext.</summary>
-internal sealed class SecretboxProvider(string name, byte[] key) : LocalProvider("secretbox", name)
+internal sealed class SecretboxProvider(string name, byte[] key) : LocalProvider("secretbox", name, key)
 {
     private const int NonceSize = 24;
     private const int TagSize = 16;
@@ -41,7 +41,7 @@ internal sealed class SecretboxProvider(string name, byte[] key) : LocalProvider
     private (XSalsa20Engine Cipher, Poly1305 Authenticator) Begin(ReadOnlySpan<byte> nonce)
     {
         var cipher = new XSalsa20Engine();
-        cipher.Init(forEncryption: true, new ParametersWithIV(new KeyParameter(key), nonce.ToArray()));
+        cipher.Init(forEncryption: true, new ParametersWithIV(new KeyParameter(Key), nonce.ToArray()));
         var first = new byte[32];
         cipher.ProcessBytes(new byte[32], first);
         var authenticator = new Poly1305();
