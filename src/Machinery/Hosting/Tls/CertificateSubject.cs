@@ -1,3 +1,4 @@
+using System.Formats.Asn1;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
@@ -16,13 +17,27 @@ public sealed record CertificateSubject(string User, IReadOnlyList<string> Group
         try
         {
             _ = (certificate.NotBefore, certificate.NotAfter); // they are parsed on first use
-            var parts = certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false).Where(p => !p.HasMultipleElements)
+            var parts = certificate.SubjectName.EnumerateRelativeDistinguishedNames(reversed: false).SelectMany(Attributes)
                 .ToLookup(p => p.GetSingleElementType().Value, p => p.GetSingleElementValue() ?? "", StringComparer.Ordinal);
             return parts[CommonName].Count() > 1 ? null : new(parts[CommonName].FirstOrDefault(""), [.. parts[Organization]]);
         }
-        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        catch (Exception e) when (e is CryptographicException or ArgumentException or AsnContentException)
         {
             return null;
         }
+    }
+
+    /// <summary>Splits a part with several attributes, which is how Go writes several organizations. .NET cannot read such parts.</summary>
+    private static IEnumerable<X500RelativeDistinguishedName> Attributes(X500RelativeDistinguishedName part)
+    {
+        if (!part.HasMultipleElements) return [part];
+        var name = new AsnWriter(AsnEncodingRules.DER);
+        using (name.PushSequence())
+        {
+            for (var set = new AsnReader(part.RawData, AsnEncodingRules.DER).ReadSetOf(skipSortOrderValidation: true); set.HasData;)
+                using (name.PushSetOf()) name.WriteEncodedValue(set.ReadEncodedValue().Span);
+        }
+
+        return new X500DistinguishedName(name.Encode()).EnumerateRelativeDistinguishedNames(reversed: false);
     }
 }
