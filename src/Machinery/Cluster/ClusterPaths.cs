@@ -68,11 +68,12 @@ public sealed record ClusterPaths(string Root)
     public static ClusterPaths From(string? option) =>
         new(Path.GetFullPath(option ?? Environment.GetEnvironmentVariable("MK_STATE") ?? DefaultRoot));
 
+    /// <summary>Other users could read the logs, and block a restart by locking a file that they can read.</summary>
     public void CreateFolders()
     {
         foreach (var folder in new[] { Root, Pki, Path.Combine(Pki, "etcd"), Conf, Logs, Run, Images }) Directory.CreateDirectory(folder);
-        File.SetUnixFileMode(Pki, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        File.SetUnixFileMode(Conf, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        foreach (var folder in new[] { Pki, Conf, Logs, Run })
+            File.SetUnixFileMode(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
     }
 
     /// <summary>Deletes the state folder: data, certificates and logs. A folder that is a mount point is only emptied.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster;
 
@@ -107,11 +108,8 @@ public sealed record ClusterSpec
         File.Exists(paths.SpecFile) ? JsonSerializer.Deserialize(File.ReadAllText(paths.SpecFile), ClusterJson.Default.ClusterSpec) : null;
 
     /// <summary>Other programs may read it at any time.</summary>
-    internal void Save(ClusterPaths paths)
-    {
-        File.WriteAllText(paths.SpecFile + ".tmp", JsonSerializer.Serialize(this, ClusterJson.Default.ClusterSpec) + "\n");
-        File.Move(paths.SpecFile + ".tmp", paths.SpecFile, overwrite: true);
-    }
+    internal void Save(ClusterPaths paths) =>
+        PemFiles.WritePrivate(paths.SpecFile, JsonSerializer.Serialize(this, ClusterJson.Default.ClusterSpec) + "\n");
 
     private static void Require(string what, int number, int most, int least = 1)
     {

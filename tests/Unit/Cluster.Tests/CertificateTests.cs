@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Pki;
 
@@ -23,6 +24,18 @@ public sealed class CertificateTests : IDisposable
         var after = CertificateInventory.Read(paths);
         Assert.Equal(before.Count - 3, renewed);
         Assert.All(before.Zip(after), c => Assert.Equal(c.First.Authority is null, c.First == c.Second));
+    }
+
+    [Fact]
+    public void Other_users_cannot_open_logs_or_locks_and_a_node_cannot_pose_as_a_server_on_localhost()
+    {
+        var paths = new ClusterPaths(_folder);
+        paths.CreateFolders();
+        new ClusterPki(paths, TimeProvider.System).Ensure(PkiPlan.Local(new ClusterSpec { Nodes = 1 }));
+
+        Assert.All([paths.Logs, paths.Run], folder => Assert.False(File.GetUnixFileMode(folder).HasFlag(UnixFileMode.OtherExecute)));
+        using var kubelet = X509CertificateLoader.LoadCertificateFromFile(paths.PkiFile("kubelet-node-1.crt"));
+        Assert.Equal((true, false), (kubelet.MatchesHostname("node-1"), kubelet.MatchesHostname("127.0.0.1")));
     }
 
     [Fact]

@@ -91,7 +91,13 @@ internal sealed class SmallDisk(string folder, string image, int? container)
         var temporary = image + ".new";
         try
         {
-            await using (var file = File.Create(temporary))
+            var options = new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.Write,
+                UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite, // it gets a copy of the store
+            };
+            await using (var file = new FileStream(temporary, options))
                 file.SetLength(long.Parse(used.Split('\t')[0], CultureInfo.InvariantCulture) + FreeBytes);
             await RunAsync("mkfs.ext4", ["-q", "-m", "0", temporary], cancellationToken).ConfigureAwait(false);
             await CopyToAsync(temporary, cancellationToken).ConfigureAwait(false);

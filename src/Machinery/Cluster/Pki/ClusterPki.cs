@@ -113,7 +113,7 @@ public sealed class ClusterPki(ClusterPaths paths, TimeProvider time)
         {
             Client(cluster, "proxy-" + node.Name, plan.ServerUrl, "system:kube-proxy");
             Client(cluster, "kubelet-" + node.Name, plan.ServerUrl, "system:node:" + node.Name, "system:nodes");
-            var (dns, ips) = PkiPlan.Split([node.Name, "localhost", "127.0.0.1", .. node.Addresses]);
+            var (dns, ips) = PkiPlan.Split([node.Name, .. node.Addresses]);
             Ensure(cluster, "kubelet-" + node.Name, new CertificateSpec
             {
                 CommonName = "system:node:" + node.Name,
