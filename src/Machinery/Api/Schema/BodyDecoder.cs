@@ -66,6 +66,8 @@ public static class BodyDecoder
             throw ApiErrors.BadRequest(
                 $"failed to create typed patch object ({config["metadata"]?["namespace"]}/{config["metadata"]?["name"]}; "
                 + $"{kind.ApiVersion}, Kind={kind.Kind}): .{unknown[Unknown.Length..^1]}: field not declared in schema");
+        // Later problems, such as unknown fields, have not been recorded.
+        if (problems.Count >= StrictDecoder.MaxProblems) throw ApiErrors.BadRequest($"too many duplicate fields, such as: {problems[0]}");
         if (dataVersion.Length == 0 || dataKind.Length == 0)
             throw ApiErrors.BadRequest("invalid object type: apiVersion and kind must be set");
         if (validation == FieldValidation.Warn && warn is not null) problems.ForEach(warn);
