@@ -109,21 +109,24 @@ spec:
       - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/ephemeralcontainers] }
   variables:
     - { name: user, expression: "int(namespaceObject.metadata.labels['example.mk.dev/user-id'])" }
+    - { name: isPod, expression: "request.kind.kind == 'Pod' && request.operation != 'DELETE'" }
     - name: grace
       expression: >-
         request.operation == 'DELETE' ? dyn(request.options).?gracePeriodSeconds.orValue(0)
         : request.kind.kind == 'Eviction' ? dyn(object).?deleteOptions.?gracePeriodSeconds.orValue(0)
-        : request.kind.kind == 'Pod' && request.operation == 'CREATE' ? object.spec.terminationGracePeriodSeconds : 0
+        : variables.isPod ? object.spec.terminationGracePeriodSeconds : 0
   validations:
     - expression: >-
         request.resource.resource != 'networkpolicies'
         || authorizer.group('networking.k8s.io').resource('networkpolicies').check('delete').allowed()
       message: only administrators can change NetworkPolicies
     - expression: >-
-        request.kind.kind != 'Pod' || request.operation == 'DELETE'
-        || [object.spec.containers, object.spec.?initContainers.orValue([]), object.spec.?ephemeralContainers.orValue([])].all(list,
+        !variables.isPod || object.spec.?securityContext.?runAsUser.orValue(variables.user) == variables.user
+        && [object.spec.containers, object.spec.?initContainers.orValue([]), object.spec.?ephemeralContainers.orValue([])].all(list,
         list.all(c, c.?securityContext.?runAsUser.orValue(object.spec.?securityContext.?runAsUser.orValue(0)) == variables.user))
       messageExpression: "'runAsUser must be ' + string(variables.user)"
+    # The kernel counts what a pod with a user namespace uses toward the limits of root.
+    - { expression: "!variables.isPod || object.spec.?hostUsers.orValue(true)", message: hostUsers must not be false }
     - { expression: variables.grace <= 300, message: a grace period must not exceed 300 seconds }
 ---
 apiVersion: admissionregistration.k8s.io/v1

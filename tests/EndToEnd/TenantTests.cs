@@ -17,6 +17,7 @@ public sealed class TenantTests(LocalClusterFixture cluster)
         (await cluster.KubectlAsync($"apply -f {Example}")).MustSucceed();
         await ExpectAsync("delete networkpolicy isolated --dry-run=server", "only administrators");
         await ExpectAsync("create --dry-run=server -f -", "runAsUser must be 10001", Pod(user: 1000));
+        await ExpectAsync("create --dry-run=server -f -", "hostUsers must not be false", Pod(user: 10001) + "\n  hostUsers: false");
         await ExpectAsync("run root --image busybox:1.35 --dry-run=server", "violates PodSecurity");
         await ExpectAsync("create service nodeport open --tcp 80 --dry-run=server", "exceeded quota");
         await ExpectAsync("create --dry-run=server -f -", "requests.memory=3Gi",
