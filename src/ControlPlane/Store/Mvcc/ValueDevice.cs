@@ -146,6 +146,7 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
 
     private void Write(int segment, ulong address, ReadOnlySpan<byte> bytes)
     {
+        UpdateUnwritten(segment, address, bytes);
         try
         {
             _newest = Math.Max(_newest, segment);
@@ -164,8 +165,18 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
         }
     }
 
+    /// <summary>A write can end with a sector that is partly filled. The next write replaces that sector, also in memory.</summary>
+    private void UpdateUnwritten(int segment, ulong address, ReadOnlySpan<byte> bytes)
+    {
+        foreach (var ((inSegment, start), older) in _unwritten)
+        {
+            if (inSegment == segment) Overlay(bytes, address, older, start);
+        }
+    }
+
     private bool Read(int segment, ulong address, Span<byte> target)
     {
+        var isComplete = true;
         try
         {
             target.Clear();
@@ -173,7 +184,7 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            if (_unwritten.IsEmpty) return false;
+            isComplete = IsUnwritten(segment, address, address + (ulong)target.Length);
         }
 
         foreach (var ((inSegment, start), bytes) in _unwritten)
@@ -181,15 +192,26 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
             if (inSegment == segment) Overlay(bytes, start, target, address);
         }
 
-        return true;
+        return isComplete;
     }
 
-    /// <summary>Copies the part of unwritten bytes that overlaps the range being read.</summary>
-    private static void Overlay(byte[] bytes, ulong start, Span<byte> target, ulong address)
+    /// <summary>Whether all bytes of a range are in memory.</summary>
+    private bool IsUnwritten(int segment, ulong from, ulong to)
+    {
+        foreach (var ((_, start), bytes) in _unwritten.Where(u => u.Key.Segment == segment).OrderBy(u => u.Key.Address))
+        {
+            if (start <= from) from = Math.Max(from, start + (ulong)bytes.Length);
+        }
+
+        return from >= to;
+    }
+
+    /// <summary>Copies the part of the bytes that overlaps the target.</summary>
+    private static void Overlay(ReadOnlySpan<byte> bytes, ulong start, Span<byte> target, ulong address)
     {
         var from = Math.Max(start, address);
         var to = Math.Min(start + (ulong)bytes.Length, address + (ulong)target.Length);
-        if (from < to) bytes.AsSpan((int)(from - start), (int)(to - from)).CopyTo(target[(int)(from - address)..]);
+        if (from < to) bytes.Slice((int)(from - start), (int)(to - from)).CopyTo(target[(int)(from - address)..]);
     }
 
     private SafeFileHandle FileOf(int segment) => _files.GetOrAdd(
