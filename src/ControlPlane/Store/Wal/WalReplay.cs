@@ -28,6 +28,9 @@ internal sealed class WalReplay(IWalDisk disk)
     /// <summary>Number of bytes after <see cref="End"/> that belong to an unfinished write.</summary>
     public int TornBytes { get; private set; }
 
+    /// <summary>The bytes just before <see cref="End"/> that no frame proves to be durable.</summary>
+    public ReadOnlyMemory<byte> Unconfirmed { get; private set; }
+
     /// <summary>The next index when the segment was started.</summary>
     public ulong SegmentFirstIndex { get; private set; }
 
@@ -47,7 +50,7 @@ internal sealed class WalReplay(IWalDisk disk)
         }
 
         TakeHeader(segment, header, bytes.Slice(Frame.HeaderSize, header.Length));
-        int at = header.Size;
+        int at = header.Size, durable = 0;
         uint checksum = header.Checksum;
         _isRecoveredFull = true;
         while (Frame.IsValid(bytes[at..], checksum, out Frame frame) && frame.Type != FrameType.SegmentHeader)
@@ -56,11 +59,13 @@ internal sealed class WalReplay(IWalDisk disk)
                 TakeEntry(segment, new Entry(frame.Term, frame.Index, (EntryType)frame.Flags, Payload(segment, at, checksum, frame)));
             else Take(segment, frame, bytes.Slice(at + Frame.HeaderSize, frame.Length));
             checksum = frame.Checksum;
+            durable = (int)Math.Min(frame.Durable, at);
             at += frame.Size;
         }
 
         Finish(segment, bytes, at, isLast);
         LastChecksum = checksum;
+        if (isLast) Unconfirmed = bytes[durable..at].ToArray();
         return true;
     }
 

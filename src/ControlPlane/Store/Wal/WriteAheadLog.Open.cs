@@ -115,7 +115,9 @@ public sealed partial class WriteAheadLog
         if (_disk.List().Contains(WalSegment.Spare)) _spare = _disk.Open(WalSegment.Spare);
         if (replay.TornBytes > 0) _file.Write(replay.End, new byte[replay.TornBytes]);
 
-        // A process that was killed leaves its writes in the page cache. From here on they count as durable.
+        // The last writes may be in the page cache only, and from here on they count as durable. After a failed sync Linux marks their
+        // pages as clean, so they must be written again.
+        _file.Write(replay.End - replay.Unconfirmed.Length, replay.Unconfirmed.Span);
         _file.Sync();
     }
 }

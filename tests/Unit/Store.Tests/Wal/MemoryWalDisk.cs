@@ -10,6 +10,7 @@ public sealed class MemoryWalDisk : IWalDisk
 
     public long FreeBytes { get; set; } = long.MaxValue;
 
+    /// <summary>As on Linux, the bytes of a failed sync can still be read, but no later sync writes them.</summary>
     public bool SyncFails { get; set; }
 
     public int Syncs { get; private set; }
@@ -100,12 +101,11 @@ public sealed class MemoryWalDisk : IWalDisk
 
         public void Sync()
         {
+            (int low, int high) = (content.Low, content.High);
+            (content.Low, content.High) = (int.MaxValue, 0);
             if (disk.SyncFails) throw new IOException("I/O error");
             disk.Syncs++;
-            if (content.High > content.Low)
-                content.Bytes.AsSpan(content.Low, content.High - content.Low).CopyTo(content.Synced.AsSpan(content.Low));
-            content.Low = int.MaxValue;
-            content.High = 0;
+            if (high > low) content.Bytes.AsSpan(low, high - low).CopyTo(content.Synced.AsSpan(low));
         }
 
         public void Dispose()
