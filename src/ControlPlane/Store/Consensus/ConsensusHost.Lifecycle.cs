@@ -34,7 +34,7 @@ public sealed partial class ConsensusHost
         _reads = new ReadBarriers(options.Time, options.Random, options.RequestTimeout, options.LeaderTimeout);
         (_coreThread, _diskThread) = (options.Loops.Create("raft"), options.Loops.Create("wal"));
         _inbox = new CoreInbox(_coreThread);
-        _disk = new DiskWriter(wal, _diskThread, _inbox, peers, options.Time, _log);
+        _disk = new DiskWriter(wal, recovered.Snapshot.Index, _diskThread, _inbox, peers, options.Time, _log);
         ulong committed = recovered.HardState.Commit;
         _snapshots = new SnapshotTaker(options, files, _disk, metrics, _log) { NotBefore = committed };
         _applier = new Applier(machine, _inbox, _pending, _reads, _members, files, _snapshots, committed, options, _log);

@@ -97,11 +97,9 @@ public sealed partial class ConsensusHost : IConsensus, IPeerReports, ILogSpace,
     public async Task FreeSpaceAsync(CancellationToken cancellationToken)
     {
         await _applier.TakeSnapshotAsync(cancellationToken);
-        if (await _snapshots.NewestAsync(cancellationToken) is not { } newest || newest.Index > _applier.AppliedIndex) return;
-        var marked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        _disk.Enqueue(new DiskWork.Confirm(marked));
-        await marked.Task.WaitAsync(cancellationToken);
-        _disk.Enqueue(new DiskWork.FreeSpace(_files.Prune(newest.Index, keep: 1)));
+        if (await _snapshots.LastMarkedAsync(cancellationToken) is not { } marked || marked > _applier.AppliedIndex) return;
+        _files.Prune(before: marked);
+        _disk.Enqueue(new DiskWork.FreeSpace(marked));
     }
 
     /// <inheritdoc/>

@@ -10,8 +10,10 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// Owns the write-ahead log, in a loop of its own because syncs block. A turn takes all work that gathered during the last sync, writes it,
 /// syncs once, and then sends the promises that depend on it. A failure ends the member; on a full disk the writer waits for space.
 /// </summary>
+/// <param name="restored">Index of the snapshot that the member starts from.</param>
 internal sealed class DiskWriter(
-    WriteAheadLog wal, ILoopThread thread, CoreInbox core, IPeerTransport peers, TimeProvider time, ILogger log) : ITurnLoop, IDisposable
+    WriteAheadLog wal, ulong restored, ILoopThread thread, CoreInbox core, IPeerTransport peers, TimeProvider time, ILogger log)
+    : ITurnLoop, IDisposable
 {
     private const int MaxQueued = 512;
     private const int MaxBatch = 256;
@@ -25,6 +27,7 @@ internal sealed class DiskWriter(
     private readonly CancellationTokenSource _giveUp = new(Timeout.InfiniteTimeSpan, time);
     private readonly List<DiskWork> _batch = [];
     private int _queued;
+    private ulong _marked = restored;
 
     /// <summary>How much of the batch is written: complete pieces of work, and entries of the next one.</summary>
     private int _written;
@@ -50,6 +53,9 @@ internal sealed class DiskWriter(
 
     /// <summary>Bytes written to the log.</summary>
     public long WrittenBytes => wal.WrittenBytes;
+
+    /// <summary>Index of the last snapshot whose mark in the log is durable, so that a restart can use it; 0 for none.</summary>
+    public ulong MarkedIndex => Volatile.Read(ref _marked);
 
     /// <summary>Adds work. The core bounds how much is under way, so there is always room.</summary>
     public void Enqueue(DiskWork work)
@@ -150,10 +156,12 @@ internal sealed class DiskWriter(
         switch (work)
         {
             case DiskWork.Store store:
+                if (store.Ready.Snapshot is { } received) Volatile.Write(ref _marked, received.Index);
                 foreach (Message promise in store.Ready.MessagesAfterPersist) peers.Send(promise);
                 core.Stored();
                 break;
             case DiskWork.MarkSnapshot mark:
+                Volatile.Write(ref _marked, mark.Point.Index);
                 core.Post(new CoreCommand.SnapshotStored(mark.Point));
                 Release(mark.ReleaseThrough, all: false);
                 break;

@@ -76,18 +76,22 @@ internal sealed class SnapshotTaker(
             options.Background).Unwrap();
     }
 
-    /// <summary>Waits for the snapshot that is being written, if any, and returns the newest one after verifying it.</summary>
+    /// <summary>
+    /// Waits for the snapshot that is being written, if any. Returns the index of the last one that is marked in the log, after verifying
+    /// its file; null if there is none.
+    /// </summary>
     /// <exception cref="InvalidDataException">It is damaged.</exception>
-    public async Task<SnapshotPoint?> NewestAsync(CancellationToken cancellationToken)
+    public async Task<ulong?> LastMarkedAsync(CancellationToken cancellationToken)
     {
         await _running.WaitAsync(cancellationToken);
-        Stream? file = files.Open(files.Indexes().LastOrDefault());
+        var durable = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        disk.Enqueue(new DiskWork.Confirm(durable));
+        await durable.Task.WaitAsync(cancellationToken);
+        ulong index = disk.MarkedIndex;
+        Stream? file = files.Open(index);
         if (file is null) return null;
-        await using (file)
-        {
-            await SnapshotFile.VerifyAsync(file, cancellationToken);
-            return SnapshotPoints.FromWire(SnapshotFile.ReadHeader(file).Point);
-        }
+        await using (file) await SnapshotFile.VerifyAsync(file, cancellationToken);
+        return index;
     }
 
     public Task StopAsync()
@@ -108,7 +112,9 @@ internal sealed class SnapshotTaker(
                     header, target => source.WriteToAsync(throttled ? new ThrottledStream(target, options.Time) : target, _stop.Token),
                     _stop.Token);
             Volatile.Write(ref _lastSize, files.SizeOf(point.Index));
-            ulong oldest = files.Prune(point.Index);
+
+            // Until the new mark is durable, a restart needs the last marked file. A snapshot from the leader can be newer than this one.
+            ulong oldest = files.Prune(before: Math.Min(disk.MarkedIndex, point.Index));
             metrics.Snapshots.Increment();
             ConsensusLog.SnapshotStored(log, point.Index, (long)options.Time.GetElapsedTime(began).TotalMilliseconds);
             disk.Enqueue(new DiskWork.MarkSnapshot(point, oldest));

@@ -12,7 +12,6 @@ internal sealed class SnapshotStore
 {
     private const string Suffix = ".snap";
     private const string Unfinished = ".tmp";
-    private const int Kept = 2;
     private const int CopyBytes = 256 << 10;
     private readonly ISnapshotFolder _folder;
     private readonly SnapshotTimings? _timings;
@@ -65,12 +64,12 @@ internal sealed class SnapshotStore
             },
             cancellationToken);
 
-    /// <summary>Deletes all but the newest files up to <paramref name="through"/> and returns the index of the oldest one kept.</summary>
-    public ulong Prune(ulong through, int keep = Kept)
+    /// <summary>Deletes the files before an index, and returns the index of the oldest one kept; 0 if there is none.</summary>
+    public ulong Prune(ulong before)
     {
-        ulong[] old = [.. Indexes().Where(i => i <= through)];
-        foreach (ulong index in old.SkipLast(keep)) _folder.Delete(NameOf(index));
-        return old.TakeLast(keep).FirstOrDefault();
+        IReadOnlyList<ulong> indexes = Indexes();
+        foreach (ulong index in indexes.Where(i => i < before)) _folder.Delete(NameOf(index));
+        return indexes.FirstOrDefault(i => i >= before);
     }
 
     private static string NameOf(ulong index) => index.ToString("x16", CultureInfo.InvariantCulture) + Suffix;

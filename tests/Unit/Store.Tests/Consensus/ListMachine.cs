@@ -21,6 +21,9 @@ internal sealed class ListMachine : IStateMachine
     /// <summary>The size that the machine claims to have.</summary>
     public long Size { get; set; }
 
+    /// <summary>Writing a snapshot fails as on a full disk.</summary>
+    public bool SnapshotsFail { get; set; }
+
     public void Apply(in CommittedEntry entry, IApplyContext context)
     {
         byte[] request = entry.Request.ToArray();
@@ -44,7 +47,7 @@ internal sealed class ListMachine : IStateMachine
 
     public ISnapshotSource CaptureSnapshot()
     {
-        lock (_items) return new Source([.. _items]);
+        lock (_items) return new Source([.. _items], SnapshotsFail);
     }
 
     public async Task RestoreAsync(Stream source, ulong appliedIndex, CancellationToken cancellationToken)
@@ -66,10 +69,11 @@ internal sealed class ListMachine : IStateMachine
         }
     }
 
-    private sealed class Source(List<byte[]> items) : ISnapshotSource
+    private sealed class Source(List<byte[]> items, bool fails) : ISnapshotSource
     {
         public async Task WriteToAsync(Stream target, CancellationToken cancellationToken)
         {
+            if (fails) throw new IOException("No space left on device");
             var length = new byte[4];
             foreach (byte[] item in items)
             {
