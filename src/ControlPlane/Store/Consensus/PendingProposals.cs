@@ -20,7 +20,10 @@ internal sealed class PendingProposal(ulong number, ReadOnlyMemory<byte> data, C
     /// <summary>The leader it was sent to; 0 while it waits for one.</summary>
     public ulong SentTo { get; set; }
 
-    /// <summary>The term in which it was sent. It can become an entry of this term only.</summary>
+    /// <summary>
+    /// The term in which it was sent. It can become an entry of this term only. <see cref="ulong.MaxValue"/> while it waits to be sent
+    /// again.
+    /// </summary>
     public ulong SentTerm { get; set; }
 
     public void Fail(ConsensusException failure)
@@ -97,11 +100,16 @@ internal sealed class PendingProposals(TimeProvider time, Random random, int lim
 
     /// <summary>
     /// The proposals that can no longer be applied, now that an entry of a later term has been: they were sent to leaders of earlier terms,
-    /// whose entries all come before it. They may be proposed again.
+    /// whose entries all come before it. They may be proposed again. Each is returned only once until it has been sent again.
     /// </summary>
     public PendingProposal[] LostBefore(ulong term)
     {
-        lock (_lock) return [.. _byNumber.Values.Where(p => p.SentTo != 0 && p.SentTerm < term)];
+        lock (_lock)
+        {
+            PendingProposal[] lost = [.. _byNumber.Values.Where(p => p.SentTo != 0 && p.SentTerm < term)];
+            foreach (PendingProposal pending in lost) pending.SentTerm = ulong.MaxValue;
+            return lost;
+        }
     }
 
     /// <summary>
