@@ -104,6 +104,7 @@ internal sealed partial class WatchSession
                 break;
             case WatchRequest.RequestUnionOneofCase.ProgressRequest:
                 var revision = await DeliverAsync(cancellationToken);
+                if (_watchers.Values.Any(w => w.IsInTheFuture(revision))) break;
                 await SendAsync(new WatchResponse { Header = _header(revision), WatchId = NoWatcher }, cancellationToken);
                 break;
         }
@@ -175,8 +176,7 @@ internal sealed partial class WatchSession
     {
         foreach (var watcher in _watchers.Values.Where(w => w.WantsProgress))
         {
-            var isInTheFuture = watcher.Start > revision + 1;
-            if (!watcher.WasBusy && !isInTheFuture)
+            if (!watcher.WasBusy && !watcher.IsInTheFuture(revision))
                 await SendAsync(new WatchResponse { Header = _header(revision), WatchId = watcher.Id }, cancellationToken);
             watcher.WasBusy = false;
         }

@@ -36,6 +36,9 @@ internal sealed class Watcher(long id, KeyRange range, WatchCreateRequest reques
     /// <summary>Sets the first revision of those being sent; 0 when all have been sent.</summary>
     public void Serving(long from) => Volatile.Write(ref _servingFrom, from);
 
+    /// <summary>Whether a progress notification for this revision would move the client back before its start.</summary>
+    public bool IsInTheFuture(long revision) => Start > revision + 1;
+
     public bool Wants(Change change) => change.Version.Main >= Start && !(change.Version.IsDeletion ? _noDeletes : _noPuts);
 
     /// <summary>Returns whether it has become pending; <see cref="Wake"/> must then follow.</summary>

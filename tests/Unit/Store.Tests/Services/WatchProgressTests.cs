@@ -33,4 +33,24 @@ public sealed class WatchProgressTests
                 Assert.NotEqual(1, call.ResponseStream.Current.WatchId);
         }
     }
+
+    [Fact]
+    public async Task A_progress_request_is_not_answered_while_a_watch_starts_in_the_future()
+    {
+        await using var store = await LocalStore.StartAsync();
+        using var call = new Etcdserverpb.Watch.WatchClient(store.Channel).Watch();
+        WatchRequest[] requests =
+        [
+            new() { CreateRequest = new WatchCreateRequest { Key = ByteString.CopyFromUtf8("a"), WatchId = 1, StartRevision = 100 } },
+            new() { ProgressRequest = new WatchProgressRequest() },
+            new() { CancelRequest = new WatchCancelRequest { WatchId = 1 } },
+            new() { ProgressRequest = new WatchProgressRequest() },
+        ];
+        foreach (var request in requests) await call.RequestStream.WriteAsync(request);
+        foreach (var expected in ((long, bool)[])[(1, false), (1, true), (-1, false)])
+        {
+            Assert.True(await call.ResponseStream.MoveNext(CancellationToken.None));
+            Assert.Equal(expected, (call.ResponseStream.Current.WatchId, call.ResponseStream.Current.Canceled));
+        }
+    }
 }
