@@ -26,7 +26,14 @@ internal static class RequestChecks
     public static StoreError? Check(TxnRequest request, int maxOperations)
     {
         if (CheckParts(request, maxOperations) is { } refusal) return refusal;
-        return CheckOverlaps(request.Success).Refusal ?? CheckOverlaps(request.Failure).Refusal;
+        return CheckBranch(request.Success) ?? CheckBranch(request.Failure);
+    }
+
+    /// <summary>All puts of a branch share one revision, including those of nested transactions.</summary>
+    private static StoreError? CheckBranch(IReadOnlyList<RequestOp> ops)
+    {
+        var (refusal, puts, _) = CheckOverlaps(ops);
+        return refusal ?? (puts.Count > KeyVersion.MaxPutsPerRevision ? StoreError.TooManyOps : null);
     }
 
     private static StoreError? CheckParts(TxnRequest request, int maxOperations)
