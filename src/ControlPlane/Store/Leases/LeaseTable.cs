@@ -11,6 +11,9 @@ internal sealed class LeaseTable
     private readonly Lock _gate = new();
     private readonly Dictionary<long, Lease> _leases = [];
 
+    /// <summary>Removed leases whose keys readers may still see.</summary>
+    private readonly List<(long Id, long Ttl)> _ended = [];
+
     public bool Exists(long id)
     {
         lock (_gate) return _leases.ContainsKey(id);
@@ -55,6 +58,22 @@ internal sealed class LeaseTable
         lock (_gate) return [.. _leases.OrderBy(l => l.Key).Select(l => (l.Key, l.Value.Ttl))];
     }
 
+    /// <summary>
+    /// Calls <paramref name="takeKeys"/> for the published keys, and returns them with all leases that they can be attached to, including
+    /// those removed since the last <see cref="ForgetEnded"/>.
+    /// </summary>
+    public (T Keys, IReadOnlyList<(long Id, long Ttl)> Leases) Capture<T>(Func<T> takeKeys)
+    {
+        lock (_gate) return (takeKeys(), [.. All().UnionBy(_ended, l => l.Id)]);
+    }
+
+    /// <summary>Called by the applier after it has published the keys.</summary>
+    public void ForgetEnded()
+    {
+        if (_ended.Count == 0) return;
+        lock (_gate) _ended.Clear();
+    }
+
     /// <summary>False if the id is already in use.</summary>
     public bool Grant(long id, long ttl)
     {
@@ -63,7 +82,10 @@ internal sealed class LeaseTable
 
     public void Remove(long id)
     {
-        lock (_gate) _leases.Remove(id);
+        lock (_gate)
+        {
+            if (_leases.Remove(id, out var lease)) _ended.Add((id, lease.Ttl));
+        }
     }
 
     /// <summary>Moves a key from one lease to another; 0 means no lease.</summary>
@@ -79,7 +101,11 @@ internal sealed class LeaseTable
 
     public void Clear()
     {
-        lock (_gate) _leases.Clear();
+        lock (_gate)
+        {
+            _ended.AddRange(All());
+            _leases.Clear();
+        }
     }
 
     private sealed class Lease(long ttl)

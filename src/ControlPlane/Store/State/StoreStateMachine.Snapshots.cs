@@ -16,17 +16,13 @@ internal sealed partial class StoreStateMachine
     }
 
     /// <summary>
-    /// Like <see cref="CaptureSnapshot"/>, but from any thread, and of what readers see. A lease that is being revoked at that moment may
-    /// still be included with its keys.
+    /// Like <see cref="CaptureSnapshot"/>, but from any thread, and of what readers see. The lease of every key is included. Leases
+    /// that the current batch grants or ends may be included too.
     /// </summary>
     public StateSnapshot CaptureForReading()
     {
-        var before = _leases.All();
-        var keys = _keys.Pin();
-        return new StateSnapshot(keys, [.. before.UnionBy(_leases.All(), l => l.Id)], _alarms.All, _auth.State)
-        {
-            Renewals = _leases.Renewals(),
-        };
+        var (keys, leases) = _leases.Capture(_keys.Pin);
+        return new StateSnapshot(keys, leases, _alarms.All, _auth.State) { Renewals = _leases.Renewals() };
     }
 
     /// <inheritdoc/>
@@ -79,6 +75,7 @@ internal sealed partial class StoreStateMachine
 
         _keys.FinishRestore();
         _keys.Publish();
+        _leases.ForgetEnded();
         _listener?.Reset(View);
     }
 }

@@ -82,6 +82,7 @@ internal sealed partial class StoreStateMachine : IStateMachine, IHashedState, I
     public void CompleteBatch(ulong appliedIndex)
     {
         _keys.Publish();
+        _leases.ForgetEnded();
         if (_hasUnseen) _listener?.Reset(View);
         else _listener?.Publish(View, _unpublished);
         _hasUnseen = false;
