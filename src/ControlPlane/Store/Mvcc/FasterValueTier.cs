@@ -17,6 +17,9 @@ internal sealed class FasterValueTier : IValueTier
 
     /// <summary>The engine before the last <see cref="Clear"/>. Some readers may still have been using it then.</summary>
     private ValueEngine? _previous;
+
+    /// <summary>The previous engine, as long as the published view needs its values.</summary>
+    private volatile ValueEngine? _cleared;
     private Task _compacting = Task.CompletedTask;
     private long _live;
     private bool _isUsed;
@@ -50,7 +53,12 @@ internal sealed class FasterValueTier : IValueTier
         _live += value.Length + ValueEngine.RecordOverhead;
     }
 
-    public ByteString? Read(long id) => _engine.Read(id);
+    /// <summary>An id has the same value in both engines, because both contain the same history.</summary>
+    public ByteString? Read(long id)
+    {
+        var (engine, cleared) = (_engine, _cleared);
+        return engine.Read(id) ?? cleared?.Read(id);
+    }
 
     public void Remove(long id, int length)
     {
@@ -92,10 +100,12 @@ internal sealed class FasterValueTier : IValueTier
         lock (_gate)
         {
             if (_compacting.IsCompleted) _previous?.Delete();
-            _previous = _engine;
+            _cleared = _previous = _engine;
             _engine = new ValueEngine(NextPath(), _written);
         }
     }
+
+    public void ForgetCleared() => _cleared = null;
 
     /// <summary>If a compaction is running, the files stay until the process ends.</summary>
     public void Dispose()

@@ -128,6 +128,9 @@ internal sealed class MvccStore : IDisposable
     /// <summary>Completes what <see cref="Reset"/> began.</summary>
     public void FinishRestore() => _candidates.Sort();
 
+    /// <summary>Readers have a view of the restored keys, and no longer need the values from before <see cref="Reset"/>.</summary>
+    public void ForgetOldValues() => _values.ForgetCleared();
+
     public void Dispose() => _values.Dispose();
 
     /// <summary>Records the first version of a new key.</summary>

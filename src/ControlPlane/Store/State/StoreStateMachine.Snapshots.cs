@@ -77,5 +77,6 @@ internal sealed partial class StoreStateMachine
         _keys.Publish();
         _leases.ForgetEnded();
         _listener?.Reset(View);
+        _keys.ForgetOldValues();
     }
 }

@@ -48,6 +48,17 @@ public sealed class CaptureTests : IDisposable
         Assert.Equal((false, false), await CaptureAsync());
     }
 
+    [Fact]
+    public async Task Values_can_be_read_while_a_snapshot_is_installed()
+    {
+        Assert.True(_state.View.TryGet([30], _state.View.Revision, out _, out var last));
+        await InstallAsync(_state, () =>
+        {
+            Assert.NotNull(_state.View.Values.Read(last.ValueId));
+            return Task.CompletedTask;
+        });
+    }
+
     private void Apply(IMessage request) => _state.Apply(new CommittedEntry(1, 1, StoreCommand.Encode(request).Request), new NoCaller());
 
     private async Task<(bool HasKey, bool HasLease)> CaptureAsync()

@@ -66,6 +66,7 @@ public abstract class ValueTierTests
         using var tier = Create();
         tier.Write(1, Value(1, 10));
         tier.Clear();
+        tier.ForgetCleared();
         Assert.Null(tier.Read(1));
         tier.Write(1, Value(2, 10));
         Assert.Equal(Value(2, 10), tier.Read(1));
