@@ -53,6 +53,9 @@ internal sealed record RestoredCluster(int Keys, long Revision, ulong ClusterId,
 /// </summary>
 internal static class SnapshotRestore
 {
+    /// <summary>The name of the member's folder until it is complete.</summary>
+    private const string Unfinished = "member.restoring";
+
     public static async Task<int> RunAsync(string file, string[] args)
     {
         var bound = FlagBinder.Bind<RestoreOptions>("mk-store snapshot restore", args, "ETCD");
@@ -83,14 +86,23 @@ internal static class SnapshotRestore
         return new RestoredCluster(snapshot.LiveKeys, snapshot.View.Revision, cluster, identity.Self.Id);
     }
 
+    /// <summary>Keeps a member whose restore was interrupted from starting as a new, empty one.</summary>
+    /// <exception cref="InvalidOperationException">A restore into the folder was interrupted.</exception>
+    public static void RequireFinished(string folder)
+    {
+        if (Directory.Exists(Path.Combine(folder, Unfinished)) && !Directory.Exists(Path.Combine(folder, "member")))
+            throw new InvalidOperationException($"a restore into {folder} was interrupted: repeat it, or delete {Unfinished} there");
+    }
+
     private static async Task WriteMemberAsync(
         string folder, WalOwner owner, ImmutableArray<Member> founders, EtcdSnapshotReader snapshot, SnapshotPoint point,
         CancellationToken cancellationToken)
     {
         var header = new SnapshotHeader { Point = SnapshotPoints.ToWire(point), ClusterId = owner.ClusterId };
         header.Members.AddRange(founders.Select(MemberRecords.ToRecord));
-        var member = Directory.CreateDirectory(
-            Path.Combine(folder, "member"), UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute).FullName;
+        var member = Path.Combine(folder, Unfinished);
+        if (Directory.Exists(member)) Directory.Delete(member, recursive: true);
+        Directory.CreateDirectory(member, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         var view = snapshot.View;
         var head = new StateHead(
             view.Revision, view.CompactRevision, [.. snapshot.Alarms.Where(a => a.Alarm == Etcdserverpb.AlarmType.Corrupt)],
@@ -99,5 +111,7 @@ internal static class SnapshotRestore
             .SaveAsync(header, target => StateWriter.WriteAsync(target, head, view, cancellationToken), cancellationToken);
         var recovered = new RecoveredState(new HardState(1, 0, point.Index), point, []);
         WriteAheadLog.Create(new PosixWalDisk(Path.Combine(member, "wal")), new WalOptions(), owner, recovered).Dispose();
+        Directory.Move(member, Path.Combine(folder, "member"));
+        DurableFiles.SyncFolder(folder);
     }
 }

@@ -1,11 +1,13 @@
 using Etcdserverpb;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.ControlPlane.Store;
 using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Consensus;
 using MiniKube.ControlPlane.Store.Leases;
 using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.Operations;
+using MiniKube.ControlPlane.Store.Operations.Recovery;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -130,6 +132,20 @@ public sealed class BackupTests : IDisposable
         Assert.Equal(3, left.Count);
         Assert.NotNull(left[2].ProvenAt);
         Assert.Equal(["the disk lies", "the disk lies", null], left.Select(b => b.Failure));
+    }
+
+    [Fact]
+    public async Task A_member_does_not_start_until_an_interrupted_restore_is_repeated()
+    {
+        await FillAsync();
+        var file = _catalog.PathOf((await Taker().TakeAsync(default)).File);
+        var options = new StoreOptions { DataDir = Path.Combine(_folder, "data") };
+        Directory.CreateDirectory(Path.Combine(options.DataDir, "member.restoring", "snap"));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RecoverCommands.PrepareAsync(options, NullLogger.Instance, default));
+
+        await SnapshotRestore.RestoreAsync(file, new RestoreOptions { Store = options }, default);
+        await RecoverCommands.PrepareAsync(options, NullLogger.Instance, default);
+        Assert.Equal(["member"], Directory.GetDirectories(options.DataDir).Select(Path.GetFileName));
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using System.Globalization;
 using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
+using MiniKube.ControlPlane.Store.Wal;
 
 namespace MiniKube.ControlPlane.Store.Operations.Recovery;
 
@@ -50,6 +51,7 @@ internal static class MemberRecovery
         var (member, built) = (Path.Combine(dataFolder, "member"), Path.Combine(dataFolder, Building, "member"));
         if (Directory.Exists(member) || !Directory.Exists(built)) return;
         Directory.Move(built, member);
+        DurableFiles.SyncFolder(dataFolder);
         Directory.Delete(Path.Combine(dataFolder, Building));
     }
 
@@ -75,6 +77,7 @@ internal static class MemberRecovery
         var place = 1;
         while (Directory.Exists($"{member}.before-recover-{place}")) place++;
         var aside = $"{member}.before-recover-{place}";
+        DurableFiles.SyncFolder(dataFolder); // the new member must be durable before the old one is renamed
         Directory.Move(member, aside);
         Finish(dataFolder);
         return aside;

@@ -64,6 +64,7 @@ internal static class RecoverCommands
     public static async Task PrepareAsync(StoreOptions options, ILogger log, CancellationToken cancellationToken)
     {
         MemberRecovery.Finish(options.DataFolder);
+        SnapshotRestore.RequireFinished(options.DataFolder);
         if (!options.ForceNewCluster || !Directory.Exists(Path.Combine(options.DataFolder, "member"))) return;
         var report = await MemberReport.OfAsync(options.DataFolder, cancellationToken);
         if (report.Unreadable is { } reason) throw new InvalidOperationException($"--force-new-cluster: {reason}");
