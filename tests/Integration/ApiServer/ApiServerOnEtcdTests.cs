@@ -187,6 +187,20 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task WithoutTheStoreAProxyCanStartButGetsNoLatestList()
+    {
+        const string Services = "/api/v1/services";
+        _server.Impersonate("system:kube-proxy");
+        Assert.Equal(200, (await _server.GetAsync(Services)).Code);
+        _etcd.Kill();
+
+        Assert.Equal((503, "ServiceUnavailable"), Result(await _server.GetAsync(Services)));
+        Answer first = await _server.GetAsync($"{Services}?resourceVersion=0");
+        Assert.Equal("kubernetes", Assert.Single(first.Names));
+        Assert.Equal(200, (await _server.GetAsync($"{Services}?watch=1&timeoutSeconds=1&resourceVersion={first.Version}")).Code);
+    }
+
+    [Fact]
     public async Task HealthChecksAreMetrics() => Assert.Contains(
         "kubernetes_healthcheck{name=\"ping\",type=\"readyz\"} 1\n", await _server.ReadTextAsync("/metrics/slis"), StringComparison.Ordinal);
 

@@ -1,7 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
-using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -29,8 +28,8 @@ public sealed class CacheReader(CacheSet caches, ObjectRegistry registry) : IObj
     public async ValueTask<ObjectSnapshot> FreshSnapshotAsync(ResourceDescriptor resource, CancellationToken cancellationToken)
     {
         KindCache cache = caches.For(resource);
-        if (await caches.CatchUpAsync(cache, cancellationToken) is { } stale)
-            throw ApiErrors.ServiceUnavailable(stale);
+        if (await caches.CatchUpAsync(cache, cancellationToken) is { } reason)
+            throw CacheSet.Unconfirmed(reason);
         return cache.Snapshot();
     }
 

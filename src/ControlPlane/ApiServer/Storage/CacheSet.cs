@@ -66,7 +66,7 @@ public sealed partial class CacheSet
     }
 
     /// <summary>Makes sure the cache is filled and has everything that was written before this call.</summary>
-    /// <returns>Null, or the warning for an answer from a cache that could not be confirmed.</returns>
+    /// <returns>Null, or the reason why the cache could not be confirmed.</returns>
     /// <exception cref="StatusException">503: nothing is cached and the store cannot be read.</exception>
     public async ValueTask<string?> CatchUpAsync(KindCache cache, CancellationToken cancellationToken)
     {
@@ -75,11 +75,11 @@ public sealed partial class CacheSet
         try
         {
             long now = await _revisions.CurrentAsync(cancellationToken);
-            return await Feed.CatchUpAsync(now, CatchUpTimeout, cancellationToken) ? null : Stale("the watch on the store lags behind");
+            return await Feed.CatchUpAsync(now, CatchUpTimeout, cancellationToken) ? null : "the watch on the store lags behind";
         }
         catch (RpcException e) when (StoreErrors.IsTransient(e))
         {
-            return Stale(StoreErrors.Reason(e));
+            return StoreErrors.Reason(e);
         }
         catch (RpcException e)
         {
@@ -121,8 +121,8 @@ public sealed partial class CacheSet
         }
     }
 
-    private string Stale(string why) =>
-        $"{why}; answered from the cache at revision {Feed.Revision}, {Math.Max(1, (long)Health.Silence.TotalSeconds)}s old";
+    /// <summary>The error for a read that must be current, given the reason from <see cref="CatchUpAsync"/>.</summary>
+    internal static StatusException Unconfirmed(string reason) => ApiErrors.ServiceUnavailable($"the store cannot be read: {reason}");
 
     private void InvalidateAll(long missing)
     {

@@ -70,8 +70,8 @@ public static class StoreDrills
         });
 
     public static Drill QuorumLost { get; } = new("store-quorum", "The store loses its majority", """
-        Without a majority nothing can be written, and clients are told so at once. Reads of the API continue from its
-        cache, and so do the pods and their traffic: nobody notices but those who want to change something. When one member
+        Without a majority nothing can be written, and clients are told so at once. `kubectl get` is answered from the
+        cache, and the pods and their traffic continue: nobody notices but those who want to change something. When one member
         returns, writes succeed.
         """,
         async drill =>

@@ -29,7 +29,7 @@ public sealed class GetVerb(CacheSet caches)
             return await request.Resource.ToServedAsync(found, request.Aborted);
         // A client that learns that an object does not exist may delete its dependents.
         if (stale is not null)
-            throw ApiErrors.ServiceUnavailable(stale);
+            throw CacheSet.Unconfirmed(stale);
         if (await cache.IsLeftOutAsync(ns, name, request.Aborted))
             throw ApiErrors.InternalError($"{request.ResourceName} \"{name}\" is stored but cannot be read");
         throw ApiErrors.NotFound(request.ResourceName, name);
@@ -43,9 +43,9 @@ public sealed class GetVerb(CacheSet caches)
             await caches.ReachAsync(cache, ListQuery.ParseRevision(version), request.Aborted);
             return null;
         }
-        string? warning = await caches.CatchUpAsync(cache, request.Aborted);
-        if (warning is not null)
-            request.Context.AddWarning(warning);
-        return warning;
+        string? reason = await caches.CatchUpAsync(cache, request.Aborted);
+        if (reason is not null)
+            UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
+        return reason;
     }
 }

@@ -44,26 +44,26 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
     {
         KindCache cache = caches.For(request.Resource);
         if (query.Continue.Length > 0)
-            return await ContinueAsync(cache, filter, query, request.Aborted);
+            return await ContinueAsync(request, cache, filter, query);
         if (query.IsExact)
             return await ExactAsync(cache, filter, query.Revision!.Value, null, query.PageSize, request.Aborted);
         if (query.Revision is { } atLeast)
             await caches.ReachAsync(cache, atLeast, request.Aborted);
-        else if (await caches.CatchUpAsync(cache, request.Aborted) is { } warning)
-            request.Context.AddWarning(warning);
+        else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
+            UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
         ObjectSnapshot snapshot = cache.Snapshot();
         return ListPage.Cut(filter, snapshot.For(filter), null, snapshot.Revision, query.PageSize);
     }
 
-    private async ValueTask<ListPage> ContinueAsync(KindCache cache, ObjectFilter filter, ListQuery query,
-        CancellationToken cancellationToken)
+    private async ValueTask<ListPage> ContinueAsync(ApiRequest request, KindCache cache, ObjectFilter filter, ListQuery query)
     {
         var token = ContinueToken.Decode(query.Continue);
         if (query.ResourceVersion is not ("" or "0"))
             throw ApiErrors.BadRequest("specifying resource version is not allowed when using continue");
         if (token.Revision < 0)
         {
-            await caches.CatchUpAsync(cache, cancellationToken);
+            if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
+                UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
             ObjectSnapshot snapshot = cache.Snapshot();
             return ListPage.Cut(filter, snapshot.For(filter), token.Start, snapshot.Revision, query.PageSize);
         }
@@ -71,7 +71,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
         {
             if (token.Revision < compactor.Expired)
                 throw ApiErrors.Expired(ContinueExpired);
-            return await ExactAsync(cache, filter, token.Revision, token.Start, query.PageSize, cancellationToken);
+            return await ExactAsync(cache, filter, token.Revision, token.Start, query.PageSize, request.Aborted);
         }
         catch (StatusException e) when (e.IsExpired)
         {

@@ -36,7 +36,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         IncludeObject include = ObjectResponse.Include(request.Http);
         ObjectFilter filter = Selection.Filter(request, query);
         KindCache cache = caches.For(request.Resource);
-        await FreshenAsync(request, cache, query, query.Revision);
+        await FreshenAsync(request, cache, query.Revision);
         ObjectResponse.AddWarnings(request.Http, request.Context);
         await using WatchSocket? socket = isSocket ? await WatchSocket.AcceptAsync(request.Http, time) : null;
         var timeout =
@@ -67,12 +67,12 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
         }
     }
 
-    private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, ListQuery query, long? since)
+    private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, long? since)
     {
         if (since is { } revision)
             await caches.ReachAsync(cache, revision, request.Aborted);
-        else if (await caches.CatchUpAsync(cache, request.Aborted) is { } warning && query.SendInitialEvents == true)
-            BodyWriter.Warn(request.Http, warning);
+        else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
+            UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
     }
 
     /// <summary>Starts a watch and sends its first events. They refer to all objects of that moment, so they must not be a variable of
