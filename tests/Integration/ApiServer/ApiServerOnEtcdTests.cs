@@ -172,6 +172,17 @@ public sealed class ApiServerOnEtcdTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ADeletedClaimOfAServiceIsRestored()
+    {
+        const string Claim = "/apis/networking.k8s.io/v1/ipaddresses/10.96.0.1";
+        Assert.Equal(200, (await _server.SendAsync(HttpMethod.Delete, Claim)).Code);
+
+        await using RunningApiServer other = await RunningApiServer.StartAsync(_etcd.Address);
+
+        Assert.Equal("kubernetes", (string?)(await other.GetAsync(Claim)).Body["spec"]?["parentRef"]?["name"]);
+    }
+
+    [Fact]
     public async Task WithoutTheStoreReadsWarnAndWritesSayWhy()
     {
         await _server.CreateConfigMapAsync("a");

@@ -43,24 +43,16 @@ public static class ApiServerHost
             services.GetRequiredService<WebhookClients>(), time, log);
         custom.AddChecks(health);
         services.GetRequiredService<AggregationLoop>().AddChecks(health);
-        var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services)], health, time,
-            log);
+        var repair = new ServiceRepair(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
+        var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, repair)], health,
+            time, log);
         ServiceEndpoints endpoints = Endpoints(options, storage, services, log);
 
         async Task ServeAsync(CancellationToken ending)
         {
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
-            LoopGroup presence = new LoopGroup(time).AddTask("post-start hooks", async ct =>
-            {
-                await hooks.RunAsync(ct);
-                storage.Caches.FillCustomResources();
-            });
-            presence.Add("thread pool monitor", async ct =>
-            {
-                await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
-                await new StarvationMonitor().RunAsync(ct);
-            });
+            LoopGroup presence = AfterStart(hooks, repair, storage.Caches, time);
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
             await presence.RunAsync(ending);
@@ -78,6 +70,25 @@ public static class ApiServerHost
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);
     }
+
+    /// <summary>The post-start hooks, and the loops that wait for them.</summary>
+    private static LoopGroup AfterStart(PostStartHooks hooks, ServiceRepair repair, CacheSet caches, TimeProvider time) =>
+        new LoopGroup(time)
+            .AddTask("post-start hooks", async ct =>
+            {
+                await hooks.RunAsync(ct);
+                caches.FillCustomResources();
+            })
+            .Add("thread pool monitor", async ct =>
+            {
+                await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
+                await new StarvationMonitor().RunAsync(ct);
+            })
+            .Add("repair of the claims of Services", async ct =>
+            {
+                await hooks.Done.WaitAsync(ct);
+                await repair.RepeatAsync(ct);
+            });
 
     private static ServiceEndpoints Endpoints(ApiServerOptions options, StorageParts storage, IServiceProvider services, ILogger log)
     {

@@ -52,4 +52,10 @@ internal static partial class ApiLog
 
     [LoggerMessage(116, LogLevel.Warning, "APIService {Name} is left out of /openapi/v2: {Problem}")]
     public static partial void OpenApiLeftOut(ILogger log, string name, string problem);
+
+    [LoggerMessage(117, LogLevel.Warning, "restored the missing claim on {Claim} for Service {Service}")]
+    public static partial void ClaimRestored(ILogger log, string claim, string service);
+
+    [LoggerMessage(118, LogLevel.Error, "Services {First} and {Second} both use {Claim}; please recreate one of them")]
+    public static partial void ClaimShared(ILogger log, string claim, string first, string second);
 }

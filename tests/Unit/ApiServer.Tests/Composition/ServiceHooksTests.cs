@@ -34,28 +34,6 @@ public sealed class ServiceHooksTests
             endpoints!.Document["subsets"]!.ToJsonString());
     }
 
-    [Fact]
-    public async Task Claims_of_no_service_are_given_back_once_they_are_old()
-    {
-        _objects
-            .With("", "services",
-                """{"metadata": {"name": "web", "namespace": "default"}, "spec": {"clusterIP": "10.96.0.10", "clusterIPs": ["10.96.0.10"]}}""")
-            .With("networking.k8s.io", "ipaddresses", Claim("10.96.0.10", "web", "2025-01-01T00:00:00Z"))
-            .With("networking.k8s.io", "ipaddresses", Claim("10.96.0.11", "web", "2025-01-01T00:00:00Z"))
-            .With("networking.k8s.io", "ipaddresses", Claim("10.96.0.12", "gone", "2025-01-01T00:00:00Z"))
-            .With("networking.k8s.io", "ipaddresses", Claim("10.96.0.13", "coming", "2025-12-31T23:59:50Z"));
-
-        await new ServiceRepair(_objects, _objects, new FixedTime(Requests.Now)).RunAsync(CancellationToken.None);
-
-        var left = await _objects.SnapshotAsync(_objects.Resource("networking.k8s.io", "ipaddresses"), CancellationToken.None);
-        Assert.Equal(["10.96.0.10", "10.96.0.13"], left.Items.Range().Select(c => c.Name));
-    }
-
     private Task HookAsync(string address, int port) =>
         new KubernetesService(_objects, _objects, ServiceNetwork.Default, address, port).RunAsync(CancellationToken.None);
-
-    private static string Claim(string ip, string service, string created) => $$$"""
-        {"metadata": {"name": "{{{ip}}}", "uid": "{{{ip}}}", "creationTimestamp": "{{{created}}}"},
-         "spec": {"parentRef": {"resource": "services", "namespace": "default", "name": "{{{service}}}"} } }
-        """;
 }

@@ -10,13 +10,12 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 public static class ServiceHooks
 {
     /// <exception cref="FormatException"><c>--control-plane-endpoint</c> is not of the form IP:PORT.</exception>
-    public static IReadOnlyList<IStartupTask> All(ApiServerOptions options, IServiceProvider services)
+    public static IReadOnlyList<IStartupTask> All(ApiServerOptions options, IServiceProvider services, ServiceRepair repair)
     {
         IObjectReader reader = services.GetRequiredService<IObjectReader>();
         IObjectWriter writer = services.GetRequiredService<IObjectWriter>();
         (string? address, int port) = Endpoint(options);
-        return [new KubernetesService(reader, writer, services.GetRequiredService<ServiceNetwork>(), address, port),
-            new ServiceRepair(reader, writer, services.GetRequiredService<TimeProvider>())];
+        return [new KubernetesService(reader, writer, services.GetRequiredService<ServiceNetwork>(), address, port), repair];
     }
 
     private static (string? Address, int Port) Endpoint(ApiServerOptions options)

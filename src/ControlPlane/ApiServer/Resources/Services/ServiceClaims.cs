@@ -15,6 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
 internal sealed class ServiceClaims(RequestContext context, string ns, string service)
 {
     private const string ManagedBy = "ipaddress.kubernetes.io/managed-by";
+    private const string Allocator = "ipallocator.k8s.io";
     private const string Family = "ipaddress.kubernetes.io/ip-family";
     private const int Guesses = 30;
 
@@ -80,12 +81,13 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
             yield return first + i;
     }
 
-    private static string PortName(int port) => port.ToString(CultureInfo.InvariantCulture);
+    public static string PortName(int port) => port.ToString(CultureInfo.InvariantCulture);
 
-    private async ValueTask<bool> TryCreateAsync(ResourceDescriptor resource, string name, CancellationToken cancellationToken)
+    /// <summary>Whether an API server made the claim. Users and other allocators can create IPAddresses too.</summary>
+    public static bool IsManaged(StoredObject claim) => claim.Labels.GetValueOrDefault(ManagedBy) == Allocator;
+
+    public static ApiObject NewClaim(ResourceDescriptor resource, string name, string ns, string service)
     {
-        if (context.DryRun)
-            return await context.Objects.GetFreshAsync(resource, "", name, cancellationToken) is null;
         IpFamily family = name.Contains(':') ? IpFamily.V6 : IpFamily.V4;
         var claim = new IPAddress
         {
@@ -94,13 +96,20 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
             Metadata = new ObjectMeta
             {
                 Name = name,
-                Labels = new Dictionary<string, string> { [Family] = family.Name, [ManagedBy] = "ipallocator.k8s.io" },
+                Labels = new Dictionary<string, string> { [Family] = family.Name, [ManagedBy] = Allocator },
             },
             Spec = new IPAddressSpec { ParentRef = new ParentReference { Resource = "services", Namespace = ns, Name = service } },
         };
+        return ApiObject.Of(claim);
+    }
+
+    private async ValueTask<bool> TryCreateAsync(ResourceDescriptor resource, string name, CancellationToken cancellationToken)
+    {
+        if (context.DryRun)
+            return await context.Objects.GetFreshAsync(resource, "", name, cancellationToken) is null;
         try
         {
-            await context.Writer.CreateAsync(context, resource, ApiObject.Of(claim), cancellationToken);
+            await context.Writer.CreateAsync(context, resource, NewClaim(resource, name, ns, service), cancellationToken);
             return true;
         }
         catch (StatusException e) when (e.IsAlreadyExists)
