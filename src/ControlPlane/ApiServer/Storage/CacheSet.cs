@@ -35,8 +35,8 @@ public sealed partial class CacheSet
         _create = resource => new KindCache(resource, client, Feed!, keys, encryption, log);
         Encryption = encryption;
         Health = connection.Health;
-        _revisions = new RevisionReader(client);
         Feed = new StoreFeed(connection, time, log) { BeforeChanges = FetchKeysAsync, OnChange = Route, OnGap = InvalidateAll };
+        _revisions = new RevisionReader(client, () => Feed.Revision);
         Freshness = new CacheFreshness(Feed, connection.Health, _revisions, time);
         Add(resources);
     }
@@ -51,6 +51,7 @@ public sealed partial class CacheSet
     /// <summary>Follows the store and sends bookmarks until cancelled; fills every cache once the store answers.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
         new LoopGroup(_time).Add("watch on the store", Feed.RunAsync)
+            .Add("revision of the store", _revisions.GuardAsync)
             .Add("bookmarks", BookmarkAsync)
             .Add("event windows", TrimWindowsAsync)
             .Add("filling", KeepFilledAsync)

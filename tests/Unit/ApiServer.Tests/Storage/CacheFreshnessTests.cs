@@ -38,8 +38,8 @@ public sealed class CacheFreshnessTests : IAsyncLifetime
         var options = new StoreOptions { Servers = [_app.Urls.First()], ReadBudget = TimeSpan.FromMilliseconds(300) };
         _connection = new StoreConnection(options, TimeProvider.System);
         _feed = new StoreFeed(_connection, TimeProvider.System, NullLogger.Instance) { OnChange = _ => { }, OnGap = _ => { } };
-        _freshness = new CacheFreshness(_feed, _connection.Health, new RevisionReader(new StoreClient(_connection, options)),
-            TimeProvider.System)
+        var revisions = new RevisionReader(new StoreClient(_connection, options), () => _feed.Revision);
+        _freshness = new CacheFreshness(_feed, _connection.Health, revisions, TimeProvider.System)
         {
             Grace = TimeSpan.Zero,
         };

@@ -35,7 +35,7 @@ public sealed class RevisionReaderTests
     {
         var options = new StoreOptions { Servers = [$"http://{Nobody}"], ReadBudget = TimeSpan.FromMilliseconds(300) };
         using var connection = new StoreConnection(options, TimeProvider.System);
-        var revisions = new RevisionReader(new StoreClient(connection, options));
+        var revisions = new RevisionReader(new StoreClient(connection, options), () => 0);
         using var request = new CancellationTokenSource();
         await Assert.ThrowsAsync<TimeoutException>(
             () => revisions.CurrentAsync(TimeSpan.FromMilliseconds(1), TimeProvider.System, request.Token));
