@@ -70,6 +70,31 @@ public sealed class LeaderElectionTests
     }
 
     [Fact]
+    public async Task A_deleted_lease_is_created_at_once_only_by_its_holder()
+    {
+        var time = new FakeTimeProvider();
+        await using var server = await LeaseServer.StartAsync();
+        await using var client = server.Api.Client();
+        var one = new LeaseLock(client.Resource<Lease>(), Candidate.Options("one"), time);
+        var two = new LeaseLock(client.Resource<Lease>(), Candidate.Options("two"), time);
+        Assert.True(await one.TryTakeAsync(default));
+        Assert.False(await two.TryTakeAsync(default));
+        server.Delete();
+        two.ObserveGone();
+        Assert.False(await two.TryTakeAsync(default));
+        Assert.True(await one.TryTakeAsync(default));
+        Assert.False(await two.TryTakeAsync(default));
+
+        // A renewal that the other candidate does not see.
+        time.Advance(TimeSpan.FromSeconds(6));
+        Assert.True(await one.TryTakeAsync(default));
+        server.Delete();
+        Assert.False(await two.TryTakeAsync(default));
+        time.Advance(TimeSpan.FromSeconds(5.1));
+        Assert.True(await two.TryTakeAsync(default));
+    }
+
+    [Fact]
     public async Task What_the_leader_throws_is_passed_on_and_the_lease_freed()
     {
         await using var server = await LeaseServer.StartAsync();
@@ -172,6 +197,11 @@ public sealed class LeaderElectionTests
                 };
                 foreach (var watch in _watches) watch.Writer.TryWrite(Event());
             }
+        }
+
+        public void Delete()
+        {
+            lock (_gate) Lease = null;
         }
 
         public ValueTask DisposeAsync() => Api.DisposeAsync();

@@ -11,6 +11,7 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
     private readonly Lock _gate = new();
     private Lease? _seen;
     private long _seenAt;
+    private bool _isGone;
 
     public string? Holder
     {
@@ -47,13 +48,19 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         lock (_gate)
         {
             if (_seen is null || !SameRecord(_seen.Spec, lease.Spec)) _seenAt = time.GetTimestamp();
-            _seen = lease;
+            (_seen, _isGone) = (lease, false);
         }
     }
 
+    /// <summary>Records that the Lease was deleted. Its holder may have renewed it just before, and may still write, so it counts as
+    /// taken for one more duration.</summary>
     public void ObserveGone()
     {
-        lock (_gate) _seen = null;
+        lock (_gate)
+        {
+            if (!_isGone) _seenAt = time.GetTimestamp();
+            _isGone = true;
+        }
     }
 
     /// <summary>Acquires or renews the Lease unless another candidate holds it. True if this candidate holds it now.</summary>
@@ -73,7 +80,8 @@ internal sealed class LeaseLock(ResourceClient<Lease> client, LeaderElectionOpti
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            return await TryCreateAsync(cancellationToken);
+            ObserveGone();
+            return TakenFor == TimeSpan.Zero && await TryCreateAsync(cancellationToken);
         }
 
         Observe(current);
