@@ -178,7 +178,7 @@ public sealed partial class KindCache
             return contents; // a change of the same revision as the last one can be new: see StoreFeed.OnChange
         bool isDelete = change.Type == Event.Types.EventType.Delete;
         Decoded decoded = isDelete ? default : Decode(change.Kv);
-        if (unreadable is not null || decoded.IsUnreadable)
+        if (unreadable is not null || decoded.IsUnreadable || (previous is not null && decoded.Error is not null))
             return Interrupt(contents, tail, revision, decoded, change.Kv);
         if (ToCachedEvent(change, decoded.Object, previous) is not { } cached)
             return contents;

@@ -44,6 +44,14 @@ public sealed partial class StaleCacheTests
         await watching;
     }
 
+    [Fact]
+    public void An_object_that_is_overwritten_with_an_invalid_value_is_no_longer_served()
+    {
+        Cache.Receive([Change(Event.Types.EventType.Put, "cached", 100, "{")]);
+
+        Assert.Null(Cache.Snapshot().Find("default", "cached"));
+    }
+
     [MethodImpl(MethodImplOptions.NoInlining)]
     private WeakReference Replace(long revision)
     {
