@@ -23,7 +23,7 @@ public sealed record LimitedResource
     {
         string names = string.Join(",", usage.Keys
             .Where(name => usage[name] > Quantity.Zero && MatchContains.Any(part => name.Contains(part, StringComparison.Ordinal)))
-            .Where(name => !quotas.Any(q => q.Hard!.ContainsKey(name)))
+            .Where(name => !quotas.Any(q => q.Hard?.ContainsKey(name) == true))
             .Order(StringComparer.Ordinal));
         if (names.Length > 0) return $"insufficient quota to consume: {names}";
         string scopes = string.Join(" ", MatchScopes

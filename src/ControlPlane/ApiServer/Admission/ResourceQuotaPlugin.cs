@@ -55,9 +55,10 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         var all = await objects.SnapshotAsync(objects.Resource("", "resourcequotas"), cancellationToken);
         var quotas = all.InNamespace(attributes.Namespace)
             .Select(o => o.As<ResourceQuota>())
-            .Where(q => q.Spec?.Hard is { Count: > 0 } && QuotaScopes.Covers(q.Spec, content))
+            .Where(q => q.Spec is not null && QuotaScopes.Covers(q.Spec, content))
             .ToList();
         if (LimitedResources.Count > 0) RequireQuotas(attributes, content, [.. quotas.Select(q => q.Spec!)]);
+        quotas.RemoveAll(q => q.Spec!.Hard is not { Count: > 0 });
         if (quotas.Count == 0) return;
         if (!QuotaUsage.IsCharged(content) && attributes.OldObject is null && !NodeIdentity.IsNode(attributes.User))
             throw attributes.Forbidden($"failed quota: {quotas[0].Name}: only nodes can create mirror pods");

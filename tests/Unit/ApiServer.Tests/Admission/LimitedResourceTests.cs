@@ -22,7 +22,7 @@ public sealed class LimitedResourceTests : IDisposable
     [InlineData("pods", """{"priorityClassName":"low"}""", "{}", null)]
     [InlineData("pods", """{"priorityClassName":"high"}""", "{}", "to match these scopes: [{PriorityClass In [high top]}]")]
     [InlineData("pods", """{"priorityClassName":"high"}""", """{"hard":{"pods":"9"}}""", "to match these scopes")]
-    [InlineData("pods", """{"priorityClassName":"high"}""", """{"hard":{"pods":"9"},"scopes":["PriorityClass"]}""", null)]
+    [InlineData("pods", """{"priorityClassName":"high"}""", """{"scopes":["PriorityClass"]}""", null)]
     [InlineData("persistentvolumeclaims", GoldClaim, """{"hard":{"requests.storage":"9Gi"}}""", $"to consume: {Gold}")]
     [InlineData("persistentvolumeclaims", GoldClaim, $$"""{"hard":{"{{Gold}}":"9Gi"} }""", null)]
     public async Task A_limited_resource_needs_a_quota(string resource, string spec, string quota, string? refusal)
