@@ -30,7 +30,7 @@ internal static class MirrorPods
         var pods = objects.Resource("", "pods");
         var own = new ObjectFilter(pods, "", Selector.Everything, FieldSelector.Equal("spec.nodeName", node));
         return own.Select((await objects.FreshSnapshotAsync(pods, cancellationToken)).Items)
-            .Count(o => o.As<Pod>() is { IsBeingDeleted: false } pod && PodMetadataRules.IsMirror(pod));
+            .Count(pod => PodMetadataRules.IsMirror(pod.As<Pod>()));
     }
 
     private static async ValueTask OwnerAsync(AdmissionAttributes a, string node, IReadOnlyList<OwnerReference> owners,
