@@ -9,8 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 /// The server's own state for health endpoints and metrics. <c>/readyz</c> and <c>/healthz</c> name the failing check: <c>etcd</c> when the
 /// store does not answer, <c>informer-sync</c> while caches are not filled, <c>watch-cache</c> when the store answers but this server's
 /// watch on it has failed. A load balancer requests
-/// <c>/readyz?exclude=etcd</c>: without the store every server still serves reads from its caches and must stay in service; a server whose
-/// own watch has failed must not.
+/// <c>/readyz?exclude=etcd</c>: without the store every server still serves people and open watches, and must stay in service; a
+/// server whose own watch has failed must not.
 /// </summary>
 public static class ServerHealth
 {

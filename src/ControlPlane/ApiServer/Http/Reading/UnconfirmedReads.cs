@@ -15,7 +15,10 @@ internal static class UnconfirmedReads
     {
         // The names of nodes, service accounts and components all have this prefix.
         if (context.User.Name.StartsWith("system:", StringComparison.Ordinal) || context.Verb == "deletecollection")
-            throw CacheSet.Unconfirmed(reason);
+        {
+            // The cause is often a short election, so clients should try again.
+            throw new StatusException(CacheSet.Unconfirmed(reason).Status with { Details = new() { RetryAfterSeconds = 1 } });
+        }
         context.AddWarning($"{reason}; answered from the cache at revision {caches.Feed.Revision}, "
             + $"{Math.Max(1, (long)caches.Health.Silence.TotalSeconds)}s old");
     }

@@ -30,7 +30,7 @@ internal sealed class ServiceAllocation(RequestContext context, string ns, strin
             foreach (int port in written ? _droppedPorts : _takenPorts)
                 await _claims.ReleasePortAsync(port, cancellationToken);
         }
-        catch (StatusException e) when (e.Code >= 500)
+        catch (StatusException)
         {
             // The client must learn what happened to the Service. The repair loop releases the rest.
         }
