@@ -21,7 +21,8 @@ public sealed record RestoreOptions
         "How much to increase the latest revision after restore, so that no client can see a revision twice; 0 keeps the revision and the history.")]
     public long BumpRevision { get; init; } = DefaultBump;
 
-    [Flag("bump-from-revision", "Count --bump-revision from this revision if the snapshot's is lower. Name that of the last restore.")]
+    [Flag("bump-from-revision",
+        "Count --bump-revision from this revision if the snapshot's is lower. Pass the revision printed by the last restore.")]
     public long BumpFromRevision { get; init; }
 
     [Flag("mark-compacted",
@@ -68,7 +69,8 @@ internal static class SnapshotRestore
     }
 
     /// <exception cref="InvalidDataException">The file is not a complete snapshot.</exception>
-    /// <exception cref="InvalidOperationException">The folder is in use, or the flags contradict each other.</exception>
+    /// <exception cref="InvalidOperationException">The folder is in use.</exception>
+    /// <exception cref="ConfigurationException">The flags contradict each other.</exception>
     public static async Task<RestoredCluster> RestoreAsync(string file, RestoreOptions options, CancellationToken cancellationToken)
     {
         var folder = options.Store.DataFolder;
@@ -87,11 +89,11 @@ internal static class SnapshotRestore
     }
 
     /// <summary>Keeps a member whose restore was interrupted from starting as a new, empty one.</summary>
-    /// <exception cref="InvalidOperationException">A restore into the folder was interrupted.</exception>
+    /// <exception cref="ConfigurationException">A restore into the folder was interrupted.</exception>
     public static void RequireFinished(string folder)
     {
         if (Directory.Exists(Path.Combine(folder, Unfinished)) && !Directory.Exists(Path.Combine(folder, "member")))
-            throw new InvalidOperationException($"a restore into {folder} was interrupted: repeat it, or delete {Unfinished} there");
+            throw new ConfigurationException($"a restore into {folder} was interrupted: repeat it, or delete {Unfinished} there");
     }
 
     private static async Task WriteMemberAsync(

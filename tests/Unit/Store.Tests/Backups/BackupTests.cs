@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.Store.Operations.Recovery;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Store.Tests.Backups;
 
@@ -141,7 +142,7 @@ public sealed class BackupTests : IDisposable
         var file = _catalog.PathOf((await Taker().TakeAsync(default)).File);
         var options = new StoreOptions { DataDir = Path.Combine(_folder, "data") };
         Directory.CreateDirectory(Path.Combine(options.DataDir, "member.restoring", "snap"));
-        await Assert.ThrowsAsync<InvalidOperationException>(() => RecoverCommands.PrepareAsync(options, NullLogger.Instance, default));
+        await Assert.ThrowsAsync<ConfigurationException>(() => RecoverCommands.PrepareAsync(options, NullLogger.Instance, default));
 
         await SnapshotRestore.RestoreAsync(file, new RestoreOptions { Store = options }, default);
         await RecoverCommands.PrepareAsync(options, NullLogger.Instance, default);

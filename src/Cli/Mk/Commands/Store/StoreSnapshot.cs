@@ -67,6 +67,7 @@ public static class StoreSnapshot
         for (var n = 1; n <= cluster.Spec.Stores; n++)
         {
             var data = Path.Combine(cluster.Paths.Store(n), "member");
+            Directory.CreateDirectory($"{data}.restoring"); // if the restore is interrupted, the member must not start empty
             if (!Directory.Exists(data)) continue;
             var place = 1;
             while (Directory.Exists($"{data}.before-restore-{place}")) place++;
