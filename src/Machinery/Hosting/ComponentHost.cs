@@ -83,7 +83,7 @@ public static class ComponentHost
 
     /// <summary>Whether the failure points to a mistake in the code. For a mistake in a flag or a file, or a port that is in use, the
     /// message is enough, and the stack is logged only with <c>-v=4</c>.</summary>
-    private static bool IsDefect(Exception e) => e is LoopException { InnerException: { } cause }
+    private static bool IsDefect(Exception e) => e is (LoopException or AggregateException) and { InnerException: { } cause }
         ? IsDefect(cause)
         : e is SystemException and not (IOException or UnauthorizedAccessException or CryptographicException or SocketException);
 }

@@ -18,7 +18,7 @@ public static class AnsweredAddresses
     ];
 
     /// <summary>Refuses what is not for a port of a Service. Otherwise it would reach the node's own servers and the node ports of other
-    /// Services. Pings are answered. The rules name networks, so they hold whenever an address is added or removed.</summary>
+    /// Services. Pings are answered. The rules name networks, so they do not change when an address is added or removed.</summary>
     public static void AddRules(RuleSet rules, IEnumerable<IPNetwork> networks)
     {
         foreach (var network in networks.Select(IpFamily.Text))

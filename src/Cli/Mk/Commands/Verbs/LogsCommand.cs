@@ -69,7 +69,8 @@ public sealed class LogsCommand(TimeProvider time)
     private string? ProcessLog(ParseResult arguments)
     {
         var paths = ClusterPaths.From(arguments.GetValue(_state));
-        return arguments.GetValue(_words) is [var name] && File.Exists(paths.SpecFile)
+        // Only root can read the state of the local cluster. For others, the name is that of a pod.
+        return arguments.GetValue(_words) is [var name] && Environment.IsPrivilegedProcess && File.Exists(paths.SpecFile)
             ? LocalCluster.Open(paths, _time).Processes.FirstOrDefault(p => p.Name == name)?.Spec.LogFile
             : null;
     }
