@@ -113,9 +113,6 @@ public sealed class KubeletParts : IAsyncDisposable
         MaxPids = pids.OnePod,
         Sandbox = new SandboxDefaults(
             settings.LogRoot, settings.CgroupRoot, settings.ClusterDns, settings.ClusterDomain,
-            File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty)
-        {
-            SeccompProfiles = new KubeletPaths(settings.RootDir, settings.LogRoot).SeccompProfiles,
-        },
+            File.Exists(settings.ResolvConf) ? ResolverConfig.Parse(File.ReadAllText(settings.ResolvConf)) : ResolverConfig.Empty),
     };
 }

@@ -182,8 +182,7 @@ public sealed class HostilePodTests : IAsyncLifetime
     {
         var context = new PodSecurityContext { SeccompProfile = new SeccompProfile { Type = "Localhost", LocalhostProfile = "/dev/zero" } };
         _world.Start(Pod().With(s => s with { SecurityContext = context }));
-        await _world.HearAsync("Warning FailedCreatePodSandBox: Failed to create pod sandbox: "
-            + "localhostProfile \"/dev/zero\" must be a relative path");
+        await _world.HearAsync("Warning Failed: Error: localhostProfile \"/dev/zero\" must be a relative path");
     }
 
     [Theory]

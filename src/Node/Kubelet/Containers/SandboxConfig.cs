@@ -6,11 +6,7 @@ namespace MiniKube.Node.Kubelet.Containers;
 /// <summary>Settings of this node that sandboxes are made with.</summary>
 /// <param name="LogRoot">Folder below which each pod has a folder of logs.</param>
 public sealed record SandboxDefaults(
-    string LogRoot, string CgroupRoot, IReadOnlyList<string> ClusterDns, string ClusterDomain, ResolverConfig NodeResolver)
-{
-    /// <summary>The folder of the seccomp profiles that pods can name.</summary>
-    public string SeccompProfiles { get; init; } = "/var/lib/kubelet/seccomp";
-}
+    string LogRoot, string CgroupRoot, IReadOnlyList<string> ClusterDns, string ClusterDomain, ResolverConfig NodeResolver);
 
 /// <summary>Makes the CRI description of a pod's sandbox. Pure.</summary>
 public static class SandboxConfig
@@ -18,7 +14,7 @@ public static class SandboxConfig
     private const int MaxMetadata = 16 * 1024;
 
     /// <param name="users">The user namespace of the pod, if it has one.</param>
-    /// <exception cref="ContainerConfigException">The user namespace is missing, or the seccomp profile cannot be named.</exception>
+    /// <exception cref="ContainerConfigException">The user namespace is missing, or a bandwidth annotation is invalid.</exception>
     public static Cri.PodSandboxConfig Build(Pod pod, uint attempt, SandboxDefaults defaults, Cri.UserNamespace? users = null)
     {
         var spec = pod.Spec!;
@@ -92,6 +88,8 @@ public static class SandboxConfig
             {
                 NamespaceOptions = Namespaces(spec, users),
                 Privileged = spec.AllContainers().Any(c => c.SecurityContext?.Privileged == true),
+                // Containers that share the process namespace can run code in the pause process, and so escape their own profiles.
+                Seccomp = new Cri.SecurityProfile { ProfileType = Cri.SecurityProfile.Types.ProfileType.RuntimeDefault },
             },
         };
         var context = spec.SecurityContext;
@@ -100,7 +98,6 @@ public static class SandboxConfig
             linux.SecurityContext.RunAsGroup = new Cri.Int64Value { Value = group };
         if (context?.FsGroup is { } fsGroup) linux.SecurityContext.SupplementalGroups.Add(fsGroup);
         linux.SecurityContext.SupplementalGroups.AddRange(context?.SupplementalGroups ?? []);
-        linux.SecurityContext.Seccomp = SecurityContexts.Seccomp(null, context, defaults.SeccompProfiles);
         linux.SecurityContext.SelinuxOptions = SecurityContexts.Labels(context?.SeLinuxOptions);
         foreach (var sysctl in context?.Sysctls ?? []) linux.Sysctls[sysctl.Name] = sysctl.Value;
         return linux;
