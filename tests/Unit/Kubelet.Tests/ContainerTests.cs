@@ -160,6 +160,7 @@ public sealed class ContainerTests
         Assert.True(context is { ReadonlyRootfs: true, NoNewPrivs: true });
         Assert.Equal(["ALL"], context.Capabilities.DropCapabilities);
         Assert.Contains("/proc/kcore", context.MaskedPaths);
+        Assert.Contains("/proc/interrupts", context.MaskedPaths);
     }
 
     [Theory]

@@ -6,10 +6,7 @@ public sealed record ImageUser(long? Uid, string Username);
 /// <summary>Merges a pod's and a container's security settings into the CRI's. Pure.</summary>
 public static class SecurityContexts
 {
-    /// <summary>Paths of /proc that an ordinary container neither reads nor writes.</summary>
-    private static readonly string[] Masked =
-        ["/proc/asound", "/proc/acpi", "/proc/kcore", "/proc/keys", "/proc/latency_stats", "/proc/timer_list", "/proc/timer_stats",
-         "/proc/sched_debug", "/proc/scsi", "/sys/firmware", "/sys/devices/virtual/powercap"];
+    private static readonly IReadOnlyList<string> Masked = MaskedPaths.Find("/sys/devices/system/cpu");
 
     private static readonly string[] ReadOnly = ["/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger"];
 
