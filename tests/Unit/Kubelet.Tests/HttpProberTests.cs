@@ -69,5 +69,20 @@ public sealed class HttpProberTests
         Assert.Equal(("application/json|1, 2|a/b|kube-probe/1.36", null), (seen, problem));
     }
 
+    [Theory]
+    [InlineData("X-A", "a\r\n\r\nDELETE /x HTTP/1.1\r\nY: b")]
+    [InlineData("Content-Type", "a\nY: b")]
+    [InlineData("X-A", "a\0")]
+    public async Task A_header_with_a_control_character_is_not_sent(string name, string value)
+    {
+        var action = new HTTPGetAction { Port = new IntOrString(9), HttpHeaders = [Header(name, value)] };
+        using var prober = new HttpProber();
+
+        var outcome = await prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"), action,
+            TimeSpan.FromSeconds(30), default);
+
+        Assert.Equal(ProbeOutcome.Failure($"Get \"http://127.0.0.1:9/\": net/http: invalid header field value for \"{name}\""), outcome);
+    }
+
     private static HTTPHeader Header(string name, string value) => new() { Name = name, Value = value };
 }

@@ -85,6 +85,9 @@ public sealed class HttpProber : IProber, IDisposable
         var request = new HttpRequestMessage(HttpMethod.Get, url);
         foreach (var header in (action.HttpHeaders ?? []).Where(h => !h.Name.Equals("Content-Length", StringComparison.OrdinalIgnoreCase)))
         {
+            // .NET would send a line break unchanged, and what follows it would be a second request.
+            if (header.Value?.Any(c => char.IsControl(c) && c != '\t') == true)
+                throw new HttpRequestException($"net/http: invalid header field value for \"{header.Name}\"");
             if (header.Name.Equals("Host", StringComparison.OrdinalIgnoreCase)) request.Headers.Host = header.Value;
             // .NET only sends headers such as Content-Type as a part of a body.
             else if (!request.Headers.TryAddWithoutValidation(header.Name, header.Value))
