@@ -31,6 +31,30 @@ public sealed class OverduePodTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_that_blocks_its_worker_is_killed_after_the_grace_period()
+    {
+        var pod = Pod(Container("main"));
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.Phase == "Running");
+        var (reached, blocked) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        _world.Reporting = () =>
+        {
+            reached.TrySetResult();
+            blocked.Task.Wait();
+        };
+        _world.Worker.Wake();
+        await reached.Task;
+        _world.Worker.Update(new PodTarget(pod, Removed: true));
+        _world.Time.Advance(30);
+        var cgroupsInTime = _world.Cgroups.Count;
+        _world.Worker.Update(new PodTarget(pod, Removed: true));
+        _world.Time.Advance(PodTarget.Overdue.TotalSeconds);
+        var cgroupsWhenOverdue = _world.Cgroups.Count;
+        blocked.SetResult();
+        Assert.Equal((1, 0), (cgroupsInTime, cgroupsWhenOverdue));
+    }
+
+    [Fact]
     public async Task A_pod_that_the_runtime_cannot_stop_is_killed_by_its_cgroup_after_the_grace_period()
     {
         var pod = Pod(Container("main"));
