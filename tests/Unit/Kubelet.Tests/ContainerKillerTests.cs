@@ -17,7 +17,7 @@ public sealed class ContainerKillerTests
             return ended.Task;
         };
         var pod = Pod(Container("main")).With(s => s with { InitContainers = sidecars });
-        var kill = world.Services().Killer.KillPodAsync(pod, State([.. sidecars.Select(s => Running(s))]), 30, default);
+        var kill = world.Services().Killer.KillContainersAsync(pod, State([.. sidecars.Select(s => Running(s))]), 30, default);
         Assert.Equal(1, stops);
         world.Time.Advance(30);
         await all.Task.WaitAsync(TimeSpan.FromSeconds(20));
@@ -36,7 +36,8 @@ public sealed class ContainerKillerTests
         var (stops, ended) = (0, new TaskCompletionSource());
         world.Runtime.Stopping = _ => Interlocked.Increment(ref stops) == 1 ? ended.Task : Task.CompletedTask;
 
-        var kill = world.Services().Killer.KillPodAsync(pod, await world.Services().State.ReadAsync(pod.Uid, default), 30, default);
+        var state = await world.Services().State.ReadAsync(pod.Uid, default);
+        var kill = world.Services().Killer.KillContainersAsync(pod, state, 30, default);
 
         Assert.Equal((1, true), (stops, world.Runtime.Calls.Contains("exec proxy drain")));
         ended.SetResult();

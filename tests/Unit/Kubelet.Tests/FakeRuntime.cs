@@ -75,6 +75,12 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
         }
     }
 
+    /// <summary>Ends the process of the newest sandbox. Its containers are still listed as running.</summary>
+    public void KillSandbox()
+    {
+        lock (_gate) _sandboxes[^1].State = Cri.PodSandboxState.SandboxNotready;
+    }
+
     public int Created(string name)
     {
         lock (_gate) return _containers.Count(c => c.Status.Metadata.Name == name);

@@ -48,6 +48,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public ProbeVerdict Verdict { get; set; } = ProbeVerdict.Success;
 
+    /// <summary>Is cancelled when the loop that has probed last is stopped.</summary>
+    public CancellationToken LastProbe { get; private set; }
+
     /// <summary>Called by the worker during a round, whenever it reports a status.</summary>
     public Action? Reporting { get; set; }
 
@@ -166,8 +169,11 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     CgroupUsage IPodCgroups.Measure(string path) => new(0, Tasks.GetValueOrDefault(path), []);
 
-    public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult(new ProbeOutcome(Verdict, "said the test"));
+    public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        LastProbe = cancellationToken;
+        return Task.FromResult(new ProbeOutcome(Verdict, "said the test"));
+    }
 
     /// <summary>The runtime says that a container has ended.</summary>
     public void HearExit(string id)

@@ -32,8 +32,8 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         }
     }
 
-    /// <summary>Ends all containers of a pod: main ones together, then sidecars from the last to the first; then its sandboxes.</summary>
-    public async Task KillPodAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken)
+    /// <summary>Ends all containers of a pod: main ones together, then sidecars from the last to the first.</summary>
+    public async Task KillContainersAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken)
     {
         var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToArray();
         var running = state.Containers.Where(c => c.Phase is ContainerPhase.Running or ContainerPhase.Unknown).ToArray();
@@ -43,8 +43,6 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         foreach (var record in sidecars.Reverse().SelectMany(name => running.Where(c => c.Name == name)))
             stopping.Add(KillAfterAsync(Task.WhenAll(stopping), record));
         await Task.WhenAll(stopping);
-        // A sandbox whose process has died keeps its address until it is stopped.
-        foreach (var sandbox in state.Sandboxes) await runtime.StopPodSandboxAsync(sandbox.Id, cancellationToken);
     }
 
     /// <param name="others">Completes when the containers that must stop first have stopped. The hook does not wait for it, and the

@@ -17,7 +17,8 @@ public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRec
     public async Task UpdateAsync(Pod pod, PodRuntimeState state, string address, bool stopping)
     {
         var wanted = new Dictionary<(string, ProbeKind), (Container Spec, ContainerRecord Record, Probe Probe)>();
-        var containers = pod.Spec?.LongRunningContainers() ?? [];
+        // A sandbox that has died has no address to probe.
+        var containers = (state.Sandbox is { Ready: true } ? pod.Spec?.LongRunningContainers() : null) ?? [];
         foreach (var spec in containers)
         {
             if (state.Current(spec.Name) is not { IsRunning: true } record) continue;
