@@ -70,6 +70,32 @@ public sealed class PodResizeTests
         await world.SeeLaterAsync((s, _) => s.Resources!.Limits!["memory"].Text == "10Mi");
     }
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task The_status_has_the_old_resources_of_a_container_while_a_volume_uses_its_memory(int cgroupVersion)
+    {
+        static Dictionary<string, Quantity> Memory(string amount) => new() { ["memory"] = new(amount) };
+        static Pod Limited(string amount) =>
+            Pod(Container("main") with { Resources = new ResourceRequirements { Requests = Memory(amount), Limits = Memory(amount) } });
+        static (string, string) Reported(PodStatus s) =>
+            (s.ContainerStatuses![0].Resources!.Requests!["memory"].Text, s.ContainerStatuses[0].Resources!.Limits!["memory"].Text);
+        await using var world = new WorkerWorld();
+        world.Start(Limited("2Gi"));
+        await world.SeeAsync(s => s.Phase == "Running");
+        if (cgroupVersion == 1) world.MemoryInUse = 1 << 30;
+        else world.Usage = new CgroupUsage(1 << 30, 0, []);
+
+        world.Worker.Update(new PodTarget(Limited("8Mi")));
+        world.HearExit(world.Runtime.Exit("main", 1));
+        var restarted = await world.SeeLaterAsync((s, _) => s.ContainerStatuses![0] is { RestartCount: 1, State.Running: not null });
+        Assert.Equal(("2Gi", "2Gi"), Reported(restarted));
+        Assert.Contains(restarted.Conditions!, c => c is { Type: "PodResizeInProgress", Reason: "Error" });
+
+        (world.MemoryInUse, world.Usage) = (0, new CgroupUsage(0, 0, []));
+        await world.SeeLaterAsync((s, _) => Reported(s) == ("8Mi", "8Mi") && s.Conditions!.All(c => c.Type != "PodResizeInProgress"));
+    }
+
     private static Pod Requesting(string cpu) => Pod(Container("main") with
     {
         Resources = new ResourceRequirements { Requests = new Dictionary<string, Quantity> { ["cpu"] = new(cpu) } },

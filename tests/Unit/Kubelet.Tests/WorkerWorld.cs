@@ -42,7 +42,11 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public long? NamespacePids { get; private set; }
 
+    /// <summary>Lower limits are refused, as in cgroup v1.</summary>
     public long MemoryInUse { get; set; }
+
+    /// <summary>What every cgroup is measured to use. Lower limits are accepted, as in cgroup v2.</summary>
+    public CgroupUsage Usage { get; set; } = new(0, 0, []);
 
     public bool ObjectsAway { get; set; }
 
@@ -167,7 +171,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     void IPodCgroups.LimitNamespaces(string cgroupRoot, long pids) => NamespacePids = pids;
 
-    CgroupUsage IPodCgroups.Measure(string path) => new(0, Tasks.GetValueOrDefault(path), []);
+    CgroupUsage IPodCgroups.Measure(string path) => Usage with { Tasks = Tasks.GetValueOrDefault(path) };
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -46,7 +46,7 @@ public static class PodConditions
         else if (previous.Any(c => c.Type == AllRestarting))
             own.Add(Make(AllRestarting, new Verdict(false)));
         if (inputs.Pending is { } pending) own.Add(Make(ResizePending, new Verdict(true, pending.Reason, pending.Message)));
-        if (!inputs.Terminated && (PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
+        if (!inputs.Terminated && (inputs.IsLoweringMemory || PodResize.Unfinished(inputs.Pod, inputs.Runtime).Any()
             || PodResize.Changes(inputs.Pod.Spec?.Resources, inputs.AppliedResources).Any()))
             own.Add(Make(ResizeInProgress, new Verdict(true, inputs.ResizeProblem is null ? null : "Error", inputs.ResizeProblem)));
         if (inputs.Failure is { IsDisruption: true } eviction)

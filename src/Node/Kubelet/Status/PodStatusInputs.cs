@@ -30,6 +30,10 @@ public sealed record PodStatusInputs
     /// <summary>The resources of the pod as a whole that its cgroup has.</summary>
     public ResourceRequirements? AppliedResources { get; init; }
 
+    /// <summary>The pod's cgroup does not have its lower memory limit yet. <see cref="Pod"/> then has the earlier resources, and they are
+    /// reported even for containers that have restarted with the new ones: volumes in memory outlast containers.</summary>
+    public bool IsLoweringMemory { get; init; }
+
     /// <summary>Why the pod or a container could not be given the resources that it has been granted.</summary>
     public string? ResizeProblem { get; init; }
 
