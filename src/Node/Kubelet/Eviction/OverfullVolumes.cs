@@ -15,7 +15,7 @@ public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, ISto
         foreach (var users in volumes.LimitedFolders().GroupBy(r => r.Source.SpecName, StringComparer.Ordinal))
         {
             var source = users.First().Source;
-            var used = DiskUsage.Of(source.Persistent!.Spec!.Local!.Path).Bytes;
+            var used = DiskUsage.Of(source.Persistent!.Spec!.Local!.Path, cancellationToken).Bytes;
             if (used <= source.FolderLimit || used <= await LimitAsync(source, cancellationToken)) continue;
             var failure = new PodFailure(PodFailure.Evicted, $"Usage of volume \"{source.SpecName}\" exceeds the size of its claim. ");
             foreach (var pod in pods.List().Where(p => !p.IsTerminal && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);

@@ -3,7 +3,6 @@ namespace MiniKube.Node.Kubelet.Files;
 /// <summary>Disk space, and the number of files that take it.</summary>
 public readonly record struct DiskUsage(long Bytes, long Files)
 {
-    /// <summary>The maximum depth of folders that are measured. Each level keeps a file descriptor open.</summary>
     private const int MaxDepth = 200;
     private const long Most = 1L << 50;
 
@@ -16,10 +15,11 @@ public readonly record struct DiskUsage(long Bytes, long Files)
     public static long Add(long a, long b) => Math.Min(a + b, Most);
 
     /// <summary>What a file takes, or a folder with all it holds. Links are not followed.</summary>
-    public static DiskUsage Of(string path)
+    public static DiskUsage Of(string path, CancellationToken cancellationToken = default)
     {
         using var top = Find(path);
-        return top is null ? default : Of(top, 0);
+        var sum = default(DiskUsage);
+        return top is null || FolderWalk.TryVisit(top, MaxDepth, inode => sum += Of(inode), cancellationToken) ? sum : Immeasurable;
     }
 
     /// <summary>Everything on the file system that contains the path, including deleted files.</summary>
@@ -60,22 +60,9 @@ public readonly record struct DiskUsage(long Bytes, long Files)
         return sum;
     }
 
-    private static DiskUsage Of(Inode inode, int depth)
-    {
-        var sum = new DiskUsage(inode.AllocatedBytes, 1);
-        // A part for each name. All are in the same folder at the top, because links cannot lead out of a mount.
-        if (inode.Kind != InodeKind.Folder) return sum with { Bytes = sum.Bytes / Math.Max(1, inode.Identity.Names) };
-        if (depth == MaxDepth) return Immeasurable;
-        foreach (var name in inode.Names())
-        {
-            using var child = inode.Find(name);
-            if (child is null) continue;
-            sum += Of(child, depth + 1);
-            if (sum.Bytes >= Immeasurable.Bytes) return Immeasurable;
-        }
-
-        return sum;
-    }
+    // Each name of a file gets a part. All are in the same folder at the top, because links cannot lead out of a mount.
+    private static DiskUsage Of(Inode inode) =>
+        new(inode.AllocatedBytes / (inode.Kind == InodeKind.Folder ? 1 : Math.Max(1, inode.Identity.Names)), 1);
 
     private static Inode? Find(string path)
     {

@@ -10,25 +10,17 @@ public static class VolumeOwnership
 
     /// <param name="changePolicy">With <c>OnRootMismatch</c>, a volume whose root folder is already right is left as it is.</param>
     /// <exception cref="IOException">Something cannot be changed, or the folders are too deep.</exception>
-    public static void Apply(string path, long group, string? changePolicy)
+    public static void Apply(string path, long group, string? changePolicy, CancellationToken cancellationToken)
     {
         using var root = Inode.At(path);
         if (changePolicy == "OnRootMismatch" && root.Group == group && root.Mode.HasFlag(ForFolders)) return;
-        Change(root, group, MaxDepth);
+        // The root is changed last, so if it is right, an earlier walk has finished.
+        if (!FolderWalk.TryVisit(root, MaxDepth, inode => Change(inode, group), cancellationToken))
+            throw new IOException($"the volume has more than {MaxDepth} levels of folders");
     }
 
-    // A folder comes after what it holds, so that one that is right proves that all below it is.
-    private static void Change(Inode inode, long group, int depth)
+    private static void Change(Inode inode, long group)
     {
-        if (inode.Kind == InodeKind.Folder)
-        {
-            if (depth == 0) throw new IOException($"the volume has more than {MaxDepth} levels of folders");
-            foreach (var name in inode.Names())
-            {
-                using var child = inode.Find(name);
-                if (child is not null) Change(child, group, depth - 1);
-            }
-        }
         inode.SetGroup(group);
         if (inode.Kind != InodeKind.Link)
             File.SetUnixFileMode(inode.Path, inode.Mode | (inode.Kind == InodeKind.Folder ? ForFolders : ForFiles));

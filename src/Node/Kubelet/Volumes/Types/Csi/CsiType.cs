@@ -63,7 +63,7 @@ public sealed class CsiType(
             await use.Driver.PublishAsync(request, cancellationToken);
             if (context.FsGroup is { } group && !use.Driver.MountsForGroup && CsiRequests.ChangesGroup(use.Volume, use.Spec))
                 VolumeOwnership.Apply(target, group,
-                    wasMounted ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy);
+                    wasMounted ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy, cancellationToken);
             var again = use.Spec.RequiresRepublish == true;
             return new MountedVolume(target, use.Volume.IsReadOnly, again ? context.Now + RepublishEvery : null) { FollowsApi = again };
         }

@@ -46,7 +46,7 @@ public sealed class DiskType(KubeletPaths paths) : IVolumeType
     }
 
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken) =>
-        Task.FromResult(LocalType.Publish(context, paths.DiskStaging(context.Source.SpecName)));
+        Task.FromResult(LocalType.Publish(context, paths.DiskStaging(context.Source.SpecName), cancellationToken));
 
     public Task UnstageAsync(VolumeRecord record, CancellationToken cancellationToken)
     {

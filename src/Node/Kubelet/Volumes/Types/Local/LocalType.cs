@@ -16,17 +16,17 @@ public sealed class LocalType(Func<string, bool> isScarce) : IVolumeType
         var source = context.Source;
         var path = HostPathType.Check(source.Persistent!.Spec!.Local!.Path, source.IsBlock ? "BlockDevice" : "Directory");
         if (source.FolderLimit is { } limit && !context.MayBeInUse && isScarce(path)
-            && DiskUsage.Of(path).Bytes is var used && used > limit)
+            && DiskUsage.Of(path, cancellationToken).Bytes is var used && used > limit)
             throw new VolumeException($"the volume is full: it contains {used} bytes, and its claim requests {limit}");
-        return Task.FromResult(Publish(context, path));
+        return Task.FromResult(Publish(context, path, cancellationToken));
     }
 
-    internal static MountedVolume Publish(VolumeContext context, string path)
+    internal static MountedVolume Publish(VolumeContext context, string path, CancellationToken cancellationToken)
     {
         var source = context.Source;
         if (context.FsGroup is { } group && !source.IsBlock && !source.IsReadOnly)
             VolumeOwnership.Apply(path, group,
-                context.MayBeInUse ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy);
+                context.MayBeInUse ? "OnRootMismatch" : context.Pod.Spec?.SecurityContext?.FsGroupChangePolicy, cancellationToken);
         return new MountedVolume(path, source.IsReadOnly);
     }
 }

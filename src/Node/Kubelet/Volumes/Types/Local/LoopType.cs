@@ -32,7 +32,8 @@ public sealed class LoopType(KubeletPaths paths) : IVolumeType
     }
 
     public Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken) => Task.FromResult(
-        LocalType.Publish(context, HostPathType.Check(Path.Combine(paths.LoopStaging(context.Source.SpecName), "data"), "Directory")));
+        LocalType.Publish(context, HostPathType.Check(Path.Combine(paths.LoopStaging(context.Source.SpecName), "data"), "Directory"),
+            cancellationToken));
 
     public Task UnstageAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
