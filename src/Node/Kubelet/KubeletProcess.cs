@@ -231,9 +231,9 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private EvictionLoop Eviction() => new(
         _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log,
-            _parts.Snapshots.WritableLayerAsync), Pressures,
+            _parts.Snapshots.WritableLayerAsync, _parts.Time), Pressures,
         cancellationToken => _unusedImages.RunOnceAsync(() => Pressures().HasFullDisk, cancellationToken), _parts.Time, _parts.Log,
-        new OverfullVolumes(_pods, _volumes, new StorageObjects(_parts.Client)));
+        new OverfullVolumes(_pods, _volumes, new StorageObjects(_parts.Client), _parts.Time, _parts.Log));
 
     private NodePressures Pressures() => NodePressures.Judge(_parts.Room.Read(), _parts.Settings.Thresholds);
 

@@ -241,7 +241,8 @@ public sealed class PodDiskTests : IAsyncLifetime
 
     private async Task<string?> OverLimitAsync()
     {
-        var reader = new PodUsageReader(_world.Runtime, _world, "/", Paths, NullLogger.Instance, (_, _) => Task.FromResult<string?>(Upper));
+        var reader = new PodUsageReader(_world.Runtime, _world, "/", Paths, NullLogger.Instance, (_, _) => Task.FromResult<string?>(Upper),
+            _world.Time);
         return EvictionPlan.OverLimit(Assert.Single(await reader.ReadAsync([Small], hasDisks: true, default)))?.Message;
     }
 

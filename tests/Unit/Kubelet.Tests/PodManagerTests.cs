@@ -161,7 +161,7 @@ public sealed class PodManagerTests : IAsyncLifetime
         new(_pods, Usages(layer: null), () => new(Memory: false, Disk: true, Pids: false), freeDisk, _world.Time, NullLogger.Instance);
 
     private PodUsageReader Usages(string? layer) =>
-        new(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance, (_, _) => Task.FromResult(layer));
+        new(_world.Runtime, _world, "/", _services.Paths, NullLogger.Instance, (_, _) => Task.FromResult(layer), _world.Time);
 
     [Theory]
     [InlineData(false)]

@@ -1,5 +1,6 @@
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.Status;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
@@ -13,10 +14,6 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(10);
 
-    /// <summary>The next look waits so many times as long as the last one took: a pod with millions of files must not keep a CPU busy.
-    /// </summary>
-    private const int PauseFactor = 4;
-
     /// <summary>The time that the workers and the runtime get to remove dead containers.</summary>
     private static readonly TimeSpan ReclaimTime = TimeSpan.FromSeconds(3);
 
@@ -24,14 +21,16 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     /// and needs this long to free it.</summary>
     private const int SharedDiskRounds = 4;
 
+    /// <summary>The same while some pod has not been measured yet. After that, such a pod is assumed to have filled the disk.</summary>
+    private const int MeasuringRounds = 30;
+
     private int _fullDiskRounds;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        for (var pause = Period; ;)
+        while (true)
         {
-            await Task.Delay(pause, time, cancellationToken);
-            var started = time.GetTimestamp();
+            await Task.Delay(_fullDiskRounds == 1 ? ReclaimTime : Period, time, cancellationToken);
             try
             {
                 await RunOnceAsync(cancellationToken);
@@ -40,9 +39,6 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
             {
                 log.EvictionFailed(e.Message);
             }
-
-            var rest = time.GetElapsedTime(started) * PauseFactor;
-            pause = _fullDiskRounds == 1 ? ReclaimTime : rest > Period ? rest : Period;
         }
     }
 
@@ -50,10 +46,14 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     {
         var pressure = pressures();
         _fullDiskRounds = pressure.HasFullDisk ? _fullDiskRounds + 1 : 0;
-        if (_fullDiskRounds == 1) log.DiskFull();
+        if (_fullDiskRounds == 1)
+        {
+            log.DiskFull();
+            usages.Reset();
+        }
         pods.SetDiskFull(pressure.HasFullDisk);
         // What is in a volume remains when its pods have been ended, so this comes before the node lacks disk space.
-        if (pressure.IsDiskScarce && volumes is not null) await volumes.EvictAsync(cancellationToken);
+        if (volumes is not null) await volumes.EvictAsync(pressure.IsDiskScarce, cancellationToken);
 
         // The runtime needs a moment to free the space of what was removed.
         if (_fullDiskRounds == 1 || (pressure.HasFullDisk && await TryFreeDiskAsync(cancellationToken))) pressure = pressure.WithoutDisk();
@@ -70,9 +70,17 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
             pods.Evict(usage.Pod, failure);
             evicted = true;
         }
-        if (_fullDiskRounds <= SharedDiskRounds && !found.Any(u => EvictionPlan.FillsDisk(u, pressure)))
-            pressure = pressure.WithoutDisk();
-        if (!evicted && EvictionPlan.First(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
+        if (!evicted && Choose(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
+    }
+
+    private (Pod Pod, PodFailure Failure)? Choose(IReadOnlyList<PodUsage> found, NodePressures pressure)
+    {
+        var (bytes, files) = DiskUsage.Immeasurable;
+        if (_fullDiskRounds > MeasuringRounds)
+            found = [.. found.Select(u => u.IsUnmeasured ? u with { OtherFiles = bytes, Files = files } : u)];
+        var waits = _fullDiskRounds <= (found.Any(u => u.IsUnmeasured) ? MeasuringRounds : SharedDiskRounds)
+            && !found.Any(u => EvictionPlan.FillsDisk(u, pressure));
+        return EvictionPlan.First(found, waits ? pressure.WithoutDisk() : pressure);
     }
 
     /// <summary>A failure to list or remove images must not stop evictions.</summary>

@@ -2,25 +2,32 @@ using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Status;
 using MiniKube.Node.Kubelet.Volumes;
 using MiniKube.Node.Kubelet.Volumes.Claims;
+using MiniKube.Node.Kubelet.Volumes.State;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
 /// <summary>Ends the pods that have written more to a local volume than its claim requests. The volume is a folder on the disk of the node, so
 /// nothing else keeps them from filling it. Until the claim is expanded, no other pod gets the volume.</summary>
-public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, IStorageObjects objects)
+public sealed class OverfullVolumes(PodManager pods, VolumeManager volumes, IStorageObjects objects, TimeProvider time, ILogger log)
 {
-    /// <exception cref="IOException">A volume cannot be measured.</exception>
-    public async Task EvictAsync(CancellationToken cancellationToken)
+    private readonly BackgroundWalks<long> _walks = new(time, log);
+
+    /// <param name="isDiskScarce">If false, no volume is measured, and earlier measurements are forgotten.</param>
+    public async Task EvictAsync(bool isDiskScarce, CancellationToken cancellationToken)
     {
-        foreach (var users in volumes.LimitedFolders().GroupBy(r => r.Source.SpecName, StringComparer.Ordinal))
+        var limited = (isDiskScarce ? volumes.LimitedFolders() : []).ToLookup(r => r.Source.SpecName, StringComparer.Ordinal);
+        var sizes = await _walks.MeasureAsync([.. limited.Select(users => Walk(users.First()))], cancellationToken);
+        foreach (var users in limited)
         {
-            var source = users.First().Source;
-            var used = DiskUsage.Of(source.Persistent!.Spec!.Local!.Path, cancellationToken).Bytes;
+            var (source, used) = (users.First().Source, sizes.GetValueOrDefault(users.Key));
             if (used <= source.FolderLimit || used <= await LimitAsync(source, cancellationToken)) continue;
             var failure = new PodFailure(PodFailure.Evicted, $"Usage of volume \"{source.SpecName}\" exceeds the size of its claim. ");
             foreach (var pod in pods.List().Where(p => !p.IsTerminal && users.Any(u => u.PodUid == p.Uid))) pods.Evict(pod, failure);
         }
     }
+
+    private static (string, string, Func<long>) Walk(VolumeRecord user) =>
+        (user.Namespace, user.Source.SpecName, () => DiskUsage.Of(user.Source.Persistent!.Spec!.Local!.Path).Bytes);
 
     /// <summary>The claim may have been expanded since the volume was mounted.</summary>
     private async Task<long> LimitAsync(ResolvedVolume source, CancellationToken cancellationToken)

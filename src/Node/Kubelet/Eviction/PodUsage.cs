@@ -18,6 +18,9 @@ public sealed record PodUsage(
     /// <summary>The number of files on the disk.</summary>
     public long Files { get; init; }
 
+    /// <summary>The disks were asked for, but their measurement has not finished yet.</summary>
+    public bool IsUnmeasured { get; init; }
+
     /// <summary>The number of processes and threads.</summary>
     public long Tasks { get; init; }
 
@@ -27,9 +30,11 @@ public sealed record PodUsage(
 /// <summary>Measures what pods use: writable layers by the runtime, everything else by the kernel.</summary>
 /// <param name="findLayer">Returns the folder of a container's writable layer, given its ID, or null.</param>
 public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroups, string cgroupRoot, KubeletPaths paths, ILogger log,
-    Func<string, CancellationToken, Task<string?>> findLayer)
+    Func<string, CancellationToken, Task<string?>> findLayer, TimeProvider time)
 {
-    /// <param name="hasDisks">Whether to measure disk space, too.</param>
+    private readonly BackgroundWalks<PodUsage> _walks = new(time, log);
+
+    /// <param name="hasDisks">Whether to measure disk space, too. If that takes long, the previous result is returned.</param>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<IReadOnlyList<PodUsage>> ReadAsync(IReadOnlyList<Pod> pods, bool hasDisks, CancellationToken cancellationToken)
     {
@@ -38,13 +43,25 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var containers = (hasDisks ? await runtime.ListContainersAsync(null, cancellationToken) : [])
             .ToLookup(c => c.Labels.GetValueOrDefault(RuntimeLabels.PodUid, ""), StringComparer.Ordinal);
         var usages = new List<PodUsage>();
+        var walks = new List<(string, string, Func<PodUsage>)>();
         foreach (var pod in pods)
         {
+            var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
+            var memory = Math.Max(now.MemoryBytes, stats[pod.Uid].Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)));
+            var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
             var unmeasured = await UnmeasuredAsync(containers[pod.Uid], stats[pod.Uid], cancellationToken);
-            usages.Add(Read(pod, [.. stats[pod.Uid]], unmeasured, hasDisks));
+            usages.Add(usage);
+            walks.Add((pod.Namespace, pod.Uid, () => WithDisks(usage, [.. stats[pod.Uid]], unmeasured, now.Processes)));
         }
-        return usages;
+        if (!hasDisks) return usages;
+        var latest = await _walks.MeasureAsync(walks, cancellationToken);
+        return [.. usages.Select(u => latest.TryGetValue(u.Pod.Uid, out var disks)
+            ? disks with { Pod = u.Pod, Memory = u.Memory, Tasks = u.Tasks }
+            : u with { IsUnmeasured = true })];
     }
+
+    /// <summary>Forgets the earlier measurements of disks.</summary>
+    public void Reset() => _walks.Reset();
 
     /// <summary>Measures the logs of a pod, by container name.</summary>
     /// <exception cref="IOException">They were removed meanwhile.</exception>
@@ -85,23 +102,6 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             }
         }
         return layers.ToLookup(l => l.Name, l => l.Folder, StringComparer.Ordinal);
-    }
-
-    private PodUsage Read(Pod pod, IReadOnlyList<Cri.ContainerStats> stats, ILookup<string, string> unmeasured, bool hasDisks)
-    {
-        var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
-        var memory = Math.Max(now.MemoryBytes, stats.Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)));
-        var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
-        try
-        {
-            return hasDisks ? WithDisks(usage, stats, unmeasured, now.Processes) : usage;
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // A pod changes its files while they are measured. That must not hide what the other pods use.
-            log.EvictionFailed(e.Message);
-            return usage;
-        }
     }
 
     private PodUsage WithDisks(PodUsage usage, IReadOnlyList<Cri.ContainerStats> stats, ILookup<string, string> unmeasured,
