@@ -30,6 +30,19 @@ public sealed class RegistrationTests : IAsyncLifetime
         Assert.DoesNotContain("disk", labels);
     }
 
+    [Fact]
+    public void Extended_resources_in_the_capacity_become_allocatable()
+    {
+        var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node");
+        var status = new NodeStatus { Capacity = Amounts(4, "cpu", "a.b/new"), Allocatable = Amounts(3, "cpu", "a.b/gone") };
+
+        Assert.Equal([("a.b/new", "4"), ("a.b/gone", null)], NodeBuilder.ExtendedChanges(settings, status));
+        Assert.Empty(NodeBuilder.ExtendedChanges(settings, status with { Allocatable = Amounts(4, "a.b/new") }));
+
+        static Dictionary<string, Quantity> Amounts(long amount, params string[] names) =>
+            names.ToDictionary(name => name, _ => Quantity.FromValue(amount));
+    }
+
     private async Task<IReadOnlyDictionary<string, string>> RegisterAsync(string architecture, params string[] labels)
     {
         await using var client = _api.Client("kubelet");

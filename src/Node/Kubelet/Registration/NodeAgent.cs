@@ -131,7 +131,8 @@ public sealed class NodeAgent(
     // The node lifecycle controller writes Unknown over a silent node, and an operator may replace the whole object.
     private bool ServerDisagrees() =>
         _node?.Status?.Conditions is not { Count: > 0 } seen
-            || NodeConditions.Differ(_conditions, [.. seen.Where(c => _conditions.Any(o => o.Type == c.Type))]);
+            || NodeConditions.Differ(_conditions, [.. seen.Where(c => _conditions.Any(o => o.Type == c.Type))])
+            || NodeBuilder.ExtendedChanges(settings, _node.Status).Any();
 
     private async Task<RuntimeReadiness> ReadinessAsync(CancellationToken cancellationToken)
     {
@@ -159,6 +160,7 @@ public sealed class NodeAgent(
             var volumes = BeginVolumeReport();
             // As a patch, null removes the list of an earlier report.
             status["volumesInUse"] = volumes.Count > 0 ? new JsonArray([.. volumes.Select(v => JsonValue.Create(v))]) : null;
+            foreach (var (name, amount) in NodeBuilder.ExtendedChanges(settings, _node?.Status)) status["allocatable"]![name] = amount;
             if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });

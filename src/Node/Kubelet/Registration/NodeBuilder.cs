@@ -34,6 +34,19 @@ public static class NodeBuilder
         return allocatable;
     }
 
+    /// <summary>The changes to <c>allocatable</c> for the extended resources that an administrator has set in <c>capacity</c>. Null removes
+    /// one.</summary>
+    public static IEnumerable<(string Name, string? Amount)> ExtendedChanges(KubeletSettings settings, NodeStatus? status)
+    {
+        var (capacity, allocatable) = (Extended(status?.Capacity), Extended(status?.Allocatable));
+        return capacity.Keys.Union(allocatable.Keys).Select(name => (Name: name, Amount: capacity.GetValueOrDefault(name)))
+            .Where(wanted => wanted.Amount != allocatable.GetValueOrDefault(wanted.Name));
+
+        Dictionary<string, string> Extended(IReadOnlyDictionary<string, Quantity>? amounts) =>
+            amounts?.Where(a => PodResources.IsExtended(a.Key) && !settings.Capacity.ContainsKey(a.Key))
+                .ToDictionary(a => a.Key, a => a.Value.Text) ?? [];
+    }
+
     public static KubeNode Build(KubeletSettings settings, MachineFacts facts) => new()
     {
         ApiVersion = "v1",
