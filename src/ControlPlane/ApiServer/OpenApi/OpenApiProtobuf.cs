@@ -4,8 +4,8 @@ using Google.Protobuf;
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
 /// <summary>An OpenAPI v2 document in the protobuf form that kubectl reads (gnostic's <c>openapi.v2.Document</c>): version, title and all
-/// definitions with their vendor extensions. Paths and bounds of values are left to the JSON form: no client reads them from this
-/// one.</summary>
+/// definitions with their vendor extensions. Paths and bounds of values are left to the JSON form: only kubectl before 1.27 reads paths
+/// from this one.</summary>
 public static class OpenApiProtobuf
 {
     public const string MediaType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
