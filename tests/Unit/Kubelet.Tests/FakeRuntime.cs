@@ -20,7 +20,7 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public RuntimeException? StatsError { get; set; }
 
-    public string SandboxAddress { get; init; } = "10.244.1.5";
+    public string SandboxAddress { get; set; } = "10.244.1.5";
 
     public int StopExitCode { get; set; } = 143;
 

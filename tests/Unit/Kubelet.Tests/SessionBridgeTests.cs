@@ -66,12 +66,33 @@ public sealed class SessionBridgeTests : IAsyncLifetime
         await session.WaitAsync(patience.Token);
     }
 
+    [Fact]
+    public async Task Only_the_last_terminal_size_of_a_message_reaches_the_runtime()
+    {
+        _client.First = (ChannelSocket.Resize, """{"Width":1}{"Width":2}"""u8.ToArray());
+        var session = new SessionBridge(_client, _spdy, Request with { Tty = true }, SessionKind.Exec, () => { }).RunAsync(default);
+
+        await using var stream = new NetworkStream(_runtime);
+        var (received, one) = ("", new byte[1]);
+        while (!received.EndsWith("\"Width\":2", StringComparison.Ordinal))
+        {
+            await stream.ReadExactlyAsync(one);
+            received += (char)one[0];
+        }
+        _runtime.Close(timeout: 0);
+        await session;
+
+        Assert.DoesNotContain("\"Width\":1", received, StringComparison.Ordinal);
+    }
+
     /// <summary>Sends input until the session is closed.</summary>
     private sealed class TypingClient : IClientChannels
     {
         private volatile bool _isClosed;
 
         public TaskCompletionSource Typing { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public (byte Channel, ReadOnlyMemory<byte> Data)? First { get; set; }
 
         public string? Status { get; private set; }
 
@@ -85,7 +106,8 @@ public sealed class SessionBridgeTests : IAsyncLifetime
         {
             Typing.TrySetResult();
             await Task.Yield();
-            return _isClosed ? null : (ChannelSocket.Stdin, new byte[1]);
+            (var message, First) = (First ?? (ChannelSocket.Stdin, new byte[1]), null);
+            return _isClosed ? null : message;
         }
 
         public Task CloseAsync(CancellationToken cancellationToken)

@@ -13,7 +13,7 @@ namespace MiniKube.Node.Kubelet.Server;
 /// <summary>The paths of the kubelet's port.</summary>
 public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
-    StatsSummary stats, KubeletSettings settings)
+    SessionTurns turns, StatsSummary stats, KubeletSettings settings)
 {
     private readonly NamespaceShares _logs = new(2000, "log streams");
     private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions",
@@ -32,12 +32,12 @@ public sealed class KubeletEndpoints(
         app.MapGet("/containerLogs/{ns}/{pod}/{container}", _logs.Limit(logs.ServeAsync));
         foreach (var pattern in new[] { "/{ns}/{pod}/{container}", "/{ns}/{pod}/{uid}/{container}" })
         {
-            app.MapMethods("/exec" + pattern, ["GET", "POST"], _sessions.Limit(http => sessions.ServeAsync(http, SessionKind.Exec)));
-            app.MapMethods("/attach" + pattern, ["GET", "POST"], _sessions.Limit(http => sessions.ServeAsync(http, SessionKind.Attach)));
+            app.MapMethods("/exec" + pattern, ["GET", "POST"], Session(http => sessions.ServeAsync(http, SessionKind.Exec)));
+            app.MapMethods("/attach" + pattern, ["GET", "POST"], Session(http => sessions.ServeAsync(http, SessionKind.Attach)));
             app.MapPost("/run" + pattern, sessions.RunOnceAsync);
         }
-        app.MapMethods("/portForward/{ns}/{pod}", ["GET", "POST"], _sessions.Limit(forwarding.ServeAsync));
-        app.MapMethods("/portForward/{ns}/{pod}/{uid}", ["GET", "POST"], _sessions.Limit(forwarding.ServeAsync));
+        app.MapMethods("/portForward/{ns}/{pod}", ["GET", "POST"], Session(forwarding.ServeAsync));
+        app.MapMethods("/portForward/{ns}/{pod}/{uid}", ["GET", "POST"], Session(forwarding.ServeAsync));
         app.MapGet("/stats/summary", async http => await WriteJsonAsync(http, await stats.SummaryAsync(http.RequestAborted)));
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
@@ -45,6 +45,8 @@ public sealed class KubeletEndpoints(
         app.MapGet("/configz", http => WriteJsonAsync(http,
             Encoding.UTF8.GetBytes(new JsonObject { ["kubeletconfig"] = KubeletConfiguration.Of(settings) }.ToJsonString())));
     }
+
+    private RequestDelegate Session(RequestDelegate serve) => _sessions.Limit(turns.Limit(serve));
 
     private async Task HealthAsync(HttpContext http) => await HealthHandler.TryHandleAsync(http, health);
 

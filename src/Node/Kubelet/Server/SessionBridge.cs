@@ -106,7 +106,8 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
             {
                 case ChannelSocket.Stdin when _stdin is { } id: await PassOnAsync(id, data, fin: false, cancellationToken); break;
                 case ChannelSocket.Resize when _resize is { } id:
-                    foreach (var size in _sizes.Read(data.Span)) await PassOnAsync(id, size, fin: false, cancellationToken);
+                    // A message can hold thousands of sizes, and only the last one matters.
+                    if (_sizes.Read(data.Span) is [.., var size]) await PassOnAsync(id, size, fin: false, cancellationToken);
                     break;
                 case ChannelSocket.Close when data.Length > 0 && data.Span[0] == ChannelSocket.Stdin && _stdin is { } id:
                     await PassOnAsync(id, default, fin: true, cancellationToken);
