@@ -85,6 +85,6 @@ public sealed class HostileSessionTests
     {
         var pod = new Pod { Metadata = new ObjectMeta { Namespace = "a", Name = "p", Uid = "uid" } };
         version = new WeakReference(pod);
-        return new PodDialer(pod, _runtime, new NamespaceShares(4, "connections"));
+        return new PodDialer(pod, new RuntimeLookup(_runtime), new NamespaceShares(4, "connections"));
     }
 }

@@ -12,10 +12,10 @@ public sealed class ContainerLogs(ContainerLookup lookup, IContainerRuntime runt
         try
         {
             var options = LogOptions.Parse(http.Request.Query, time.GetUtcNow());
-            var (pod, _, record, _) = await lookup.FindAsync(http, options.Previous, ct);
+            var (pod, _, container) = await lookup.FindAsync(http, options.Previous, ct);
             http.Response.ContentType = "text/plain";
-            if (!File.Exists(record.LogPath)) return;
-            await reader.CopyAsync(pod.Namespace, record.LogPath, options, token => IsRunningAsync(record.Id, token),
+            if (!File.Exists(container.LogPath)) return;
+            await reader.CopyAsync(pod.Namespace, container.LogPath, options, token => IsRunningAsync(container.Id, token),
                 http.Response.Body, ct);
         }
         catch (FormatException e)

@@ -8,22 +8,18 @@ namespace MiniKube.Node.Kubelet.Server;
 public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
 {
     private readonly NamespaceShares _forwarded = new(2000, "forwarded connections");
+    private readonly RuntimeLookup _runtime = new(runtime);
 
     /// <exception cref="RequestException">There is no such pod or container, or it does not run.</exception>
-    public async Task<(Pod Pod, Container Spec, ContainerRecord Record, PodRuntimeState State)> FindAsync(HttpContext http, bool previous,
+    public async Task<(Pod Pod, Container Spec, Cri.ContainerStatus Status)> FindAsync(HttpContext http, bool previous,
         CancellationToken cancellationToken)
     {
         var name = Route(http, "container");
         var pod = FindPod(http);
         var spec = pod.Spec.FindContainer(name)
             ?? throw new RequestException(404, $"container not found (\"{name}\")");
-        var state = await new RuntimeStateReader(runtime).ReadAsync(pod.Uid, cancellationToken);
-        var record = previous
-            ? state.Containers.Where(c => c.Name == name && c.Phase == ContainerPhase.Exited)
-                .Skip(state.Latest(name) is { Phase: ContainerPhase.Exited } ? 1 : 0)
-                .FirstOrDefault()
-            : state.Latest(name);
-        if (record is not null) return (pod, spec, record, state);
+        if (await _runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, previous, cancellationToken) is { } status)
+            return (pod, spec, status);
         if (previous) throw new RequestException(400, $"previous terminated container \"{name}\" in pod \"{pod.Name}\" not found");
         var waiting =
             (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(
@@ -34,7 +30,7 @@ public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
     }
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
-    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), runtime, _forwarded);
+    public PodDialer DialerFor(HttpContext http) => new(FindPod(http), _runtime, _forwarded);
 
     /// <exception cref="RequestException">There is no such pod here.</exception>
     public Pod FindPod(HttpContext http)

@@ -7,7 +7,7 @@ namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>Connects to the ports of one pod. As in Kubernetes, it connects to localhost inside the pod, where debuggers and admin ports
 /// listen. The runtime is asked for the sandbox each time, because the pod may have ended or got a new one.</summary>
-public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShares connections)
+public sealed class PodDialer(Pod pod, RuntimeLookup runtime, NamespaceShares connections)
 {
     // Not the whole pod: each session could keep another version of a large one.
     private readonly (string Namespace, string Name, string Uid) _pod = (pod.Namespace, pod.Name, pod.Uid);
@@ -36,9 +36,8 @@ public sealed class PodDialer(Pod pod, IContainerRuntime runtime, NamespaceShare
     {
         try
         {
-            if ((await new RuntimeStateReader(runtime).ReadAsync(_pod.Uid, cancellationToken)).Sandbox is not { Ready: true } sandbox)
-                throw new RequestException(400, $"pod \"{_pod.Name}\" is not running");
-            var network = sandbox.HostNetwork ? null : await runtime.NetworkNamespaceAsync(sandbox.Id, cancellationToken);
+            var (sandbox, network) = await runtime.FindSandboxAsync(_pod.Namespace, _pod.Uid, cancellationToken)
+                ?? throw new RequestException(400, $"pod \"{_pod.Name}\" is not running");
             IPAddress[] localhost = sandbox.HostNetwork || network is not null ? [IPAddress.Loopback, IPAddress.IPv6Loopback] : [];
             return [.. localhost.Select(a => (network, a)), .. sandbox.Addresses.Take(1).Select(a => ((string?)null, IPAddress.Parse(a)))];
         }

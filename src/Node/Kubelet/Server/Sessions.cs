@@ -32,10 +32,10 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
     {
         try
         {
-            var (_, _, record, _) = await lookup.FindAsync(http, previous: false, http.RequestAborted);
+            var (_, _, container) = await lookup.FindAsync(http, previous: false, http.RequestAborted);
             var command = http.Request.Query["cmd"].ToString().Split(' ', StringSplitOptions.RemoveEmptyEntries);
             if (command.Length == 0) throw new RequestException(400, "you must specify at least 1 command");
-            var answer = await runtime.ExecSyncAsync(record.Id, command, TimeSpan.FromMinutes(1), http.RequestAborted);
+            var answer = await runtime.ExecSyncAsync(container.Id, command, TimeSpan.FromMinutes(1), http.RequestAborted);
             await http.Response.Body.WriteAsync(answer.Stdout.Memory, http.RequestAborted);
             await http.Response.Body.WriteAsync(answer.Stderr.Memory, http.RequestAborted);
         }
@@ -73,8 +73,9 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
     private async Task<(Uri Url, SessionRequest Granted)> BeginAsync(HttpContext http, SessionRequest request, SessionKind kind,
         CancellationToken cancellationToken)
     {
-        var (_, spec, record, _) = await lookup.FindAsync(http, previous: false, cancellationToken);
-        if (!record.IsRunning) throw new RequestException(400, $"container {spec.Name} is not running");
+        var (_, spec, container) = await lookup.FindAsync(http, previous: false, cancellationToken);
+        if (container.State != Cri.ContainerState.ContainerRunning)
+            throw new RequestException(400, $"container {spec.Name} is not running");
         if (kind == SessionKind.Attach)
             request = request with
             {
@@ -82,7 +83,7 @@ public sealed class Sessions(ContainerLookup lookup, IContainerRuntime runtime, 
                 Stderr = request.Stderr && spec.Tty != true,
                 Stdin = request.Stdin && spec.Stdin == true,
             };
-        return (await UrlAsync(kind, record.Id, request, cancellationToken), request);
+        return (await UrlAsync(kind, container.Id, request, cancellationToken), request);
     }
 
     private async Task ServeSpdyAsync(HttpContext http, SessionRequest request, SessionKind kind, CancellationToken cancellationToken)
