@@ -67,6 +67,25 @@ public sealed class ContainerLookupTests : IAsyncLifetime
         await Assert.ThrowsAsync<RequestException>(() => Task.WhenAll(dials));
     }
 
+    [Fact]
+    public async Task The_newest_pod_of_a_name_that_has_not_been_removed_is_found()
+    {
+        var stopped = new TaskCompletionSource();
+        _pods.World.Runtime.Stopping = _ => stopped.Task;
+        await _pods.RunAsync(Version("old", 0), Version("new", 1), Version("removed", 2));
+        _pods.Manager.Remove("removed");
+
+        var found = _lookup.FindPod(Request("a", "web"));
+
+        stopped.SetResult();
+        Assert.Equal("new", found.Uid);
+
+        static Pod Version(string uid, int minutes) => Samples.Pod() with
+        {
+            Metadata = new ObjectMeta { Namespace = "a", Name = "web", Uid = uid, CreationTimestamp = Samples.Start.AddMinutes(minutes) },
+        };
+    }
+
     /// <summary>Records the names of the calls.</summary>
     public class WatchedRuntime : DispatchProxy
     {
