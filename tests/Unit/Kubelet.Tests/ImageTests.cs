@@ -27,6 +27,7 @@ public sealed class ImageTests
     [InlineData("a.example/mine/../theirs")]
     [InlineData("a.example/x:1?y")]
     [InlineData("a.example#/x")]
+    [InlineData("mk.invalid/image:fixed-12ab@sha256:12ab")]
     public void What_is_no_reference_is_refused(string text) => Assert.Null(ImageName.Parse(text));
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Images;
 
@@ -11,7 +12,7 @@ public sealed partial record ImageName(string Registry, string Repository, strin
     /// <summary>Allows for the longest valid name, tag and digest.</summary>
     private const int MaxLength = 1024;
 
-    /// <returns>Null if the text is not an image reference.</returns>
+    /// <returns>Null if the text is not an image reference that a pod may use.</returns>
     public static ImageName? Parse(string text)
     {
         if (text.Length > MaxLength) return null;
@@ -23,6 +24,7 @@ public sealed partial record ImageName(string Registry, string Repository, strin
         var first = slash < 0 ? "" : rest[..slash];
         var hasRegistry = first.Contains('.') || first.Contains(':') || first == "localhost";
         var (registry, repository) = hasRegistry ? (first, rest[(slash + 1)..]) : (Hub, rest);
+        if (registry == CriRuntime.FixedNameRegistry) return null; // such a name could lead to a private image, and has no access record
         // The runtime knows an image by one name, however it is written. Access to it is recorded by that name, too.
         if (registry == "index." + Hub) registry = Hub;
         if (registry == Hub && !repository.Contains('/')) repository = "library/" + repository;

@@ -8,7 +8,8 @@ namespace MiniKube.Node.Kubelet.Runtime;
 // used. That name has both a tag and a digest: such names come first, and no pull creates or moves them.
 public sealed partial class CriRuntime
 {
-    private const string NoRepository = "mk.invalid/image@";
+    public const string FixedNameRegistry = "mk.invalid";
+    private const string NoRepository = FixedNameRegistry + "/image@";
     private static readonly TimeSpan NamePollInterval = TimeSpan.FromMilliseconds(20);
     private readonly Names.Images.ImagesClient _names = new(channel);
 
