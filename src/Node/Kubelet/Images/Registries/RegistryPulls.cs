@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.Json;
 using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Hosting.Loops;
@@ -171,6 +172,9 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
             $"the TLS handshake failed; a private CA or plain HTTP must be configured in {configFolder}: {e.InnerException?.Message}",
         HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => "the DNS lookup failed: " + e.Message,
+        // These messages quote the response, which may come from any server that the node can reach.
+        JsonException => "a manifest, configuration or token is not valid JSON",
+        HttpRequestException { HttpRequestError: HttpRequestError.InvalidResponse } => "the response is not valid HTTP",
         _ => e.Message,
     };
 }

@@ -1,0 +1,41 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace MiniKube.Machinery.Hosting.Streams;
+
+/// <summary>Connections to hosts that someone else has named. The actual address of the connection is checked, not the name.</summary>
+public static class RemoteAddress
+{
+    /// <summary>False for loopback, link-local, multicast and unspecified addresses.</summary>
+    public static bool IsRemote(IPAddress address)
+    {
+        if (address.IsIPv4MappedToIPv6) address = address.MapToIPv4();
+        if (address.AddressFamily == AddressFamily.InterNetworkV6)
+            return !IPAddress.IsLoopback(address) && !address.IsIPv6LinkLocal && !address.IsIPv6Multicast
+                && !address.Equals(IPAddress.IPv6Any);
+        return address.GetAddressBytes() is not ([0 or 127, ..] or [169, 254, ..] or [>= 224, ..]);
+    }
+
+    /// <returns>Null if the host has an address that is not allowed.</returns>
+    /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
+    public static async ValueTask<Stream?> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,
+        CancellationToken cancellationToken)
+    {
+        // The resolver throws for an unspecified address.
+        var addresses = IPAddress.TryParse(endpoint.Host, out var literal)
+            ? [literal]
+            : await Dns.GetHostAddressesAsync(endpoint.Host, cancellationToken).ConfigureAwait(false);
+        if (addresses.Length == 0 || !addresses.All(allows)) return null;
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(addresses, endpoint.Port, cancellationToken).ConfigureAwait(false);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using System.Net;
+using MiniKube.Machinery.Hosting.Streams;
+
+namespace MiniKube.Node.Kubelet.Images.Registries;
+
+/// <summary>Keeps a registry from directing the node, by a redirect or a token realm, to its loopback and link-local addresses. Servers
+/// there, such as a cloud's metadata service, often trust whoever can reach them.</summary>
+internal sealed class RegistryConnections(Uri registry)
+{
+    public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        var request = context.InitialRequestMessage;
+        var isConfigured = IsRegistry(request.RequestUri!) || IsForProxy(request);
+        return await RemoteAddress.ConnectAsync(context.DnsEndPoint, address => isConfigured || Allows(address), cancellationToken)
+            ?? throw new HttpRequestException("a registry must not refer to a loopback or link-local address");
+    }
+
+    /// <summary>The scheme counts too: the registry's name may now resolve to another address, which only TLS would detect.</summary>
+    private bool IsRegistry(Uri url) => url.Scheme == registry.Scheme && url.Authority == registry.Authority;
+
+    private static bool IsForProxy(HttpRequestMessage request) => request.Method == HttpMethod.Connect
+        || (!HttpClient.DefaultProxy.IsBypassed(request.RequestUri!) && HttpClient.DefaultProxy.GetProxy(request.RequestUri!) is not null);
+
+    private bool Allows(IPAddress address) => RemoteAddress.IsRemote(address) || (registry.IsLoopback && IPAddress.IsLoopback(address));
+}
