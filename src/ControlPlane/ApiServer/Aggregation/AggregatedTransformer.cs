@@ -2,7 +2,6 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
-using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -35,9 +34,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
     {
         if (proxyResponse is null)
             return await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
-        // Clients follow some locations that .NET cannot parse.
-        if ((int)proxyResponse.StatusCode is >= 300 and < 400 && proxyResponse.Headers.NonValidated.Contains("Location"))
-            throw ApiErrors.BadGateway("the backend attempted to redirect this request, which is not permitted");
+        if (IsRedirect(proxyResponse))
+            throw RedirectRefused();
         foreach (string name in proxyResponse.Headers.Select(h => h.Key).Where(IsOwn).ToList())
             proxyResponse.Headers.Remove(name);
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);

@@ -20,6 +20,7 @@ namespace MiniKube.ApiServer.Tests.Http;
 public sealed class PodProxyTests : IAsyncLifetime
 {
     private const string Prefix = "/api/v1/namespaces/default/pods/p/proxy";
+    private const string RedirectRefused = "502 the backend attempted to redirect this request, which is not permitted";
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false });
     private LoopbackServer _backend = null!;
 
@@ -71,10 +72,44 @@ public sealed class PodProxyTests : IAsyncLifetime
         Assert.Equal(Prefix + "/", await LocationAsync(""));
         Assert.Equal(Prefix + "/api/v1/secrets", await LocationAsync("/redirect?to=/api/v1/secrets"));
         Assert.Equal(Prefix + "/there?x", await LocationAsync($"/redirect?to={_backend.Address}there?x"));
-        Assert.Equal("https://elsewhere/", await LocationAsync("/redirect?to=https://elsewhere/"));
+        Assert.Equal("login?next=https://a/", await LocationAsync("/redirect?to=login?next=https://a/"));
 
         async Task<string> LocationAsync(string path) =>
             (await _client.GetAsync(new Uri(front.Address, Prefix + path))).Headers.Location!.OriginalString;
+    }
+
+    [Theory]
+    [InlineData("https://elsewhere/")]
+    [InlineData("//elsewhere/")]
+    [InlineData("https:elsewhere")]
+    [InlineData("https://else_where:x/")]
+    [InlineData("../../../secrets")]
+    [InlineData("/../../../secrets")]
+    public async Task A_pod_cannot_redirect_a_program_away_from_its_own_paths(string location)
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true);
+        Assert.Equal(RedirectRefused, await GetAsync(front, $"{Prefix}/redirect?to={location}"));
+    }
+
+    [Theory]
+    [InlineData("Accept", "text/html,*/*")]
+    [InlineData("Sec-Fetch-Mode", "no-cors")]
+    public async Task A_pod_can_redirect_a_browser_anywhere(string header, string value)
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true);
+        _client.DefaultRequestHeaders.Add(header, value);
+        using HttpResponseMessage answer = await _client.GetAsync(new Uri(front.Address, Prefix + "/redirect?to=https://elsewhere/"));
+        Assert.Equal("https://elsewhere/", answer.Headers.Location!.OriginalString);
+    }
+
+    [Theory]
+    [InlineData("https://elsewhere/")]
+    [InlineData("/configz")]
+    public async Task A_kubelet_cannot_redirect_anyone(string location)
+    {
+        await using LoopbackServer front = await FrontAsync(_ => true, node: "n1");
+        _client.DefaultRequestHeaders.Add("Accept", "text/html");
+        Assert.Equal(RedirectRefused, await GetAsync(front, $"/api/v1/nodes/n1/proxy/redirect?to={location}"));
     }
 
     [Fact]
@@ -195,7 +230,8 @@ public sealed class PodProxyTests : IAsyncLifetime
     }
 
     /// <summary>The API server's side of pods/proxy, with a pod that says it lives where the backend does.</summary>
-    private async Task<LoopbackServer> FrontAsync(Func<IPAddress, bool> allows, string phase = "Running")
+    /// <param name="node">Treats the backend as the kubelet of this node instead.</param>
+    private async Task<LoopbackServer> FrontAsync(Func<IPAddress, bool> allows, string phase = "Running", string? node = null)
     {
         InMemoryObjects objects = new InMemoryObjects().With("", "pods", $$$"""
             {"metadata":{"name":"p","namespace":"default"},"spec":{"containers":[{"name":"a","ports":[{"containerPort":{{{_backend.Address.Port}}}}]}]},"status":{"phase":"{{{phase}}}","podIP":"127.0.0.1"}}
@@ -210,9 +246,12 @@ public sealed class PodProxyTests : IAsyncLifetime
             CallerCredentials.Remove(http.Request.Headers, new RequestHeaderOptions());
             try
             {
-                await new PodProxyHandler().HandleAsync(
-                    new SubresourceRequest(context, context.Resource, context.Resource.Subresource("proxy")!, http, null),
-                    http.RequestAborted);
+                var request = new SubresourceRequest(context, context.Resource, context.Resource.Subresource("proxy")!, http, null);
+                if (node is null)
+                    await new PodProxyHandler().HandleAsync(request, http.RequestAborted);
+                else
+                    await ReverseProxy.ForwardAsync(context, http, $"http://{_backend.Address.Authority}", node,
+                        context.Services.GetRequiredService<BackendClient>().Invoker, http.RequestAborted);
             }
             catch (StatusException e)
             {

@@ -10,6 +10,13 @@ internal abstract class BackendTransformer : HttpTransformer
 {
     public virtual StatusException Unreachable(string? reason) => ApiErrors.ServiceUnavailable($"error trying to reach service: {reason}");
 
+    /// <summary>Does not parse the location, because clients follow some that .NET cannot parse.</summary>
+    protected static bool IsRedirect(HttpResponseMessage response) =>
+        (int)response.StatusCode is >= 300 and < 400 && response.Headers.NonValidated.Contains("Location");
+
+    protected static StatusException RedirectRefused() =>
+        ApiErrors.BadGateway("the backend attempted to redirect this request, which is not permitted");
+
     /// <summary>Drops the body of a 204 or 205 response. Otherwise Kestrel would fail the request and log an error.</summary>
     /// <returns>Whether the body is to be copied.</returns>
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,

@@ -30,6 +30,18 @@ public readonly record struct ProxyPath(string Prefix, string Rest, string Query
         return new ProxyPath(path[..end], path[end..], target[path.Length..]);
     }
 
+    /// <summary>Whether a link, followed from this path, leads to the same backend. False if clients could disagree about that.</summary>
+    public bool Contains(string link)
+    {
+        const string Origin = "https://server";
+        string target = link.Split('?', '#')[0];
+        bool namesServer = target.StartsWith("//", StringComparison.Ordinal) || target.Split('/')[0].Contains(':');
+        if (namesServer || target.Any(c => c is < ' ' or > '~' or '\\') || target.StartsWith(' '))
+            return false;
+        return Uri.TryCreate(new Uri(Origin + Prefix + Rest), target, out Uri? result)
+            && result.AbsoluteUri.StartsWith(new Uri($"{Origin}{Prefix}/").AbsoluteUri, StringComparison.Ordinal);
+    }
+
     /// <summary>The end of the given number of segments, not counting empty ones.</summary>
     private static int End(string path, int segments)
     {

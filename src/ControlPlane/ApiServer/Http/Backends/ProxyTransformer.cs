@@ -5,9 +5,11 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 
 /// <summary>
 /// Adapts the headers of proxied requests and responses. The caller's credentials were removed when the request was authenticated.
+/// Clients such as kubectl send their token wherever they are redirected. So a kubelet cannot redirect, and a pod can lead only browsers
+/// away from its own paths, as logins require.
 /// </summary>
-/// <param name="host">The Host header for the backend; null for its address.</param>
-internal sealed class ProxyTransformer(ProxyPath path, string? host) : BackendTransformer
+/// <param name="node">The name of the node if the backend is its kubelet; null for a pod.</param>
+internal sealed class ProxyTransformer(ProxyPath path, string? node) : BackendTransformer
 {
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
@@ -16,15 +18,17 @@ internal sealed class ProxyTransformer(ProxyPath path, string? host) : BackendTr
     {
         await base.TransformRequestAsync(httpContext, proxyRequest, destinationPrefix, cancellationToken);
         proxyRequest.RequestUri = new Uri($"{destinationPrefix}{(path.Rest.Length == 0 ? "/" : path.Rest)}{path.Query}", AsWritten);
-        proxyRequest.Headers.Host = host;
+        proxyRequest.Headers.Host = node;
         // The links of a compressed page could not be rewritten.
-        if (httpContext.Request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase))
+        if (AcceptsPages(httpContext.Request))
             proxyRequest.Headers.AcceptEncoding.Clear();
     }
 
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken)
     {
+        if (proxyResponse is not null && IsRedirect(proxyResponse) && !MayRedirect(httpContext.Request, proxyResponse))
+            throw RedirectRefused();
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         IHeaderDictionary headers = httpContext.Response.Headers;
         foreach (string name in headers.Keys.Where(k => k.StartsWith("Access-Control-", StringComparison.OrdinalIgnoreCase)).ToList())
@@ -49,6 +53,19 @@ internal sealed class ProxyTransformer(ProxyPath path, string? host) : BackendTr
         }
         return false;
     }
+
+    private bool MayRedirect(HttpRequest request, HttpResponseMessage response)
+    {
+        if (node is not null)
+            return false;
+        if (AcceptsPages(request) || request.Headers.ContainsKey("Sec-Fetch-Mode"))
+            return true;
+        return response.Headers.NonValidated["Location"].Count == 1 && response.Headers.Location is { } location
+            && path.Contains(ThroughProxy(location, response.RequestMessage!.RequestUri!));
+    }
+
+    private static bool AcceptsPages(HttpRequest request) =>
+        request.Headers.Accept.ToString().Contains("text/html", StringComparison.OrdinalIgnoreCase);
 
     private static bool HasPage(HttpResponseMessage response) =>
         response.Content.Headers is { ContentType.MediaType: "text/html", ContentEncoding.Count: 0 }

@@ -19,10 +19,10 @@ internal static class ReverseProxy
     };
 
     /// <param name="backend">Scheme, address and port.</param>
-    /// <param name="host">The Host header for the backend; null for its address.</param>
+    /// <param name="node">The name of the node if the backend is its kubelet; null for a pod.</param>
     /// <exception cref="StatusException">400: the path or the backend's address is not allowed; 503: the backend cannot be
     /// reached.</exception>
-    public static async Task ForwardAsync(RequestContext context, HttpContext http, string backend, string? host,
+    public static async Task ForwardAsync(RequestContext context, HttpContext http, string backend, string? node,
         HttpMessageInvoker client, CancellationToken cancellationToken)
     {
         var path = ProxyPath.Of(http);
@@ -32,7 +32,7 @@ internal static class ReverseProxy
             http.Response.Redirect($"{path.Prefix}/{path.Query}", permanent: true);
             return;
         }
-        await SendUntilDrainingAsync(context, http, backend, client, new ProxyTransformer(path, host), cancellationToken);
+        await SendUntilDrainingAsync(context, http, backend, client, new ProxyTransformer(path, node), cancellationToken);
     }
 
     /// <inheritdoc cref="SendAsync"/>
