@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Streams;
 
@@ -25,7 +26,7 @@ internal static class LogSocket
     /// <summary>Forwards the body as it arrives, until one side closes the connection.</summary>
     public static async Task StreamAsync(HttpResponseMessage answer, HttpContext http, string protocol, CancellationToken cancellationToken)
     {
-        using WebSocket socket = await WebSocketUpgrade.AcceptAsync(http, protocol);
+        using WebSocket socket = await WebSocketUpgrade.AcceptAsync(http, protocol, WatchSocket.ReceivePause);
         try
         {
             await using Stream body = await answer.Content.ReadAsStreamAsync(cancellationToken);

@@ -13,7 +13,7 @@ internal sealed class WatchSocket : IAsyncDisposable
     private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The client's frames are read slowly, so that they cost little.</summary>
-    private static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan ReceivePause = TimeSpan.FromMilliseconds(100);
 
     private readonly CancellationTokenSource _closed = new();
     private readonly Pipe _lines = new();
