@@ -108,8 +108,8 @@ public sealed class OurCluster : IStoreUnderTest
     /// <summary>Whether the members' data or logs contain these bytes.</summary>
     public bool FilesContain(byte[] bytes) =>
         _processes.Any(p => p?.Output.Contains(System.Text.Encoding.UTF8.GetString(bytes), StringComparison.Ordinal) ?? false)
-        || Directory.EnumerateFiles(_folder.Path, "*",
-            SearchOption.AllDirectories).Any(f => File.ReadAllBytes(f).AsSpan().IndexOf(bytes) >= 0);
+        || Directory.EnumerateFiles(_folder.Path, "*", SearchOption.AllDirectories).Where(f => Path.GetFileName(f) != "lock")
+            .Any(f => File.ReadAllBytes(f).AsSpan().IndexOf(bytes) >= 0);
 
     /// <summary>Runs another command of mk-store, such as a restore.</summary>
     public Task<ToolResult> RunBinaryAsync(IEnumerable<string> arguments) => Tool.RunAsync(Binary, arguments);

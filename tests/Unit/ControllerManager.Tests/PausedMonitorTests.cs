@@ -103,7 +103,7 @@ public sealed class PausedMonitorTests
     {
         private const string Groups = """
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
-              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["list","watch","delete"]}]}]}]}
+              {"resource":"things","scope":"Namespaced","responseKind":{"kind":"Thing"},"verbs":["get","list","watch","delete"]}]}]}]}
             """;
 
         public static string TooLong { get; } = new('x', 200);

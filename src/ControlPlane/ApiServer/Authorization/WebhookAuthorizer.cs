@@ -37,8 +37,8 @@ internal sealed partial class WebhookAuthorizer : IAuthorizer
     public WebhookAuthorizer(ConfiguredServer server, WebhookSettings settings, Instruments instruments)
     {
         (_server, _settings, _log) = (server, settings, instruments.Log);
-        _failure = new AuthorizationDecision(settings.DeniesOnFailure ? AuthorizationVerdict.Deny : AuthorizationVerdict.NoOpinion,
-            $"the authorization webhook \"{settings.Name}\" failed") with { HasFailed = true };
+        var verdict = settings.DeniesOnFailure ? AuthorizationVerdict.Deny : AuthorizationVerdict.NoOpinion;
+        _failure = new AuthorizationDecision(verdict, $"the authorization webhook \"{settings.Name}\" failed") { HasFailed = true };
         _cache = new ReviewCache<AuthorizationDecision>(AskAsync, _failure, decision => !decision.IsAllowed, instruments.Time);
     }
 
