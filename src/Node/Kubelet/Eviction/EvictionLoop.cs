@@ -58,6 +58,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         // The runtime needs a moment to free the space of what was removed.
         if (_fullDiskRounds == 1 || (pressure.HasFullDisk && await TryFreeDiskAsync(cancellationToken))) pressure = pressure.WithoutDisk();
         var active = pods.List().Where(p => EvictionPlan.MayRun(p) && !EvictionPlan.IsCritical(p)).ToArray();
+        usages.KeepOnly(active);
         var candidates = pressure.IsAny ? active : [.. active.Where(EvictionPlan.LimitsDisk)];
         if (candidates.Length == 0) return;
         // To measure disks takes long, and a lack of memory or process ids cannot wait.

@@ -18,7 +18,7 @@ public sealed record PodUsage(
     /// <summary>The number of files on the disk.</summary>
     public long Files { get; init; }
 
-    /// <summary>The disks were asked for, but their measurement has not finished yet.</summary>
+    /// <summary>The measurement of the pod's disk usage has not finished yet.</summary>
     public bool IsUnmeasured { get; init; }
 
     /// <summary>The number of processes and threads.</summary>
@@ -43,7 +43,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
         var containers = (hasDisks ? await runtime.ListContainersAsync(null, cancellationToken) : [])
             .ToLookup(c => c.Labels.GetValueOrDefault(RuntimeLabels.PodUid, ""), StringComparer.Ordinal);
         var usages = new List<PodUsage>();
-        var walks = new List<(string, string, Func<PodUsage>)>();
+        var walks = new List<(string, string, Func<CancellationToken, PodUsage>)>();
         foreach (var pod in pods)
         {
             var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
@@ -51,7 +51,7 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
             var unmeasured = await UnmeasuredAsync(containers[pod.Uid], stats[pod.Uid], cancellationToken);
             usages.Add(usage);
-            walks.Add((pod.Namespace, pod.Uid, () => WithDisks(usage, [.. stats[pod.Uid]], unmeasured, now.Processes)));
+            walks.Add((pod.Namespace, pod.Uid, token => WithDisks(usage, [.. stats[pod.Uid]], unmeasured, now.Processes, token)));
         }
         if (!hasDisks) return usages;
         var latest = await _walks.MeasureAsync(walks, cancellationToken);
@@ -60,13 +60,18 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             : u with { IsUnmeasured = true })];
     }
 
-    /// <summary>Forgets the earlier measurements of disks.</summary>
+    /// <summary>Stops measuring the disks of all other pods, and forgets their results.</summary>
+    public void KeepOnly(IEnumerable<Pod> pods) => _walks.KeepOnly(pods.Select(p => p.Uid));
+
+    /// <summary>Stops measuring disks, and forgets the results.</summary>
     public void Reset() => _walks.Reset();
 
     /// <summary>Measures the logs of a pod, by container name.</summary>
     /// <exception cref="IOException">They were removed meanwhile.</exception>
-    public static Dictionary<string, DiskUsage> Logs(Pod pod, KubeletPaths paths) => pod.Spec.AllContainers().ToDictionary(c => c.Name,
-        c => DiskUsage.Of(Path.Combine(SandboxConfig.LogDirectory(paths.Logs, pod), c.Name)), StringComparer.Ordinal);
+    public static Dictionary<string, DiskUsage> Logs(Pod pod, KubeletPaths paths, CancellationToken cancellationToken = default) =>
+        pod.Spec.AllContainers().ToDictionary(c => c.Name,
+            c => DiskUsage.Of(Path.Combine(SandboxConfig.LogDirectory(paths.Logs, pod), c.Name), cancellationToken),
+            StringComparer.Ordinal);
 
     /// <summary>Returns an empty list if the runtime times out. The kubelet then measures usage directly.</summary>
     private async Task<IReadOnlyList<Cri.ContainerStats>> StatsAsync(CancellationToken cancellationToken)
@@ -105,20 +110,21 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
     }
 
     private PodUsage WithDisks(PodUsage usage, IReadOnlyList<Cri.ContainerStats> stats, ILookup<string, string> unmeasured,
-        IEnumerable<string> processes)
+        IEnumerable<string> processes, CancellationToken cancellationToken)
     {
+        DiskUsage Of(string path) => DiskUsage.Of(path, cancellationToken);
         var pod = usage.Pod;
-        var logs = Logs(pod, paths);
+        var logs = Logs(pod, paths, cancellationToken);
         var containers = pod.Spec.AllContainers().ToDictionary(c => c.Name, c => logs[c.Name]
-            + DiskUsage.Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name))
-            + unmeasured[c.Name].Aggregate(default(DiskUsage), (sum, folder) => sum + DiskUsage.Of(folder)), StringComparer.Ordinal);
+            + Of(paths.Container(pod.Uid, c.Name)) + Layers(stats.Where(s => s.Attributes?.Metadata?.Name == c.Name))
+            + unmeasured[c.Name].Aggregate(default(DiskUsage), (sum, folder) => sum + Of(folder)), StringComparer.Ordinal);
         var volumes = (pod.Spec?.Volumes ?? []).Where(v => v.EmptyDir is { Medium: null or "" })
-            .ToDictionary(v => v.Name, v => DiskUsage.Of(paths.EmptyDir(pod.Uid, v.Name)), StringComparer.Ordinal);
+            .ToDictionary(v => v.Name, v => Of(paths.EmptyDir(pod.Uid, v.Name)), StringComparer.Ordinal);
         var named = containers.Values.Concat(volumes.Values).Aggregate(default(DiskUsage), (sum, part) => sum + part);
         var layerOnPodDisk = containers.Keys.Select(name => paths.Layer(pod.Uid, name)).FirstOrDefault(Directory.Exists);
         var total = layerOnPodDisk is not null
             ? logs.Values.Aggregate(DiskUsage.OfFileSystem(layerOnPodDisk), (sum, part) => sum + part)
-            : SystemFiles.Names.Select(n => DiskUsage.Of(paths.SystemFile(pod.Uid, n)))
+            : SystemFiles.Names.Select(n => Of(paths.SystemFile(pod.Uid, n)))
                 .Aggregate(named + DiskUsage.OfDeletedFiles(processes, paths.Pods), (sum, file) => sum + file);
         return usage with
         {
