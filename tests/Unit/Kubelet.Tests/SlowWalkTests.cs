@@ -29,12 +29,8 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
     public async Task InitializeAsync()
     {
         _pods.Start(_stop.Token);
-        foreach (var name in new[] { "slow", "other" })
-        {
-            var volume = new Volume { Name = "v", EmptyDir = new EmptyDirVolumeSource { SizeLimit = new Quantity("1Mi") } };
-            _pods.Apply(Pod().Mounting(volume) with { Metadata = new ObjectMeta { Namespace = name, Name = name, Uid = name } });
-            while (_world.Latest(name)?.Phase != "Running") await Task.Delay(10, _stop.Token);
-        }
+        await StartAsync("slow");
+        await StartAsync("other");
     }
 
     public async Task DisposeAsync()
@@ -81,6 +77,19 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
         Assert.False(IsEvicted("other"));
     }
 
+    [Fact]
+    public async Task A_pod_that_has_just_started_is_not_assumed_to_have_filled_the_disk()
+    {
+        await File.WriteAllBytesAsync(Path.Combine(_paths.EmptyDir("other", "v"), "file"), new byte[100_000]);
+        _pressures = new NodePressures(false, Disk: true, false);
+        for (var round = 0; round < 31; round++) await RoundAsync();
+        while (!IsEvicted("slow")) await Task.Delay(10, _stop.Token);
+        await StartAsync("new-slow");
+        await RoundAsync();
+        while (!IsEvicted("new-slow") && !IsEvicted("other")) await Task.Delay(10, _stop.Token);
+        Assert.False(IsEvicted("new-slow"));
+    }
+
     CgroupUsage IPodCgroups.Measure(string path) => new(0, 0, path.EndsWith("slow", StringComparison.Ordinal) ? SlowProcesses() : []);
 
     bool IPodCgroups.Ensure(string path, CgroupLimits limits) => throw new NotSupportedException();
@@ -97,6 +106,13 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
         _walkBegan.TrySetResult();
         _walkMayEnd.Task.Wait();
         yield break;
+    }
+
+    private async Task StartAsync(string name)
+    {
+        var volume = new Volume { Name = "v", EmptyDir = new EmptyDirVolumeSource { SizeLimit = new Quantity("1Mi") } };
+        _pods.Apply(Pod().Mounting(volume) with { Metadata = new ObjectMeta { Namespace = name, Name = name, Uid = name } });
+        while (_world.Latest(name)?.Phase != "Running") await Task.Delay(10, _stop.Token);
     }
 
     private bool IsEvicted(string uid) => _world.Latest(uid)?.Reason == PodFailure.Evicted;

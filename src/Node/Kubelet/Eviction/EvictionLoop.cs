@@ -21,10 +21,17 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
     /// and needs this long to free it.</summary>
     private const int SharedDiskRounds = 4;
 
-    /// <summary>The same while some pod has not been measured yet. After that, such a pod is assumed to have filled the disk.</summary>
+    /// <summary>How many rounds an eviction waits for pods that have not been measured yet. A pod that stays unmeasured for this many
+    /// rounds is assumed to have filled the disk.</summary>
     private const int MeasuringRounds = 30;
 
     private int _fullDiskRounds;
+
+    /// <summary>The rounds since the disk became full that have tried to measure all pods.</summary>
+    private int _measuringRounds;
+
+    /// <summary>By pod UID, how many of those rounds had no result for the pod.</summary>
+    private Dictionary<string, int> _unmeasuredRounds = [];
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -50,6 +57,7 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         {
             log.DiskFull();
             usages.Reset();
+            (_measuringRounds, _unmeasuredRounds) = (0, []);
         }
         pods.SetDiskFull(pressure.HasFullDisk);
         // What is in a volume remains when its pods have been ended, so this comes before the node lacks disk space.
@@ -64,22 +72,32 @@ public sealed class EvictionLoop(PodManager pods, PodUsageReader usages, Func<No
         // To measure disks takes long, and a lack of memory or process ids cannot wait.
         var hasDisks = !pressure.IsAny || (pressure.HasFullDisk && !pressure.Memory);
         var found = await usages.ReadAsync(candidates, hasDisks, cancellationToken);
+        if (hasDisks && pressure.HasFullDisk) found = CountUnmeasured(found);
         var evicted = false;
         foreach (var usage in found)
         {
-            if (EvictionPlan.OverLimit(usage) is not { } failure) continue;
+            if (usage.IsUnmeasured || EvictionPlan.OverLimit(usage) is not { } failure) continue;
             pods.Evict(usage.Pod, failure);
             evicted = true;
         }
         if (!evicted && Choose(found, pressure) is var (pod, reason)) pods.Evict(pod, reason);
     }
 
+    /// <returns>The usages, in which pods that have been unmeasured for too long count as the largest.</returns>
+    private PodUsage[] CountUnmeasured(IReadOnlyList<PodUsage> found)
+    {
+        _measuringRounds++;
+        _unmeasuredRounds = found.Where(u => u.IsUnmeasured)
+            .ToDictionary(u => u.Pod.Uid, u => _unmeasuredRounds.GetValueOrDefault(u.Pod.Uid) + 1, StringComparer.Ordinal);
+        var (bytes, files) = DiskUsage.Immeasurable;
+        return [.. found.Select(
+            u => _unmeasuredRounds.GetValueOrDefault(u.Pod.Uid) < MeasuringRounds ? u : u with { OtherFiles = bytes, Files = files })];
+    }
+
     private (Pod Pod, PodFailure Failure)? Choose(IReadOnlyList<PodUsage> found, NodePressures pressure)
     {
-        var (bytes, files) = DiskUsage.Immeasurable;
-        if (_fullDiskRounds > MeasuringRounds)
-            found = [.. found.Select(u => u.IsUnmeasured ? u with { OtherFiles = bytes, Files = files } : u)];
-        var waits = _fullDiskRounds <= (found.Any(u => u.IsUnmeasured) ? MeasuringRounds : SharedDiskRounds)
+        // New pods do not extend the wait, or a namespace could prevent evictions by starting one after another.
+        var waits = (found.Any(u => u.IsUnmeasured) ? _measuringRounds < MeasuringRounds : _fullDiskRounds <= SharedDiskRounds)
             && !found.Any(u => EvictionPlan.FillsDisk(u, pressure));
         return EvictionPlan.First(found, waits ? pressure.WithoutDisk() : pressure);
     }
