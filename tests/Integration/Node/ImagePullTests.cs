@@ -211,6 +211,7 @@ public sealed class ImagePullTests(PullingNode node) : IClassFixture<PullingNode
     public async Task A_redirect_to_another_server_drops_the_authorization()
     {
         await using var storage = await StartAsync();
+        node.Configure(_registry.Address, "");
         var name = _registry.Publish("private", [_base]);
         storage.Routes["/blob"] = http => Sending(http.Request.Headers.Authorization.Count == 0 ? Gzip(_base) : [])(http);
         _registry.Routes[PathOf("private", _base)] = http =>

@@ -47,6 +47,7 @@ public sealed class RealRegistryTests(PullingNode node) : IClassFixture<PullingN
         issuer.Routes["/token"] = http => http.Response.WriteAsync("""{"token": "t"}""");
         await using var registry = await StartAsync($"auth: {{silly: {{realm: 'http://{issuer.Address}/token', service: test}} }}");
         await PushAsync("--plain-http");
+        node.Configure(_address, "");
         await node.PullAsync(Name); // with an anonymous token, as from Docker Hub
         issuer.Routes["/token"] = async http =>
         {

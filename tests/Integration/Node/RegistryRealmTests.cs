@@ -23,6 +23,7 @@ public sealed class RegistryRealmTests(PullingNode node) : IClassFixture<Pulling
     [Fact]
     public async Task An_error_does_not_quote_a_body_that_is_not_JSON()
     {
+        node.Configure(_registry.Address, "");
         _registry.Routes[Manifest] = Referring(401, $"http://{_internal.Address}/config");
         _internal.Routes["/config"] = Sending("name: x\npassword: secret"u8.ToArray());
         Assert.EndsWith("a manifest, configuration or token is not valid JSON", await ErrorAsync(_registry.Address));
@@ -33,9 +34,10 @@ public sealed class RegistryRealmTests(PullingNode node) : IClassFixture<Pulling
     {
         using var server = new TcpListener(IPAddress.Loopback, 0);
         server.Start();
+        node.Configure(_registry.Address, "");
         _registry.Routes[Manifest] = Referring(401, $"http://{server.LocalEndpoint}/");
         var error = ErrorAsync(_registry.Address);
-        using var connection = await server.AcceptSocketAsync();
+        using var connection = await server.AcceptSocketAsync().WaitAsync(TimeSpan.FromMinutes(1));
         await connection.SendAsync("220 secret.example ready\r\n"u8.ToArray());
         Assert.EndsWith("the response is not valid HTTP", await error);
     }
@@ -54,9 +56,22 @@ public sealed class RegistryRealmTests(PullingNode node) : IClassFixture<Pulling
         Assert.Contains("must not refer to a loopback or link-local address", await ErrorAsync("remote.example"));
     }
 
+    [Theory]
+    [InlineData(401)]
+    [InlineData(302)]
+    public async Task A_local_registry_that_is_not_configured_cannot_refer_to_another_loopback_port(int status)
+    {
+        node.Configure("_default", "");
+        // The other tests configure 127.0.0.1, and their ports can be reused.
+        var registry = $"localhost:{_registry.Address.Split(':')[1]}";
+        _registry.Routes[Manifest] = Referring(status, $"http://{_internal.Address}/token");
+        Assert.Contains("must not refer to a loopback or link-local address", await ErrorAsync(registry));
+    }
+
     [Fact]
     public async Task A_local_registry_cannot_refer_to_a_link_local_address()
     {
+        node.Configure(_registry.Address, "");
         _registry.Routes[Manifest] = Referring(401, "http://[fe80::1]/token");
         Assert.Contains("must not refer to a loopback or link-local address", await ErrorAsync(_registry.Address));
     }

@@ -19,6 +19,9 @@ public sealed record RegistryHost(Uri Url)
 
     public TimeSpan DialTimeout { get; private init; }
 
+    /// <summary>Whether the administrator has named this host, in a <c>hosts.toml</c> or by the name of a folder.</summary>
+    public bool IsConfigured { get; private init; }
+
     private IReadOnlyList<string> AuthorityFiles { get; init; } = [];
 
     /// <summary>The client certificate, and its key if that is in another file.</summary>
@@ -33,15 +36,17 @@ public sealed record RegistryHost(Uri Url)
         var server = registry == "docker.io" ? "https://registry-1.docker.io" : (isLocal ? "http://" : "https://") + registry;
         string[] names = [registry.Replace(':', '_') + "_", registry, "_default"];
         if (names.Select(name => Path.Combine(configFolder, name)).FirstOrDefault(Directory.Exists) is not { } folder)
-            return [Parse(server, [], configFolder)];
+            return [Parse(server, [], configFolder, isConfigured: false)];
+        var isConfigured = Path.GetFileName(folder) != "_default";
         var file = Path.Combine(folder, "hosts.toml");
-        if (!File.Exists(file)) return [WithDockerCertificates(Parse(server, [], folder), folder)];
+        if (!File.Exists(file)) return [WithDockerCertificates(Parse(server, [], folder, isConfigured), folder)];
         try
         {
             var table = TomlSerializer.Deserialize<TomlTable>(File.ReadAllText(file))!;
             var mirrors = table.Remove("host", out var hosts) ? (TomlTable)hosts : [];
-            if (table.Remove("server", out var url) && url is not "") server = (string)url;
-            return [.. mirrors.Select(mirror => Parse(mirror.Key, (TomlTable)mirror.Value, folder)), Parse(server, table, folder)];
+            if (table.Remove("server", out var url) && url is not "") (server, isConfigured) = ((string)url, true);
+            return [.. mirrors.Select(mirror => Parse(mirror.Key, (TomlTable)mirror.Value, folder, isConfigured: true)),
+                Parse(server, table, folder, isConfigured)];
         }
         catch (Exception e) when (e is TomlException or InvalidCastException)
         {
@@ -72,7 +77,7 @@ public sealed record RegistryHost(Uri Url)
         ClientFiles = Directory.GetFiles(folder, "*.cert") is [var file, ..] ? [file, Path.ChangeExtension(file, "key")] : [],
     };
 
-    private static RegistryHost Parse(string server, TomlTable table, string folder)
+    private static RegistryHost Parse(string server, TomlTable table, string folder, bool isConfigured)
     {
         if (table.Keys.Except(Settings).FirstOrDefault() is { } unknown)
             throw new InvalidDataException($"{folder}/hosts.toml: the setting \"{unknown}\" is not supported");
@@ -82,6 +87,7 @@ public sealed record RegistryHost(Uri Url)
         if ((bool?)Get("override_path") != true && !url.EndsWith("/v2", StringComparison.Ordinal)) url += "/v2";
         var host = new RegistryHost(new Uri(url))
         {
+            IsConfigured = isConfigured,
             Headers = [.. from header in (TomlTable?)Get("header") ?? [] from value in Strings(header.Value) select (header.Key, value)],
             DialTimeout = GoDuration.TryParse((string?)Get("dial_timeout") ?? "30s", out var timeout) ? timeout
                 : throw new InvalidDataException($"{folder}/hosts.toml: dial_timeout is not a duration"),

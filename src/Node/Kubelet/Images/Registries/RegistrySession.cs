@@ -20,7 +20,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         SslOptions = host.TlsOptions(),
-        ConnectCallback = new RegistryConnections(host.Url).ConnectAsync,
+        ConnectCallback = new RegistryConnections(host).ConnectAsync,
         ConnectTimeout = host.DialTimeout,
         AllowAutoRedirect = false,
         UseCookies = false,
