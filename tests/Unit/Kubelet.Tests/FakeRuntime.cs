@@ -20,6 +20,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
 
     public RuntimeException? StatsError { get; set; }
 
+    public RuntimeException? ResizeError { get; set; }
+
     public string SandboxAddress { get; set; } = "10.244.1.5";
 
     public int StopExitCode { get; set; } = 143;
@@ -191,7 +193,8 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
     });
 
     public Task UpdateContainerResourcesAsync(string id, Cri.LinuxContainerResources resources, CancellationToken cancellationToken) =>
-        Do($"resize {NameOf(id)} {resources.CpuShares} {resources.MemoryLimitInBytes}", () => true);
+        Do($"resize {NameOf(id)} {resources.CpuShares} {resources.MemoryLimitInBytes}",
+            () => ResizeError is null ? true : throw ResizeError);
 
     public Task StopContainerAsync(string id, TimeSpan grace, CancellationToken cancellationToken) =>
         Stopping?.Invoke(grace) ?? Do($"stop {NameOf(id)} {grace.TotalSeconds:0}", () =>

@@ -96,6 +96,51 @@ public sealed class PodResizeTests
         await world.SeeLaterAsync((s, _) => Reported(s) == ("8Mi", "8Mi") && s.Conditions!.All(c => c.Type != "PodResizeInProgress"));
     }
 
+    [Fact]
+    public async Task A_higher_CPU_limit_is_written_even_if_the_memory_does_not_fit()
+    {
+        await using var world = new WorkerWorld { Usage = new CgroupUsage(1 << 30, 0, []) };
+        world.Start(Guaranteed("1", "2Gi"));
+        await world.SeeAsync(s => s.Phase == "Running");
+        world.Worker.Update(new PodTarget(Guaranteed("2", "8Mi")));
+        await world.SeeAsync(HasResizeError);
+        Assert.Equal(new CgroupLimits(2048, 200_000, MemoryBytes: null), world.LastLimits);
+    }
+
+    [Fact]
+    public async Task A_new_sandbox_gets_its_CPU_limit_even_if_the_memory_does_not_fit()
+    {
+        await using var world = new WorkerWorld { Usage = new CgroupUsage(1 << 30, 0, []) };
+        world.Start(Guaranteed("2", "8Mi"));
+        await world.SeeAsync(s => s.Phase == "Running");
+        Assert.Equal(new CgroupLimits(2048, 200_000, MemoryBytes: null), world.LastLimits);
+    }
+
+    [Fact]
+    public async Task A_higher_memory_limit_counts_even_if_the_rest_of_the_resize_fails()
+    {
+        await using var world = new WorkerWorld();
+        world.Runtime.ResizeError = new RuntimeException("Unknown", "failed");
+        world.Start(Guaranteed("1", "8Mi"));
+        await world.SeeAsync(s => s.Phase == "Running");
+        world.Worker.Update(new PodTarget(Guaranteed("1", "2Gi")));
+        await world.SeeAsync(HasResizeError);
+
+        world.Usage = new CgroupUsage(1 << 30, 0, []);
+        world.Worker.Update(new PodTarget(Guaranteed("1", "8Mi")));
+        var status = await world.SeeAsync(s => s.Conditions!.Any(c => c.Message?.Contains("below current usage") == true));
+        Assert.Equal("2Gi", status.ContainerStatuses![0].AllocatedResources!["memory"].Text);
+    }
+
+    private static bool HasResizeError(PodStatus status) =>
+        status.Conditions!.Any(c => c is { Type: "PodResizeInProgress", Reason: "Error" });
+
+    private static Pod Guaranteed(string cpu, string memory)
+    {
+        var amounts = new Dictionary<string, Quantity> { ["cpu"] = new(cpu), ["memory"] = new(memory) };
+        return Pod(Container("main") with { Resources = new ResourceRequirements { Requests = amounts, Limits = amounts } });
+    }
+
     private static Pod Requesting(string cpu) => Pod(Container("main") with
     {
         Resources = new ResourceRequirements { Requests = new Dictionary<string, Quantity> { ["cpu"] = new(cpu) } },

@@ -37,6 +37,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public List<string> Cgroups { get; } = [];
 
+    public CgroupLimits? LastLimits { get; private set; }
+
     /// <summary>The processes and threads in each cgroup.</summary>
     public Dictionary<string, long> Tasks { get; } = [];
 
@@ -157,6 +159,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         lock (_gate)
         {
             if (!Cgroups.Contains(path)) Cgroups.Add(path);
+            LastLimits = limits;
         }
         return !(limits.MemoryBytes < MemoryInUse);
     }
