@@ -4,16 +4,20 @@ namespace MiniKube.Kubelet.Tests;
 
 public sealed class FolderWalkTests : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-kubelet-test-");
+    // In memory, because 100,000 folders would take 400 MB of a disk.
+    private readonly DirectoryInfo _folder = Directory.CreateDirectory($"/dev/shm/mk-kubelet-test-{Guid.NewGuid()}");
 
     public void Dispose() => _folder.Delete(recursive: true);
 
-    [Fact]
-    public void A_folder_that_is_moved_ahead_of_the_walk_is_visited_once()
+    [Theory]
+    [InlineData(256)]
+    [InlineData(100_000)]
+    public void A_large_folder_that_is_moved_ahead_of_the_walk_is_visited_once(int subfolders)
     {
         for (var i = 0; i < 10; i++) _folder.CreateSubdirectory($"{i}");
         var places = _folder.GetDirectories();
         var moved = places[0].CreateSubdirectory("moved");
+        for (var i = 0; i < subfolders; i++) moved.CreateSubdirectory($"{i}");
         File.WriteAllBytes(Path.Combine(moved.FullName, "file"), []);
         using var root = Inode.At(_folder.FullName);
         var visits = 0;
