@@ -112,11 +112,11 @@ public sealed class SpdyTests
     public void Sizes_of_a_terminal_are_written_anew()
     {
         var sizes = new MiniKube.Node.Kubelet.Server.TerminalSizes();
-        Assert.Empty(sizes.Read("{\"Width\":80,"u8));
-        Assert.Equal(["{\"Width\":80,\"Height\":24}", "{\"Width\":1,\"Height\":0}"],
-            sizes.Read("\"Height\":24}\n{\"width\":1,\"x\":[]}"u8).Select(Encoding.UTF8.GetString));
-        Assert.Throws<InvalidDataException>(() => sizes.Read("{\"Width\":\"80\"}"u8));
-        Assert.Throws<InvalidDataException>(() => new MiniKube.Node.Kubelet.Server.TerminalSizes().Read(new byte[10_000]));
+        Assert.Null(sizes.ReadLast("{\"Width\":80,"u8));
+        Assert.Equal("{\"Width\":80,\"Height\":24}"u8.ToArray(), sizes.ReadLast("\"Height\":24}\n"u8));
+        Assert.Equal("{\"Width\":1,\"Height\":0}"u8.ToArray(), sizes.ReadLast("{\"Width\":2}{\"width\":1,\"x\":[]}"u8));
+        Assert.Throws<InvalidDataException>(() => sizes.ReadLast("{\"Width\":\"80\"}"u8));
+        Assert.Throws<InvalidDataException>(() => new MiniKube.Node.Kubelet.Server.TerminalSizes().ReadLast(new byte[10_000]));
     }
 
     [Fact]

@@ -2,8 +2,8 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 using Yarp.ReverseProxy.Forwarder;
 
@@ -24,7 +24,7 @@ internal static class AggregationServices
             s.GetRequiredService<ServerLifetime>(), c => own?.Current.Equals(c) == true, s.GetRequiredService<TimeProvider>()));
         services.AddSingleton(s => new AggregationLoop(s.GetRequiredService<AggregatedApis>(), caches,
             s.GetRequiredService<IObjectReader>(),
-            s.GetRequiredService<IObjectWriter>(), identity, ProxyableAddress.Allows, s.GetRequiredService<TimeProvider>(),
+            s.GetRequiredService<IObjectWriter>(), identity, RemoteAddress.IsRemote, s.GetRequiredService<TimeProvider>(),
             s.GetRequiredService<ILoggerFactory>().CreateLogger("aggregation")));
     }
 }

@@ -12,6 +12,7 @@ using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
@@ -29,9 +30,9 @@ public static class ServerServices
         services.AddSingleton(storage.Served);
         services.AddSingleton<IObjectWriter>(s => new ServerWriter(storage.Registry, storage.Reader, s, time));
         services.AddSingleton(ServiceNetwork.Parse(options.ServiceClusterIpRange, options.ServiceNodePortRange));
-        services.AddSingleton(_ => new KubeletClient(options, time, ProxyableAddress.Allows));
-        services.AddSingleton(_ => new BackendClient(ProxyableAddress.Allows));
-        services.AddSingleton(new WebhookClients(storage.Reader, time, ProxyableAddress.Allows));
+        services.AddSingleton(_ => new KubeletClient(options, time, RemoteAddress.IsRemote));
+        services.AddSingleton(_ => new BackendClient(RemoteAddress.IsRemote));
+        services.AddSingleton(new WebhookClients(storage.Reader, time, RemoteAddress.IsRemote));
         services.AddHttpForwarder();
         services.AddAggregation(options.Aggregation, storage.Caches);
         services.AddSingleton(logs);

@@ -6,7 +6,6 @@ namespace MiniKube.Node.Kubelet.Probes;
 /// <summary>Keeps one loop per probe of each running container of one pod, and none for containers that are gone. Used by
 /// the pod's worker alone.</summary>
 public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRecorder events, TimeProvider time, Action changed)
-    : IAsyncDisposable
 {
     private readonly Dictionary<(string Id, ProbeKind Kind), Running> _loops = [];
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
@@ -33,7 +32,8 @@ public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRec
         }
     }
 
-    public async ValueTask DisposeAsync()
+    /// <summary>Also forgets the results. A later update starts the loops again.</summary>
+    public async Task StopAllAsync()
     {
         foreach (var key in _loops.Keys.ToArray()) await StopAsync(key);
         foreach (var id in _seen.ToArray()) Forget(id);

@@ -107,7 +107,7 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
                 case ChannelSocket.Stdin when _stdin is { } id: await PassOnAsync(id, data, fin: false, cancellationToken); break;
                 case ChannelSocket.Resize when _resize is { } id:
                     // A message can hold thousands of sizes, and only the last one matters.
-                    if (_sizes.Read(data.Span) is [.., var size]) await PassOnAsync(id, size, fin: false, cancellationToken);
+                    if (_sizes.ReadLast(data.Span) is { } size) await PassOnAsync(id, size, fin: false, cancellationToken);
                     break;
                 case ChannelSocket.Close when data.Length > 0 && data.Span[0] == ChannelSocket.Stdin && _stdin is { } id:
                     await PassOnAsync(id, default, fin: true, cancellationToken);

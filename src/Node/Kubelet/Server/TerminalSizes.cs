@@ -9,22 +9,22 @@ public sealed class TerminalSizes
     private const int MaxLength = 256;
     private readonly List<byte> _begun = [];
 
-    /// <summary>The sizes that have become complete, each as the runtime's server takes it.</summary>
+    /// <returns>The last size that this piece completes, in the form that the runtime expects. Null if there is none.</returns>
     /// <exception cref="InvalidDataException">The data are not terminal sizes.</exception>
-    public IReadOnlyList<byte[]> Read(ReadOnlySpan<byte> piece)
+    public byte[]? ReadLast(ReadOnlySpan<byte> piece)
     {
-        var sizes = new List<byte[]>();
+        byte[]? last = null;
         foreach (var one in piece)
         {
             _begun.Add(one);
             if (one == (byte)'}')
             {
-                sizes.Add(Rewrite([.. _begun]));
+                last = [.. _begun];
                 _begun.Clear();
             }
             else if (_begun.Count == MaxLength) throw new InvalidDataException("this is not the size of a terminal");
         }
-        return sizes;
+        return last is null ? null : Rewrite(last);
     }
 
     private static byte[] Rewrite(byte[] text)

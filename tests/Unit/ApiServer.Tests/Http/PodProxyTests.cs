@@ -12,6 +12,7 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Streams;
 using Yarp.ReverseProxy.Forwarder;
 
 namespace MiniKube.ApiServer.Tests.Http;
@@ -152,7 +153,7 @@ public sealed class PodProxyTests : IAsyncLifetime
     [Fact]
     public async Task This_servers_own_loopback_is_out_of_reach()
     {
-        await using LoopbackServer front = await FrontAsync(ProxyableAddress.Allows);
+        await using LoopbackServer front = await FrontAsync(RemoteAddress.IsRemote);
         Assert.Equal("400 address not allowed", await GetAsync(front, Prefix + "/secret"));
     }
 
@@ -183,7 +184,7 @@ public sealed class PodProxyTests : IAsyncLifetime
     [InlineData("ff02::1", false)]
     [InlineData("::ffff:127.0.0.1", false)]
     public void Only_addresses_of_other_machines_are_connected_to(string address, bool allowed) =>
-        Assert.Equal(allowed, ProxyableAddress.Allows(IPAddress.Parse(address)));
+        Assert.Equal(allowed, RemoteAddress.IsRemote(IPAddress.Parse(address)));
 
     private static async Task AnswerAsync(HttpContext http)
     {

@@ -9,8 +9,6 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Backends;
 /// never its own loopback or link-local addresses. The actual address of the connection is checked, not the name.</summary>
 public static class ProxyableAddress
 {
-    public static bool Allows(IPAddress address) => RemoteAddress.IsRemote(address);
-
     /// <exception cref="StatusException">400: the host has an address that is not allowed.</exception>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
     public static async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,
