@@ -12,7 +12,7 @@ public sealed class RuntimeLookup(IContainerRuntime runtime)
     private readonly KeyedLocks _pods = new();
     private readonly KeyedLocks _namespaces = new(TurnsPerNamespace);
 
-    /// <param name="previous">Asks for the last run that has ended before the newest one.</param>
+    /// <param name="previous">Whether to find the previous, terminated instance of the container instead of the current one.</param>
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public Task<Cri.ContainerStatus?> FindContainerAsync(string ns, string podUid, string name, bool previous,
         CancellationToken cancellationToken) => InTurnAsync(ns, podUid, async () =>
