@@ -1,0 +1,34 @@
+using static MiniKube.Kubelet.Tests.Samples;
+
+namespace MiniKube.Kubelet.Tests;
+
+/// <summary>What happens to a pod while one of its containers is slow to stop for a restart.</summary>
+public sealed class SlowRestartTests : IAsyncLifetime
+{
+    private readonly WorkerWorld _world = new();
+
+    public Task InitializeAsync() => Task.CompletedTask;
+
+    public async Task DisposeAsync() => await _world.DisposeAsync();
+
+    [Fact]
+    public async Task A_sidecar_is_not_started_again_after_its_pod_has_succeeded()
+    {
+        var pod = Pod().With(s => s with { RestartPolicy = "Never", InitContainers = [Sidecar("side")] });
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.ContainerStatuses?[0].State?.Running is not null);
+        _world.Runtime.Stopping = _ =>
+        {
+            _world.Runtime.Exit("main", 0);
+            return null;
+        };
+
+        pod = pod.With(s => s with { InitContainers = [Sidecar("side") with { Image = "busybox:1.37" }] });
+        _world.Worker.Update(new PodTarget(pod));
+        await _world.SeeAsync(s => s.Phase == "Succeeded");
+        using var guard = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (_world.Cgroups.Count > 0) await Task.Delay(10, guard.Token);
+
+        Assert.Single(_world.Runtime.Calls, "start side");
+    }
+}
