@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Probes;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -30,5 +31,20 @@ public sealed class SlowRestartTests : IAsyncLifetime
         while (_world.Cgroups.Count > 0) await Task.Delay(10, guard.Token);
 
         Assert.Single(_world.Runtime.Calls, "start side");
+    }
+
+    [Fact]
+    public async Task The_grace_period_of_a_probe_does_not_suspend_the_active_deadline()
+    {
+        var probe = new Probe { Exec = new ExecAction { Command = ["x"] }, FailureThreshold = 1, TerminationGracePeriodSeconds = 9000 };
+        var lifecycle = new Lifecycle { PreStop = new LifecycleHandler { Sleep = new SleepAction { Seconds = 9000 } } };
+        var pod = Pod(Container("main") with { LivenessProbe = probe, Lifecycle = lifecycle });
+        _world.Verdict = ProbeVerdict.Failure;
+        _world.Start(pod.With(s => s with { ActiveDeadlineSeconds = 60, TerminationGracePeriodSeconds = 2 }));
+        await _world.HearAsync("Normal Killing: Container main failed liveness probe, will be restarted");
+
+        _world.Time.Advance(60);
+
+        await _world.SeeLaterAsync((s, _) => s is { Phase: "Failed", Reason: "DeadlineExceeded" });
     }
 }
