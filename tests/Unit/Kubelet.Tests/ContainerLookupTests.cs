@@ -37,7 +37,7 @@ public sealed class ContainerLookupTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task The_previous_container_is_the_one_before_the_newest()
+    public async Task The_previous_container_is_the_one_in_the_last_state()
     {
         await _pods.RunAsync(Pod("a", "web"));
         var first = _pods.World.Runtime.Exit("main", 1);
@@ -46,6 +46,11 @@ public sealed class ContainerLookupTests : IAsyncLifetime
 
         Assert.Equal(first, (await _lookup.FindAsync(Request("a", "web"), previous: true, default)).Item3.Id);
         Assert.NotEqual(first, (await _lookup.FindAsync(Request("a", "web"), previous: false, default)).Item3.Id);
+
+        var second = _pods.World.Runtime.Exit("main", 1);
+        _pods.Manager.WakeAll();
+        await _pods.World.SeeAsync((s, _) => s.ContainerStatuses is [{ RestartCount: 1, State.Waiting.Reason: "CrashLoopBackOff" }]);
+        Assert.Equal(second, (await _lookup.FindAsync(Request("a", "web"), previous: true, default)).Item3.Id);
     }
 
     [Theory]

@@ -18,12 +18,14 @@ public sealed class ContainerLookup(PodManager pods, IContainerRuntime runtime)
         var pod = FindPod(http);
         var spec = pod.Spec.FindContainer(name)
             ?? throw new RequestException(404, $"container not found (\"{name}\")");
-        if (await _runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, previous, cancellationToken) is { } status)
+        var reported = (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? [])
+            .FirstOrDefault(s => s.Name == name);
+        // The previous container is the one in lastState. During a back-off, that is the newest one.
+        var skipsNewest = previous && !(reported?.LastState?.Terminated?.ContainerID is { } last && last == reported.ContainerID);
+        if (await _runtime.FindContainerAsync(pod.Namespace, pod.Uid, name, skipsNewest, cancellationToken) is { } status)
             return (pod, spec, status);
         if (previous) throw new RequestException(400, $"previous terminated container \"{name}\" in pod \"{pod.Name}\" not found");
-        var waiting =
-            (pod.Status?.ContainerStatuses ?? []).Concat(pod.Status?.InitContainerStatuses ?? []).FirstOrDefault(
-                s => s.Name == name)?.State?.Waiting;
+        var waiting = reported?.State?.Waiting;
         throw new RequestException(400, waiting?.Reason is { } reason
             ? $"container \"{name}\" in pod \"{pod.Name}\" is waiting to start: {(reason is "ContainerCreating" or "PodInitializing" ? reason : waiting.Message is { Length: > 0 } m ? m : reason)}"
             : $"container \"{name}\" in pod \"{pod.Name}\" is not available");
