@@ -17,6 +17,10 @@ public sealed class PrintingTests
 {
     private static readonly ResourceType Pods = BuiltInResources.Of<Pod>();
 
+    [Fact]
+    public void A_screen_keeps_its_first_lines() => Assert.Equal($"{new string('a', 39)}…\nb\n(3 more lines in a taller window)\n",
+        TerminalText.Crop($"{new string('a', 41)}\nb\nc\nd\ne\n", width: 40, height: 4));
+
     [Theory]
     [InlineData(0, "0s")]
     [InlineData(119, "119s")]

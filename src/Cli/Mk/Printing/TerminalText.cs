@@ -12,7 +12,17 @@ public static class TerminalText
     }));
 
     /// <summary>The text that replaces what a terminal shows. Write it to <see cref="StandardOutput"/>, which does not escape it.</summary>
-    public static string Screen(string text) => "\e[H\e[2J" + Escape(text);
+    public static string Screen(string text) =>
+        "\e[H\e[2J" + (Console.IsOutputRedirected ? Escape(text) : Crop(Escape(text), Console.WindowWidth, Console.WindowHeight));
+
+    /// <summary>Keeps the top left part, because text that wraps or scrolls would push the first lines off the screen.</summary>
+    public static string Crop(string text, int width, int height)
+    {
+        if (width < 2 || height < 3) return text; // the terminal does not know its size
+        var lines = text.TrimEnd('\n').Split('\n');
+        if (lines.Length >= height) lines = [.. lines[..(height - 2)], $"({lines.Length - height + 2} more lines in a taller window)"];
+        return string.Concat(lines.Select(line => (line.Length > width ? line[..(width - 1)] + "…" : line) + "\n"));
+    }
 
     private static bool IsUnsafe(char c) => char.IsControl(c) && c is not ('\n' or '\t');
 }
