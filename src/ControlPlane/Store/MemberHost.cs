@@ -27,6 +27,7 @@ internal static class MemberHost
 
     public static async Task RunAsync(StoreOptions options, ILoggerFactory logs, TimeProvider time, CancellationToken cancellationToken)
     {
+        _ = new StoreTls(options); // a wrong certificate must stop the start before a new cluster is written to the folder
         using var folder = DataFolderLock.Take(options.DataFolder);
         await RecoverCommands.PrepareAsync(options, logs.CreateLogger("Store"), cancellationToken);
         var identity = await StoreIdentity.ResolveAsync(options, cancellationToken);

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Etcdserverpb;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -68,7 +69,16 @@ internal sealed class StoreServer : IAsyncDisposable
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        await _app.StartAsync(cancellationToken);
+        try
+        {
+            await _app.StartAsync(cancellationToken);
+        }
+        catch (Exception e) when (e.GetBaseException() is SocketException cause)
+        {
+            var urls = string.Join(',', _options.ListenClientUrls.Concat(_options.ListenMetricsUrls));
+            throw new IOException($"cannot listen on {urls}: {cause.Message}", e);
+        }
+
         StoreLog.Serving(_log, string.Join(',', _options.ListenClientUrls), string.Join(',', _options.ListenMetricsUrls));
     }
 

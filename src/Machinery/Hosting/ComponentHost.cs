@@ -85,5 +85,6 @@ public static class ComponentHost
     /// message is enough, and the stack is logged only with <c>-v=4</c>.</summary>
     private static bool IsDefect(Exception e) => e is (LoopException or AggregateException) and { InnerException: { } cause }
         ? IsDefect(cause)
-        : e is SystemException and not (IOException or UnauthorizedAccessException or CryptographicException or SocketException);
+        : e is SystemException
+            and not (IOException or UnauthorizedAccessException or CryptographicException or SocketException or FormatException);
 }

@@ -12,8 +12,17 @@ public static class PemFiles
 
     /// <summary>A certificate with its private key, ready for a handshake.</summary>
     /// <exception cref="CryptographicException">The files are not a certificate and its key.</exception>
-    public static X509Certificate2 LoadCertificate(string certPath, string keyPath) =>
-        X509Certificate2.CreateFromPemFile(certPath, keyPath);
+    public static X509Certificate2 LoadCertificate(string certPath, string keyPath)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(certPath, keyPath);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException)
+        {
+            throw new CryptographicException($"{certPath} and {keyPath} are not a certificate and its key: {e.Message}", e);
+        }
+    }
 
     /// <summary>All certificates of a bundle.</summary>
     /// <exception cref="CryptographicException">The file holds none.</exception>

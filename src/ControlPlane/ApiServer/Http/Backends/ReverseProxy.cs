@@ -67,6 +67,7 @@ internal static class ReverseProxy
             if (e is BadHttpRequestException { StatusCode: StatusCodes.Status413PayloadTooLarge })
                 return ApiErrors.RequestEntityTooLarge(e.Message);
         }
-        return transformer.Unreachable(fault?.InnerException?.Message ?? fault?.Message);
+        Exception? cause = fault?.InnerException ?? fault;
+        return transformer.Unreachable(cause is OperationCanceledException or TimeoutException ? "i/o timeout" : cause?.Message);
     }
 }
