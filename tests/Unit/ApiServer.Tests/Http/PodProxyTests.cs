@@ -86,6 +86,7 @@ public sealed class PodProxyTests : IAsyncLifetime
     [InlineData("https://else_where:x/")]
     [InlineData("../../../secrets")]
     [InlineData("/../../../secrets")]
+    [InlineData("..%2f..%2f..%2f%22%2f..%2fsecrets")]
     public async Task A_pod_cannot_redirect_a_program_away_from_its_own_paths(string location)
     {
         await using LoopbackServer front = await FrontAsync(_ => true);

@@ -36,7 +36,9 @@ public readonly record struct ProxyPath(string Prefix, string Rest, string Query
         const string Origin = "https://server";
         string target = link.Split('?', '#')[0];
         bool namesServer = target.StartsWith("//", StringComparison.Ordinal) || target.Split('/')[0].Contains(':');
-        if (namesServer || target.Any(c => c is < ' ' or > '~' or '\\') || target.StartsWith(' '))
+        // Clients differ in whether they unescape a path before they resolve its dot segments.
+        bool goesUp = Uri.UnescapeDataString(target).Split('/', '\\').Contains("..");
+        if (namesServer || goesUp || target.Any(c => c is < ' ' or > '~' or '\\') || target.StartsWith(' '))
             return false;
         return Uri.TryCreate(new Uri(Origin + Prefix + Rest), target, out Uri? result)
             && result.AbsoluteUri.StartsWith(new Uri($"{Origin}{Prefix}/").AbsoluteUri, StringComparison.Ordinal);

@@ -29,7 +29,7 @@ internal static class ReverseProxy
         if (path.Rest.Length == 0 && http.Request.Method is "GET" or "HEAD" && http.Request.Headers.Upgrade.Count == 0)
         {
             // So that the relative links of a page lead to the backend.
-            http.Response.Redirect($"{path.Prefix}/{path.Query}", permanent: true);
+            http.Response.Redirect($"/{path.Prefix.TrimStart('/')}/{path.Query}", permanent: true);
             return;
         }
         await SendUntilDrainingAsync(context, http, backend, client, new ProxyTransformer(path, node), cancellationToken);
