@@ -47,4 +47,16 @@ public sealed class SlowRestartTests : IAsyncLifetime
 
         await _world.SeeLaterAsync((s, _) => s is { Phase: "Failed", Reason: "DeadlineExceeded" });
     }
+
+    [Fact]
+    public async Task A_postStart_hook_does_not_suspend_the_active_deadline()
+    {
+        var lifecycle = new Lifecycle { PostStart = new LifecycleHandler { Sleep = new SleepAction { Seconds = 9000 } } };
+        _world.Start(Pod(Container("main") with { Lifecycle = lifecycle }).With(s => s with { ActiveDeadlineSeconds = 60 }));
+        await _world.HearAsync("Normal Started: Started container main");
+
+        _world.Time.Advance(60);
+
+        await _world.SeeLaterAsync((s, _) => s is { Phase: "Failed", Reason: "DeadlineExceeded" });
+    }
 }
