@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.Store;
 /// <summary>Keeps a second process out of a data folder, where it would overwrite the files of the running member.</summary>
 internal static class DataFolderLock
 {
-    /// <summary>EWOULDBLOCK.</summary>
+    /// <summary>The error code EWOULDBLOCK, which means that another process holds the lock.</summary>
     private const int Locked = 11;
 
     /// <summary>Creates the folder if necessary. Disposing the result releases the lock, as does the end of the process.</summary>

@@ -68,7 +68,7 @@ public sealed record ClusterPaths(string Root)
     public static ClusterPaths From(string? option) =>
         new(Path.GetFullPath(option ?? Environment.GetEnvironmentVariable("MK_STATE") ?? DefaultRoot));
 
-    /// <summary>Other users could read the logs, and block a restart by locking a file that they can read.</summary>
+    /// <summary>Creates the folders. Logs and lock files are private, because any user who can read a file can also lock it.</summary>
     public void CreateFolders()
     {
         foreach (var folder in new[] { Root, Pki, Path.Combine(Pki, "etcd"), Conf, Logs, Run, Images }) Directory.CreateDirectory(folder);

@@ -81,8 +81,8 @@ public static class ComponentHost
         }
     }
 
-    /// <summary>Whether the failure points to a mistake in the code. For a mistake in a flag or a file, or a port that is in use, the
-    /// message is enough, and the stack is logged only with <c>-v=4</c>.</summary>
+    /// <summary>Whether the exception indicates a bug. For other failures, such as an invalid flag or a port that is in use, the
+    /// stack trace is logged only with <c>-v=4</c>.</summary>
     private static bool IsDefect(Exception e) => e is (LoopException or AggregateException) and { InnerException: { } cause }
         ? IsDefect(cause)
         : e is SystemException

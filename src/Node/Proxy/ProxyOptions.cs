@@ -98,7 +98,7 @@ public sealed record ProxyOptions
         return IptablesMinSyncPeriod < TimeSpan.Zero ? "--iptables-min-sync-period must not be negative" : null;
     }
 
-    /// <summary>The addresses of load balancers are on the loopback interface.</summary>
+    /// <summary>The addresses of this node, except those on the loopback interface, which include the load balancer addresses.</summary>
     private static IEnumerable<IPAddress> OwnAddresses() => NetworkInterface.GetAllNetworkInterfaces()
         .Where(link => link.NetworkInterfaceType != NetworkInterfaceType.Loopback)
         .SelectMany(link => link.GetIPProperties().UnicastAddresses.Select(unicast => unicast.Address));

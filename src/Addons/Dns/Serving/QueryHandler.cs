@@ -10,7 +10,7 @@ namespace MiniKube.Addons.Dns.Serving;
 /// <param name="records">The snapshot. While there is none, every query fails, so that clients ask another server.</param>
 public sealed class QueryHandler(Func<ClusterRecords?> records, Forwarder forwarder, DnsMetrics metrics, TimeProvider time)
 {
-    /// <summary>A tenant chooses the target of an ExternalName, which could have 4,000 records with long names.</summary>
+    /// <summary>The maximum number of records that are read for the target of an ExternalName. A response can have thousands.</summary>
     private const int MostTargetRecords = 100;
 
     private readonly FairShares<IPAddress> _forwarded = new(Forwarder.MaxConcurrent / 2);

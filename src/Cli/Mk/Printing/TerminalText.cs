@@ -15,7 +15,7 @@ public static class TerminalText
     public static string Screen(string text) =>
         "\e[H\e[2J" + (Console.IsOutputRedirected ? Escape(text) : Crop(Escape(text), Console.WindowWidth, Console.WindowHeight));
 
-    /// <summary>Keeps the top left part, because text that wraps or scrolls would push the first lines off the screen.</summary>
+    /// <summary>Truncates the text to the size of the window, so that its first lines stay visible.</summary>
     public static string Crop(string text, int width, int height)
     {
         if (width < 2 || height < 3) return text; // the terminal does not know its size

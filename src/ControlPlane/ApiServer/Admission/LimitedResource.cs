@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
-/// <summary>Something that a namespace can use only if it has a quota for it, such as a priority class or a storage class.</summary>
+/// <summary>A resource that a namespace can use only if it has a quota for it, such as a priority class or a storage class.</summary>
 public sealed record LimitedResource
 {
     public string ApiGroup { get => field ?? ""; init; }

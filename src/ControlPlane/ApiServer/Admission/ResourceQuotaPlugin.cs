@@ -81,7 +81,7 @@ public sealed class ResourceQuotaPlugin(IObjectReader objects) : IMutatingAdmiss
         }
     }
 
-    /// <summary>An object that already lacks its quota can be updated if it uses no more, so that its finalizers can be removed.</summary>
+    /// <summary>Allows updates that do not increase the usage of an existing object, such as the removal of a finalizer.</summary>
     private void RequireQuotas(AdmissionAttributes a, IKubeObject? content, ResourceQuotaSpec[] quotas)
     {
         var (kind, now) = (a.Resource.Type.GroupResource, a.Context.Time.GetUtcNow());

@@ -65,8 +65,8 @@ public sealed class ObjectMetadata(ApiObject obj)
             Replace(member, null);
     }
 
-    /// <summary>For a body that is not stored. Admission must not see forged times: many policies exempt objects that are being deleted.
-    /// </summary>
+    /// <summary>Removes the timestamps from a request body that is not stored. A forged <c>deletionTimestamp</c> could bypass admission
+    /// policies that exempt terminating objects.</summary>
     public void RemoveTimestamps()
     {
         foreach (string member in (ReadOnlySpan<string>)["creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds"])

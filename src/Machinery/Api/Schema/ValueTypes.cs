@@ -51,7 +51,7 @@ internal static class ValueTypes
         _ => true,
     };
 
-    /// <summary>A decimal would round <c>1e-30</c> to zero, and a double would round the limits of a long.</summary>
+    /// <summary>Checks the range as a decimal, and the fraction as a double, because a decimal rounds <c>1e-30</c> to zero.</summary>
     private static bool IsInteger(JsonNode value, JsonValueKind kind) => kind == JsonValueKind.Number
         && Number(value) is >= long.MinValue and <= long.MaxValue
         && double.IsInteger(double.Parse(value.ToJsonString(), CultureInfo.InvariantCulture));

@@ -27,7 +27,7 @@ public sealed record CertificateSubject(string User, IReadOnlyList<string> Group
         }
     }
 
-    /// <summary>Splits a part with several attributes, which is how Go writes several organizations. .NET cannot read such parts.</summary>
+    /// <summary>Splits a multi-valued RDN, which .NET cannot read. Go uses one for a subject with several organizations.</summary>
     private static IEnumerable<X500RelativeDistinguishedName> Attributes(X500RelativeDistinguishedName part)
     {
         if (!part.HasMultipleElements) return [part];

@@ -32,7 +32,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
         }
     }
 
-    /// <summary>Ends all containers of a pod: main ones together, then sidecars from the last to the first.</summary>
+    /// <summary>Stops all containers of a pod: regular containers in parallel, then sidecars in reverse order.</summary>
     public async Task KillContainersAsync(Pod pod, PodRuntimeState state, long graceSeconds, CancellationToken cancellationToken)
     {
         var sidecars = (pod.Spec?.InitContainers ?? []).Where(PodResources.IsSidecar).Select(c => c.Name).ToArray();

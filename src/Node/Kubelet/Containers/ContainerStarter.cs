@@ -43,7 +43,7 @@ public sealed class ContainerStarter(
 {
     private static readonly TimeSpan HookTimeout = TimeSpan.FromMinutes(10);
 
-    /// <summary>The limit after a failed postStart hook, because activeDeadlineSeconds is not enforced during that stop.</summary>
+    /// <summary>The longest grace period after a failed postStart hook, because the pod's other containers wait meanwhile.</summary>
     private const long LongestGraceSeconds = 30;
 
     /// <exception cref="StartException">It could not be started; carries the waiting reason.</exception>

@@ -4,7 +4,7 @@ namespace MiniKube.Node.Kubelet.Eviction;
 /// take, so neither evictions nor the walks of other namespaces may wait for them. For one caller at a time.</summary>
 public sealed class BackgroundWalks<T>(TimeProvider time, ILogger log) where T : class
 {
-    /// <summary>A namespace pauses this many times as long as its walks took, so that millions of files do not keep a CPU busy.</summary>
+    /// <summary>The delay between the measurements of a namespace, as a multiple of their duration. It limits CPU usage.</summary>
     private const int PauseFactor = 4;
 
     private readonly TimeSpan _longestWait = TimeSpan.FromSeconds(2);

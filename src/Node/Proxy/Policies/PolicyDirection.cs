@@ -24,7 +24,7 @@ public sealed class PolicyDirection
     /// <summary>Matches the end of the connection that the policy selects.</summary>
     public Rule Own(string? address) => this == Ingress ? new Rule { Destination = address } : new Rule { Source = address };
 
-    /// <summary>Matches that end if it is any pod of this node, whatever its address.</summary>
+    /// <summary>Like <see cref="Own"/>, but matches all pods of this node by their network interface.</summary>
     public Rule OwnLink => new() { Match = this == Ingress ? "-o veth+" : "-i veth+" };
 
     /// <summary>Matches the other end.</summary>
@@ -45,7 +45,7 @@ public sealed class PolicyDirection
     /// <param name="network">Distinguishes it from the other networks of the rule.</param>
     public string NetworkChain(NetworkPolicy policy, int rule, string network) => Name("NET", $"{Version(policy)}/{rule}/{network}");
 
-    /// <summary>A large change takes several commits. An edited policy gets new chains, so that a pod changes to all of them at once.
+    /// <summary>Each version of a policy gets new chains, so that an edit applies atomically even if it takes several commits.
     /// </summary>
     private static string Version(NetworkPolicy policy) => $"{policy.Key}/{policy.Metadata?.Uid}/{policy.Metadata?.Generation}";
 

@@ -72,7 +72,7 @@ public sealed class PolicyRules
         return rules;
     }
 
-    /// <summary>Pods keep their addresses if their node registers again and gets other networks.</summary>
+    /// <summary>Whether a pod has an address outside the pod CIDRs, which can change when a node registers again.</summary>
     private bool HasPodsOutside(IReadOnlyList<string> podCidrs, IReadOnlyList<LocalPod> running)
     {
         IPNetwork[] networks = [.. podCidrs.Select(cidr => IPNetwork.Parse(cidr))];

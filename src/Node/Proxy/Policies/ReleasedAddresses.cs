@@ -34,7 +34,7 @@ public sealed class ReleasedAddresses(string nodeName, ICommandRunner commands, 
     private HashSet<string>? _waiting;
     private TimeSpan _pause;
 
-    /// <summary>Call it after the rules for these pods are written, so that a flow that starts again is checked against them.</summary>
+    /// <summary>Must be called after the rules for these pods are written, so that new flows are checked against them.</summary>
     /// <param name="hasPolicies">Without policies, the addresses of other nodes wait for the next one.</param>
     public void Update(IEnumerable<PolicyPod> pods, bool hasPolicies)
     {

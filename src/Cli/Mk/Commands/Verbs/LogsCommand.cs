@@ -69,7 +69,7 @@ public sealed class LogsCommand(TimeProvider time)
     private string? ProcessLog(ParseResult arguments)
     {
         var paths = ClusterPaths.From(arguments.GetValue(_state));
-        // Only root can read the state of the local cluster. For others, the name is that of a pod.
+        // Only root can read the state of the local cluster. For other users, the argument always names a pod.
         return arguments.GetValue(_words) is [var name] && Environment.IsPrivilegedProcess && File.Exists(paths.SpecFile)
             ? LocalCluster.Open(paths, _time).Processes.FirstOrDefault(p => p.Name == name)?.Spec.LogFile
             : null;

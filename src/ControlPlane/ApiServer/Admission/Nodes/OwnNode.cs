@@ -16,7 +16,7 @@ internal static class OwnNode
         var (now, old) = (a.Object!.As<Node>(), a.OldObject?.As<Node>() ?? new Node());
         if (Differ(now, old, s => new NodeSpec { PodCIDRs = s?.PodCIDRs }))
             throw a.Forbidden($"node \"{node}\" is not allowed to set podCIDRs");
-        // With an owner, the node could have its Node deleted, and register again without taints.
+        // An owner reference would let the node have its Node object garbage-collected, and register again without taints.
         if (!JsonEquality.Same(new ObjectMeta { OwnerReferences = now.Metadata?.OwnerReferences },
             new ObjectMeta { OwnerReferences = old.Metadata?.OwnerReferences }))
             throw a.Forbidden($"node \"{node}\" is not allowed to modify ownerReferences");

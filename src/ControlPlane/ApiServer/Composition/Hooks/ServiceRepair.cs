@@ -21,7 +21,7 @@ public sealed class ServiceRepair(IObjectReader reader, IObjectWriter writer, Ti
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
-    /// <summary>The last changes of the three kinds when they were last found to match.</summary>
+    /// <summary>The revisions at which claims and Services were last found to be consistent.</summary>
     private (long Ips, long Ports, long Services)? _matched;
 
     public string Name => "start-service-ip-repair-controllers";
