@@ -50,8 +50,10 @@ internal sealed class AesCbcProvider(string name, byte[] key) : LocalProvider("a
         RequireLength(data, 2 * BlockSize);
         using Aes cipher = Cipher();
         byte[] plain = cipher.DecryptCbc(data[BlockSize..], data[..BlockSize]);
-        // A wrong key results in valid padding once in 256 times.
-        return plain is [(byte)'{', .., (byte)'}' or (byte)'\n'] ? plain : throw new CryptographicException("the result is not JSON");
+        // A wrong key results in valid padding once in 256 times. Updates end in whitespace: see ObjectCodec.WithNonce.
+        return plain.AsSpan().TrimEnd(" \t\r\n"u8) is [(byte)'{', .., (byte)'}']
+            ? plain
+            : throw new CryptographicException("the result is not JSON");
     }
 
     private Aes Cipher()
