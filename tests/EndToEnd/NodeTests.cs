@@ -99,6 +99,35 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         (await cluster.ShellAsync($"grep -hs '^0::.*/{id}$' /proc/[0-9]*/cgroup")).MustSay(id);
     }
 
+    [Fact]
+    public async Task A_node_that_is_not_ready_does_not_delay_the_network_and_is_not_awaited_once_it_is_locked_out()
+    {
+        const string Iptables = "nsenter --net=/run/netns/mk-node-3 iptables -w", Block = "OUTPUT -p tcp --dport 6443 -j REJECT";
+        const string Nft = "nsenter --net=/run/netns/mk-switch nft";
+        await cluster.EnsureHealthyAsync();
+        var cidr = (await cluster.KubectlAsync("get node node-3 -o jsonpath={.spec.podCIDR}")).MustSucceed().Output.Trim();
+        (await cluster.ShellAsync($"{Iptables} -I {Block}")).MustSucceed();
+        try
+        {
+            (await cluster.MkAsync("kill kubelet-node-3")).MustSucceed();
+            (await cluster.ShellAsync($"{Nft} flush ruleset && ip route del {cidr}")).MustSucceed();
+
+            var up = cluster.MkAsync("up");
+            await Shell.UntilAsync("the filter and the route are restored", async () =>
+            {
+                var result = await cluster.ShellAsync($"{Nft} list ruleset | grep -F {cidr} && ip route show {cidr}");
+                return (result.Output.Contains($"{cidr} via 10.89.0.13", StringComparison.Ordinal), result.Output + result.Error);
+            });
+            (await cluster.KubectlAsync("-n kube-system create configmap locked-out-node-3")).MustSucceed();
+            (await up).MustSucceed().MustSay("2 Ready");
+        }
+        finally
+        {
+            await cluster.ShellAsync($"{Iptables} -D {Block}; kubectl -n kube-system delete configmap locked-out-node-3");
+            await cluster.HealAsync();
+        }
+    }
+
     private async Task<long[]> NumbersAsync(string command) => [.. (await cluster.ShellAsync($"{command} 2>/dev/null")).Output
         .Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => long.Parse(line, CultureInfo.InvariantCulture))];
 }

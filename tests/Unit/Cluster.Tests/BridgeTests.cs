@@ -94,6 +94,18 @@ public sealed class BridgeTests
     }
 
     [Fact]
+    public void Routes_ignore_the_address_that_a_node_reports()
+    {
+        var forged = Nodes[0] with { Status = new() { Addresses = [new() { Type = "InternalIP", Address = "203.0.113.1" }] } };
+        Assert.Equal(
+            [
+                "10.244.1.0/24 via 10.89.0.11", "fd00:10:244:1::/64 via fd00:10:89::11",
+                "10.96.0.0/16 via 10.89.0.11", "fd00:10:96::/112 via fd00:10:89::11",
+            ],
+            BridgeScripts.Routes(Spec, [forged, Nodes[1]]));
+    }
+
+    [Fact]
     public async Task Redirects_and_router_advertisements_are_ignored() =>
         Assert.Equal("000000", (await RunAsync("""
             settings() { for s in 4/conf/$1/accept_redirects 6/conf/$1/accept_redirects 6/conf/$1/accept_ra

@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Network;
@@ -8,7 +9,7 @@ using MiniKube.Machinery.Cluster.Status;
 
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
-/// <summary>Waits until the API responds and every node is Ready.</summary>
+/// <summary>Waits until the API responds and every node is Ready, and sets up the pod networks meanwhile.</summary>
 /// <param name="started">The processes that must keep running meanwhile.</param>
 internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<ClusterProcess> started, Progress progress, TimeProvider time)
 {
@@ -18,20 +19,26 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     /// <summary>Times in the API have no fractions of a second.</summary>
     private static readonly TimeSpan TimeResolution = TimeSpan.FromSeconds(1);
 
+    private string? _appliedNetworks;
+    private string? _filterProblem;
+
     /// <exception cref="ClusterException">The API does not respond in time, or one of the processes has ended.</exception>
-    public Task WaitForApiAsync(CancellationToken cancellationToken) =>
-        WaitAsync((client, limit) => progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
-            _ => "responds through the load balancer"), cancellationToken);
+    public Task WaitForApiAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
+    {
+        await progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
+            _ => "responds through the load balancer").ConfigureAwait(false);
+        await UntilAsync<IReadOnlyList<Node>>(async () => await ConnectNodesAsync(client, limit).ConfigureAwait(false), limit)
+            .ConfigureAwait(false);
+    }, cancellationToken);
 
     /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
     public Task WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {
         var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
             n => $"{n.Count} Ready").ConfigureAwait(false);
-        await BridgeNetwork.RouteAsync(cluster.Spec, nodes, limit).ConfigureAwait(false);
-        if (await BridgeNetwork.FilterSourcesAsync(cluster.Spec, nodes, limit).ConfigureAwait(false) is { } problem)
-            progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {problem}");
-        await UntilAsync(() => LabelAsync(client, limit), limit).ConfigureAwait(false);
+        if (_filterProblem is not null)
+            progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {_filterProblem}");
+        await UntilAsync(() => LabelAsync(client, nodes, limit), limit).ConfigureAwait(false);
     }, cancellationToken);
 
     private async Task WaitAsync(Func<KubeClient, CancellationToken, Task> wait, CancellationToken cancellationToken)
@@ -50,9 +57,9 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         }
     }
 
-    private async Task<string?> LabelAsync(KubeClient client, CancellationToken cancellationToken)
+    private async Task<string?> LabelAsync(KubeClient client, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
     {
-        await new StaticControlPlane(cluster).LabelNodesAsync(client, cancellationToken).ConfigureAwait(false);
+        await new StaticControlPlane(cluster).LabelNodesAsync(client, nodes, cancellationToken).ConfigureAwait(false);
         return "labelled";
     }
 
@@ -60,12 +67,35 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,
             cancellationToken).ConfigureAwait(false)).Status == 200 ? "ready" : null;
 
+    private IEnumerable<string> NodeNames => cluster.Spec.NodeNumbers.Select(ClusterNetwork.NodeName);
+
+    /// <summary>Updates the bridge's filter and the routes for the registered nodes, and returns these nodes. They need not be Ready,
+    /// because one node could then keep the others unprotected.</summary>
+    private async Task<IReadOnlyList<Node>> ConnectNodesAsync(KubeClient client, CancellationToken cancellationToken)
+    {
+        var listed = await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false);
+        var nodes = listed.Items.IntersectBy(NodeNames, n => n.Name).ToList();
+        var networks = string.Join('\n', nodes.Select(n => $"{n.Name} {n.AllowsAnyPodAddress} {string.Join(' ', n.PodCidrs)}"));
+        if (networks == _appliedNetworks) return nodes;
+        _filterProblem = await BridgeNetwork.FilterSourcesAsync(cluster.Spec, nodes, cancellationToken).ConfigureAwait(false);
+        await BridgeNetwork.RouteAsync(cluster.Spec, nodes, cancellationToken).ConfigureAwait(false);
+        _appliedNetworks = networks;
+        return nodes;
+    }
+
+    /// <returns>Null while a node is neither Ready nor locked out.</returns>
     private async Task<IReadOnlyList<Node>?> ReadyNodesAsync(KubeClient client, CancellationToken cancellationToken)
     {
-        var nodes = await client.Resource<Node>().ListAsync(null, null, cancellationToken).ConfigureAwait(false);
+        var nodes = await ConnectNodesAsync(client, cancellationToken).ConfigureAwait(false);
         var kubelets = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Kubelet).ToDictionary(p => p.Name);
-        var ready = nodes.Items.Where(n => IsReady(n, kubelets.GetValueOrDefault("kubelet-" + n.Name)?.ReadRecord())).ToList();
-        return ready.Count >= kubelets.Count ? ready : null;
+        var ready = nodes.Where(n => IsReady(n, kubelets.GetValueOrDefault("kubelet-" + n.Name)?.ReadRecord())).ToList();
+        foreach (var name in NodeNames.Except(ready.Select(n => n.Name)))
+        {
+            var lockOut = client.Resource<ConfigMap>().FindAsync("kube-system", $"locked-out-{name}", cancellationToken);
+            if (await lockOut.ConfigureAwait(false) is null) return null;
+        }
+
+        return ready;
     }
 
     /// <summary>

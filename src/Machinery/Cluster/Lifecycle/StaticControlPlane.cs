@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster.Addons;
@@ -31,10 +32,11 @@ internal sealed class StaticControlPlane(LocalCluster cluster)
     }
 
     /// <summary>A kubelet may register its node with the taint of the control plane, but not with its label.</summary>
-    public async Task LabelNodesAsync(KubeClient client, CancellationToken cancellationToken)
+    public async Task LabelNodesAsync(KubeClient client, IEnumerable<Node> nodes, CancellationToken cancellationToken)
     {
-        foreach (var node in cluster.Spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
-            await client.Resource<Node>().PatchAsync(null, ClusterNetwork.NodeName(node), PatchKind.StrategicMerge, Labels, null,
-                cancellationToken).ConfigureAwait(false);
+        var names = cluster.Spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).Select(ClusterNetwork.NodeName);
+        foreach (var name in names.Intersect(nodes.Select(n => n.Name)))
+            await client.Resource<Node>().PatchAsync(null, name, PatchKind.StrategicMerge, Labels, null, cancellationToken)
+                .ConfigureAwait(false);
     }
 }

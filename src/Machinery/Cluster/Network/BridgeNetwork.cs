@@ -1,5 +1,4 @@
 using System.Net.NetworkInformation;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Cluster.Processes;
 
@@ -73,12 +72,10 @@ internal static class BridgeNetwork
             .Select(f => Path.GetFileName(f)!)
             .Where(n => n == BridgeNamespace || n.StartsWith("mk-node-", StringComparison.Ordinal))];
 
-    /// <summary>Routes traffic of the control plane to the pods of each node, and to Services through the first node.</summary>
-    public static async Task RouteAsync(ClusterSpec spec, IEnumerable<Node> nodes, CancellationToken cancellationToken)
+    public static async Task RouteAsync(ClusterSpec spec, IReadOnlyCollection<Node> nodes, CancellationToken cancellationToken)
     {
-        var pods = nodes.SelectMany(n => n.PodCidrs.Select(cidr => (Cidr: cidr, Via: IpFamily.Of(cidr)?.First(n.InternalIPs))));
-        foreach (var (cidr, via) in pods.Concat(spec.ServiceCidrs.Split(',').Zip<string, string?>(spec.NodeIps(1))))
-            if (via is not null) await IpAsync($"route replace {cidr} via {via}", cancellationToken).ConfigureAwait(false);
+        foreach (var route in BridgeScripts.Routes(spec, nodes))
+            await IpAsync($"route replace {route}", cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Keeps nodes from sending with the addresses of others. Does nothing for a cluster in containers.</summary>

@@ -39,6 +39,16 @@ internal static class BridgeScripts
         {Port(spec.Network.NodeIp(n), NodePort(n))}
         """;
 
+    /// <summary>The routes of the control plane: to the pods of each node, and to Services through the first node. The gateways come from
+    /// the plan, because a node can report any address.</summary>
+    public static IEnumerable<string> Routes(ClusterSpec spec, IReadOnlyCollection<Node> nodes) =>
+        from n in spec.NodeNumbers
+        from cidr in nodes.Where(node => node.Name == ClusterNetwork.NodeName(n)).SelectMany(node => node.PodCidrs)
+            .Concat(n == 1 ? spec.ServiceCidrs.Split(',') : [])
+        let gateway = IpFamily.Of(cidr)?.First(spec.NodeIps(n))
+        where gateway is not null
+        select $"{cidr} via {gateway}";
+
     /// <summary>Drops what a node sends with an address of the machine, of another node, or of another node's pods. Frames with VLAN tags
     /// are dropped, because they would avoid the check. Unless the network plugin chooses its own addresses, this also checks pod
     /// addresses, <see cref="ApiRules"/> and <see cref="UnownedSourceRules"/>. Replaces earlier rules.</summary>
