@@ -1,17 +1,11 @@
 # A namespace for a tenant that you do not trust. See docs/tenants.md.
-# To remove a tenant, delete only its namespace: all tenants share the policy at the end of this file.
+# To remove a tenant, delete only its namespace: all tenants share the admission policy in this file.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: tenant-a
   labels: { pod-security.kubernetes.io/enforce: restricted, example.mk.dev/user-id: "10001" }
   annotations: { mk.dev/max-object-size: 64Ki }
----
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata: { name: tenant, namespace: tenant-a }
-roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit }
-subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: Group, name: tenant-a }]
 ---
 apiVersion: v1
 kind: LimitRange
@@ -133,3 +127,10 @@ apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
 metadata: { name: tenants }
 spec: { policyName: tenants, validationActions: [Deny] }
+---
+# This comes last, so that the tenant has no access before its restrictions exist.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata: { name: tenant, namespace: tenant-a }
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: edit }
+subjects: [{ apiGroup: rbac.authorization.k8s.io, kind: Group, name: tenant-a }]
