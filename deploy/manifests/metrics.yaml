@@ -64,6 +64,7 @@ spec:
       && object.spec.?insecureSkipTLSVerify == oldObject.spec.?insecureSkipTLSVerify
       && object.spec.groupPriorityMinimum == oldObject.spec.groupPriorityMinimum
       && object.spec.versionPriority == oldObject.spec.versionPriority
+      && object.metadata.?labels == oldObject.metadata.?labels
       && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
       && object.metadata.?finalizers == oldObject.metadata.?finalizers
     message: the metrics server can only change the caBundle

@@ -16,11 +16,12 @@ public sealed class MetricsPolicyTests
     [InlineData("\"groupPriorityMinimum\":100,\"insecureSkipTLSVerify\":true," + Service, "metrics-server", false)]
     [InlineData("\"groupPriorityMinimum\":100,\"service\":{\"namespace\":\"evil\",\"name\":\"x\",\"port\":443}", "metrics-server", false)]
     [InlineData("\"groupPriorityMinimum\":19000," + Service, "other", true)]
-    public async Task Only_the_authority_can_be_changed(string spec, string account, bool isAllowed)
+    [InlineData("\"groupPriorityMinimum\":100," + Service, "metrics-server", false, "kube-aggregator.kubernetes.io/automanaged")]
+    public async Task Only_the_authority_can_be_changed(string spec, string account, bool isAllowed, string label = "a")
     {
         var objects = new InMemoryObjects();
         ManifestPolicies.AddTo(objects, "metrics.yaml");
-        var write = Requests.Write(objects, "apiservices", ApiService(spec), "apiregistration.k8s.io",
+        var write = Requests.Write(objects, "apiservices", ApiService(spec, label), "apiregistration.k8s.io",
             ApiService("\"groupPriorityMinimum\":100," + Service), AdmissionOperation.Update, ns: "",
             user: Requests.User("system:serviceaccount:kube-system:" + account));
 
@@ -30,8 +31,9 @@ public sealed class MetricsPolicyTests
         else Assert.Contains("can only change the caBundle", Assert.IsType<StatusException>(error).Message, StringComparison.Ordinal);
     }
 
-    private static string ApiService(string spec) => $$"""
-        {"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService","metadata":{"name":"v1beta1.metrics.k8s.io"},
+    private static string ApiService(string spec, string label = "a") => $$"""
+        {"apiVersion":"apiregistration.k8s.io/v1","kind":"APIService",
+         "metadata":{"name":"v1beta1.metrics.k8s.io","labels":{"{{label}}":"true"} },
          "spec":{"group":"metrics.k8s.io","version":"v1beta1","versionPriority":100,{{spec}} } }
         """;
 }
