@@ -39,9 +39,6 @@ public sealed class LimitRanger(IObjectReader objects) : IMutatingAdmission, IVa
     private async ValueTask<IReadOnlyList<LimitRangeItem>> ItemsAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         var all = await objects.SnapshotAsync(objects.Resource("", "limitranges"), cancellationToken);
-        return [.. all.InNamespace(attributes.Namespace)
-            .Select(o => o.As<LimitRange>())
-            .Where(r => !r.IsBeingDeleted)
-            .SelectMany(r => r.Spec?.Limits ?? [])];
+        return [.. all.InNamespace(attributes.Namespace).SelectMany(o => o.As<LimitRange>().Spec?.Limits ?? [])];
     }
 }

@@ -125,10 +125,10 @@ public class AdmissionTests
     }
 
     [Fact]
-    public async Task A_limit_range_fills_in_and_bounds()
+    public async Task A_limit_range_fills_in_and_bounds_until_it_is_gone()
     {
         _objects.With("", "limitranges",
-            """{"metadata":{"name":"l","namespace":"default"},"spec":{"limits":[{"type":"Container","default":{"cpu":"500m"},"defaultRequest":{"cpu":"100m"},"max":{"cpu":"1"},"min":{"cpu":"50m"}},{"type":"Pod","max":{"cpu":"1500m"}}]}}""");
+            """{"metadata":{"name":"l","namespace":"default","deletionTimestamp":"2026-01-01T00:00:00Z"},"spec":{"limits":[{"type":"Container","default":{"cpu":"500m"},"defaultRequest":{"cpu":"100m"},"max":{"cpu":"1"},"min":{"cpu":"50m"}},{"type":"Pod","max":{"cpu":"1500m"}}]}}""");
         var plugin = new LimitRanger(_objects);
         var pod = await Mutate(plugin, "pods",
             """{"metadata":{"name":"p"},"spec":{"containers":[{"name":"a"},{"name":"b","resources":{"limits":{"cpu":"800m"}}}]}}""");
