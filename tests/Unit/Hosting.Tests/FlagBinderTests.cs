@@ -62,6 +62,9 @@ public sealed class FlagBinderTests : IDisposable
     [InlineData("invalid argument \"x\" for \"--secure-port\" flag: strconv.ParseInt: parsing \"x\": invalid syntax", "--secure-port=x")]
     [InlineData("invalid argument \"5\" for \"--period\" flag: time: invalid duration \"5\"", "--period=5")]
     [InlineData("invalid argument \"1\" for \"--mode\" flag: must be one of fast, safe", "--mode=1")]
+    [InlineData("invalid argument \"99999\" for \"--secure-port\" flag: must be between 0 and 65535", "--secure-port", "99999")]
+    [InlineData("invalid argument \"-1\" for \"--secure-port\" flag: must be between 0 and 65535", "--secure-port=-1")]
+    [InlineData("invalid argument \"-1s\" for \"--period\" flag: must not be negative", "--period=-1s")]
     [InlineData("failed to load config file /nowhere", "--config=/nowhere")]
     public void Mistakes_are_named_and_end_the_process(string message, params string[] args)
     {

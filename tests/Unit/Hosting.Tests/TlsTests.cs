@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Hosting.Tests;
@@ -15,6 +16,11 @@ public sealed class TlsTests : IDisposable
     private readonly string _folder = Directory.CreateTempSubdirectory("pki").FullName;
 
     public void Dispose() => Directory.Delete(_folder, recursive: true);
+
+    [Fact]
+    public void A_certificate_without_a_key_file_is_named() =>
+        Assert.Equal("no key file is given for the certificate a.crt",
+            Assert.Throws<ConfigurationException>(() => new ReloadingCertificate("a.crt", "")).Message);
 
     [Fact]
     public void An_authority_survives_its_files_and_keys_are_private()

@@ -15,6 +15,8 @@ internal sealed record FlagDefinition(FlagAttribute Flag, IReadOnlyList<Property
 
     public bool IsList => Type != typeof(string) && typeof(IEnumerable).IsAssignableFrom(Type);
 
+    public bool IsPort => Name.Split('-')[^1] == "port";
+
     public void Set(object options, object? value)
     {
         var target = options;

@@ -5,13 +5,20 @@ namespace MiniKube.Machinery.Hosting.Options;
 /// <summary>Turns the texts given for a flag into its value, with pflag's complaints.</summary>
 internal static class FlagValue
 {
-    /// <exception cref="FlagException">A text does not fit the flag's type.</exception>
+    /// <exception cref="FlagException">A text does not fit the flag's type, or is out of range.</exception>
     public static object? Convert(FlagDefinition flag, IReadOnlyList<string> texts)
     {
         if (flag.IsList) return List(flag.Type, texts);
         var text = texts[^1];
-        return Scalar(Nullable.GetUnderlyingType(flag.Type) ?? flag.Type, text)
-            ?? throw new FlagException($"invalid argument \"{text}\" for \"--{flag.Name}\" flag: {Complaint(flag.Type, text)}");
+        var value = Scalar(Nullable.GetUnderlyingType(flag.Type) ?? flag.Type, text);
+        var problem = value switch
+        {
+            null => Complaint(flag.Type, text),
+            int and (< 0 or > ushort.MaxValue) when flag.IsPort => "must be between 0 and 65535, inclusive",
+            TimeSpan { Ticks: < 0 } => "must not be negative",
+            _ => null,
+        };
+        return problem is null ? value : throw new FlagException($"invalid argument \"{text}\" for \"--{flag.Name}\" flag: {problem}");
     }
 
     public static string Show(object? value) => value switch

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -64,9 +65,12 @@ public abstract class ReloadingFile<T>
 
 /// <summary>The certificate a process presents, re-read when its files change.</summary>
 public sealed class ReloadingCertificate(string certPath, string keyPath, TimeProvider? time = null, ILogger? log = null)
-    : ReloadingFile<X509Certificate2>([certPath, keyPath], time, log)
+    : ReloadingFile<X509Certificate2>(Pair(certPath, keyPath), time, log)
 {
     protected override X509Certificate2 Read(string[] paths) => PemFiles.LoadCertificate(paths[0], paths[1]);
+
+    private static string[] Pair(string certPath, string keyPath) =>
+        keyPath.Length > 0 ? [certPath, keyPath] : throw new ConfigurationException($"no key file is given for the certificate {certPath}");
 }
 
 /// <summary>The authorities a process trusts, re-read when their file changes.</summary>
