@@ -94,8 +94,7 @@ public sealed record ProxyOptions
         }
         if (NamespaceSizeLimit < 1) return "--namespace-size-limit must be positive";
         if (NamespaceDnsRate is < 100 or > 1_000_000) return "--namespace-dns-rate must be between 100 and 1000000";
-        if (IptablesSyncPeriod < TimeSpan.FromSeconds(1)) return "--iptables-sync-period must be at least 1s";
-        return IptablesMinSyncPeriod < TimeSpan.Zero ? "--iptables-min-sync-period must not be negative" : null;
+        return IptablesSyncPeriod < TimeSpan.FromSeconds(1) ? "--iptables-sync-period must be at least 1s" : null;
     }
 
     /// <summary>The addresses of this node, except those on the loopback interface, which include the load balancer addresses.</summary>
