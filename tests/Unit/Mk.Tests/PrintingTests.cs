@@ -38,6 +38,24 @@ public sealed class PrintingTests
         Assert.Equal("NAME   AGE\na      1s\nlong   2s\n", TextTable.Format(["NAME", "AGE"], [["a", "1s"], ["long", "2s"]]));
 
     [Fact]
+    public void One_wide_cell_does_not_multiply_the_output()
+    {
+        var wide = new string('x', 10_000);
+        var table = TextTable.Format([wide, "B"], Enumerable.Repeat<string[]>(["a", "b"], 1000));
+        Assert.StartsWith($"{wide}   B\n", table, StringComparison.Ordinal);
+        Assert.InRange(table.Length, 0, 300_000);
+        var text = new TabbedText().Add(0, $"{wide}\tx{string.Concat(Enumerable.Repeat("\n\tx", 1000))}");
+        Assert.InRange(text.ToString().Length, 0, 2_000_000);
+    }
+
+    [Fact]
+    public void A_cell_ends_at_its_first_line_break()
+    {
+        var table = JsonNode.Parse("""{"columnDefinitions": [{"name": "Message"}], "rows": [{"cells": ["real\nforged"]}]}""")!.AsObject();
+        Assert.Equal("real...", new ServerTable(table).Body(new TableOptions(false, false, false))[0][0]);
+    }
+
+    [Fact]
     public void The_text_of_an_object_cannot_command_the_terminal()
     {
         Assert.Equal("A\n^[]52;\\x07\n", TextTable.Format(["A"], [["\e]52;\a"]]));

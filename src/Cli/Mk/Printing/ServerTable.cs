@@ -33,6 +33,8 @@ public sealed class ServerTable(JsonObject table)
         foreach (var i in Columns(options.Wide))
         {
             var cell = JsonPathExpression.Text(row["cells"]?[i]);
+            // As in kubectl. A line break could forge rows.
+            if (cell.AsSpan().IndexOfAny('\n', '\r', '\f') is >= 0 and var end) cell = cell[..end] + "...";
             if (i == 0 && options.NamePrefix.Length > 0) cell = options.NamePrefix + cell;
             cells.Add(cell);
         }

@@ -5,6 +5,9 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>Columns aligned by spaces, three between them, no rules: the form that kubectl's users read and cut.</summary>
 public static class TextTable
 {
+    /// <summary>Longer cells stick out of their column. Otherwise one object could make every row megabytes long.</summary>
+    internal const int MaxWidth = 256;
+
     /// <param name="gap">Spaces between columns.</param>
     /// <param name="withHeader">False leaves it out, of the widths too.</param>
     public static string Format(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, int gap = 3, bool withHeader = true)
@@ -14,7 +17,12 @@ public static class TextTable
         var text = new StringBuilder();
         foreach (var line in lines)
         {
-            for (var c = 0; c < line.Count; c++) text.Append(c == line.Count - 1 ? line[c] : line[c].PadRight(widths[c] + gap));
+            for (var c = 0; c < line.Count; c++)
+            {
+                if (c == line.Count - 1) text.Append(line[c]);
+                else text.Append(line[c].PadRight(Math.Min(widths[c], MaxWidth))).Append(' ', gap);
+            }
+
             text.Append('\n');
         }
 

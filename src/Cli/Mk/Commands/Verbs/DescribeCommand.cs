@@ -160,6 +160,8 @@ public sealed class DescribeCommand(TimeProvider time)
         var selector = type.Kind == "Node"
             ? $"involvedObject.kind=Node,involvedObject.name={metadata.Name}"
             : $"involvedObject.name={metadata.Name},involvedObject.uid={metadata.Uid}";
+        // Any tenant can write an Event about a node, but only one that names the tenant's namespace.
+        selector += $",involvedObject.namespace={metadata.Namespace}";
         var path = ApiPath.Of<Event>(metadata.Namespace);
         return (await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken)).Items;
     }

@@ -73,7 +73,7 @@ public sealed class WatchPrinter(string? format, TableOptions options, ResourceC
         if (_widths.Count == 0)
         {
             var header = With("EVENT", table.Header(options));
-            _widths = [.. header.Select((h, i) => Math.Max(h.Length, body.Max(r => r[i].Length)) + 3)];
+            _widths = [.. header.Select((h, i) => Math.Min(Math.Max(h.Length, body.Max(r => r[i].Length)), TextTable.MaxWidth) + 3)];
             if (withEvents) _widths = [Math.Max(_widths[0], "MODIFIED".Length + 3), .. _widths.Skip(1)];
             if (!noHeaders) await LineAsync(header);
         }
@@ -85,5 +85,5 @@ public sealed class WatchPrinter(string? format, TableOptions options, ResourceC
 
     private Task LineAsync(IReadOnlyList<string> cells) =>
         Console.Out.WriteLineAsync(TerminalText.Escape(
-            string.Concat(cells.Select((c, i) => i == cells.Count - 1 ? c : c.PadRight(i < _widths.Count ? _widths[i] : c.Length + 3)))));
+            string.Concat(cells.Select((c, i) => i == cells.Count - 1 ? c : $"{c}   ".PadRight(_widths.ElementAtOrDefault(i))))));
 }

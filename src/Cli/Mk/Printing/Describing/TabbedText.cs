@@ -9,6 +9,10 @@ public sealed class TabbedText
 {
     private const int Gap = 2;
     private const int MaxColumns = 32;
+
+    /// <summary>Text after this many characters is not aligned. One wide cell among many lines would need gigabytes of spaces.</summary>
+    private const int MaxAligned = 1 << 20;
+
     private readonly StringBuilder _done = new();
     private readonly List<string[]> _lines = [];
 
@@ -58,7 +62,7 @@ public sealed class TabbedText
         {
             for (var cell = 0; cell < _lines[at].Length; cell++)
                 _done.Append(cell < widths.Count && cell < _lines[at].Length - 1
-                    ? _lines[at][cell].PadRight(widths[cell])
+                    ? _lines[at][cell].PadRight(_done.Length < MaxAligned ? widths[cell] : _lines[at][cell].Length + Gap)
                     : _lines[at][cell]);
             _done.Append('\n');
         }
