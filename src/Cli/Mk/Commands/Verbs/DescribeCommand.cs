@@ -6,6 +6,7 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Coordination;
@@ -156,10 +157,9 @@ public sealed class DescribeCommand(TimeProvider time)
         CancellationToken cancellationToken)
     {
         var metadata = ApiJson.FromDocument<ObjectMeta>(item["metadata"]!);
+        var name = FieldSelector.Equal("involvedObject.name", metadata.Name ?? "");
         // Components report about nodes with the node's name as its uid.
-        var selector = type.Kind == "Node"
-            ? $"involvedObject.kind=Node,involvedObject.name={metadata.Name}"
-            : $"involvedObject.name={metadata.Name},involvedObject.uid={metadata.Uid}";
+        var selector = type.Kind == "Node" ? $"{name},involvedObject.kind=Node" : $"{name},involvedObject.uid={metadata.Uid}";
         // Any tenant can write an Event about a node, but only one that names the tenant's namespace.
         selector += $",involvedObject.namespace={metadata.Namespace}";
         var path = ApiPath.Of<Event>(metadata.Namespace);
