@@ -72,6 +72,17 @@ public sealed class LoadBalancerFlowTests
     }
 
     [Fact]
+    public async Task ALongRefusalIsShortened()
+    {
+        await using var world = new CloudWorld(new TestCloud { Refusal = new string('x', 100_000) });
+        await world.AddServiceAsync("web");
+        await world.Api.UntilAsync(() => Message().Length > 0, "a condition");
+        Assert.InRange(Message().Length, 1, 2000);
+
+        string Message() => CloudWorld.Text(world.Find("services", "web")!["status"]?["conditions"]?[0]?["message"]);
+    }
+
+    [Fact]
     public async Task WhatOthersRemoveFromAServiceIsWrittenAgainAndWhatTheyAddStays()
     {
         var cloud = new TestCloud { Refusal = "over quota" };

@@ -22,14 +22,14 @@ public sealed class ClusterProcessTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public async Task The_log_of_containerd_cannot_fill_the_disk()
+    public async Task A_log_cannot_fill_the_disk()
     {
-        var containerd = Process("large.log", "containerd-node-1");
-        using var log = File.Create(containerd.Spec.LogFile);
+        var process = Process("large.log");
+        using var log = File.Create(process.Spec.LogFile);
         log.SetLength(100 << 20);
-        await containerd.StartAsync(default);
+        await process.StartAsync(default);
         for (var waits = 0; waits < 1000 && new FileInfo(log.Name).Length > 0; waits++) await Task.Delay(20);
-        await containerd.StopAsync(TimeSpan.FromMinutes(1), default);
+        await process.StopAsync(TimeSpan.FromMinutes(1), default);
         Assert.Equal(8 << 20, new FileInfo(log.Name + ".1").Length);
         Assert.InRange(new FileInfo(log.Name).Length, 0, 1000);
     }

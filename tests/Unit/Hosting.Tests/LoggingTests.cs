@@ -29,6 +29,17 @@ public sealed class LoggingTests
             Render(new JsonLineFormatter("mk-store"), LogEventLevel.Error, "full"));
     }
 
+    [Fact]
+    public void Long_texts_lose_their_middle()
+    {
+        foreach (var formatter in new ITextFormatter[] { new KlogFormatter(1234), new JsonLineFormatter("mk-store") })
+        {
+            var line = Render(formatter, LogEventLevel.Error, new string('x', 500_000) + " is invalid");
+            Assert.InRange(line.Length, 0, 40_000);
+            Assert.Contains("x is invalid", line, StringComparison.Ordinal);
+        }
+    }
+
     [Theory]
     [InlineData(0, LogEventLevel.Information)]
     [InlineData(4, LogEventLevel.Debug)]

@@ -10,7 +10,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 {
     /// <summary>
     /// Starts the command, prints its pid, and waits. Unless the process was stopped on purpose, <see cref="CrashRestart"/> decides what
-    /// follows. Pods decide how much containerd and the kubelet log, so these logs are emptied at 64 MiB, and their last 8 MiB are kept.
+    /// follows. Users and pods can make a process log a lot, so its log is emptied at 64 MiB, and the last 8 MiB are kept.
     /// </summary>
     private const string Keeper = """
         log=$1 stopped=$2 mk=$3 state=$4 name=$5; shift 5
@@ -24,9 +24,9 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             sleep 10 & wait $!
           done
         }
-        case $name in containerd-* | kubelet-*) trim & ;; esac
+        trim &
         wait $pid; code=$?
-        [ $! = $pid ] || kill $! 2>/dev/null
+        kill $! 2>/dev/null
         [ -e "$stopped" ] || exec "$mk" ended "$name" $pid $code --state "$state"
         """;
 

@@ -24,7 +24,7 @@ internal sealed class JsonLineFormatter(string component) : ITextFormatter
             json.WriteString("msg", PlainMessage.Render(logEvent));
             foreach (var (name, value) in logEvent.Properties.Where(p => p.Key is not ("SourceContext" or "EventId")))
                 WriteValue(json, name, value);
-            if (logEvent.Exception is { } exception) json.WriteString("err", exception.ToString());
+            if (logEvent.Exception is { } exception) json.WriteString("err", PlainMessage.Shorten(exception.ToString()));
             json.WriteEndObject();
         }
 
@@ -40,8 +40,8 @@ internal sealed class JsonLineFormatter(string component) : ITextFormatter
                 json.WriteNumber(name, Convert.ToInt64(number.Value, null)); break;
             case ScalarValue { Value: bool flag }: json.WriteBoolean(name, flag); break;
             case ScalarValue { Value: null }: json.WriteNull(name); break;
-            case ScalarValue { Value: var scalar }: json.WriteString(name, scalar.ToString()); break;
-            default: json.WriteString(name, value.ToString()); break;
+            case ScalarValue { Value: var scalar }: json.WriteString(name, PlainMessage.Shorten(scalar.ToString() ?? "")); break;
+            default: json.WriteString(name, PlainMessage.Shorten(value.ToString())); break;
         }
     }
 }

@@ -20,7 +20,8 @@ internal sealed class KlogFormatter(int processId) : ITextFormatter
         output.Write("] ");
         output.Write(Escape(PlainMessage.Render(logEvent).ReplaceLineEndings("\\n")));
         output.Write('\n');
-        if (logEvent.Exception is { } exception) output.Write($"    {Escape(exception.ToString().ReplaceLineEndings("\n    "))}\n");
+        if (logEvent.Exception is { } exception)
+            output.Write($"    {Escape(PlainMessage.Shorten(exception.ToString()).ReplaceLineEndings("\n    "))}\n");
     }
 
     private static string Escape(string text) =>

@@ -8,6 +8,8 @@ namespace MiniKube.Machinery.Hosting.Logging;
 /// <summary>A message with its values put in as they are, without quotes around strings.</summary>
 internal static class PlainMessage
 {
+    private const int KeptAtEachEnd = 8192;
+
     public static string Render(LogEvent line)
     {
         var text = new StringBuilder();
@@ -18,7 +20,16 @@ internal static class PlainMessage
             else text.Append(token);
         }
 
-        return text.ToString();
+        return Shorten(text.ToString());
+    }
+
+    /// <summary>Leaves out the middle of a long text. Errors quote what users have written, which could fill the disk.</summary>
+    public static string Shorten(string text)
+    {
+        if (text.Length <= 2 * KeptAtEachEnd) return text;
+        return string.Concat(text.AsSpan(0, CutAt(KeptAtEachEnd)), "...", text.AsSpan(CutAt(text.Length - KeptAtEachEnd)));
+
+        int CutAt(int index) => char.IsLowSurrogate(text[index]) ? index - 1 : index;
     }
 
     private static string Show(LogEventPropertyValue value, string? format) => value switch

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
@@ -108,7 +109,7 @@ public sealed class ServiceController : KeyedController
         return true;
     });
 
-    /// <summary>Adds what was tried to the message of a failure.</summary>
+    /// <summary>Adds what was tried to the message of a failure, and shortens it: it may quote the Service.</summary>
     private static async Task<T> CallAsync<T>(string what, Func<Task<T>> call)
     {
         try
@@ -117,7 +118,7 @@ public sealed class ServiceController : KeyedController
         }
         catch (CloudException e)
         {
-            throw new CloudException($"failed to {what} load balancer: {e.Message}", e);
+            throw new CloudException($"failed to {what} load balancer: {LongText.Shorten(e.Message, 512)}", e);
         }
     }
 
