@@ -18,7 +18,11 @@ namespace MiniKube.Addons.Storage;
 /// (<c>name</c>).</summary>
 internal sealed class LocalProvisioner
 {
+    /// <summary>How long a folder is deleted before other volumes get their turn. A pod may still be writing to it.</summary>
+    internal static readonly TimeSpan DeletionTurn = TimeSpan.FromSeconds(3);
+
     private readonly ProvisionerOptions _options;
+    private readonly TimeProvider _time;
     private readonly KubeClient _client;
     private readonly InformerFactory _informers;
     private readonly IEventRecorder _events;
@@ -33,8 +37,10 @@ internal sealed class LocalProvisioner
     public LocalProvisioner(ProvisionerOptions options, KubeClient client, InformerFactory informers, IEventRecorder events,
         TimeProvider time, ILogger log)
     {
-        (_options, _client, _informers, _events, _log) = (options, client, informers, events, log);
-        (_folders, _queue) = (new VolumeFolders(options.VolumesDir), new WorkQueue<string>(time));
+        (_options, _client, _informers, _events, _time, _log) = (options, client, informers, events, time, log);
+        _folders = new VolumeFolders(options.VolumesDir);
+        // Deletions can take long, so they get at most two of the three workers.
+        _queue = new WorkQueue<string>(time, groupOf: key => key.Contains('/') ? "claims" : "volumes", sharedWorkers: 2);
         var claims = informers.For<PersistentVolumeClaim, PersistentVolumeClaim>(KeptClaim.Of);
         var volumes = informers.For<PersistentVolume, PersistentVolume>(v => HasOurPath(v) ? v : new() { Metadata = v.Identity });
         (_claims, _volumes, _classes) = (claims.Lister, volumes.Lister, informers.For<StorageClass>().Lister);
@@ -50,7 +56,7 @@ internal sealed class LocalProvisioner
     {
         _log.Starting(_options.Provisioner, _options.NodeName, _options.VolumesDir);
         await _informers.WaitForSyncAsync(cancellationToken);
-        await ReconcileLoop.RunAsync(_queue, workers: 2, ReconcileAsync, _log, cancellationToken);
+        await ReconcileLoop.RunAsync(_queue, workers: 3, ReconcileAsync, _log, cancellationToken);
     }
 
     /// <summary>Each resource has its own watch, so a claim can arrive before its volume.</summary>
@@ -200,7 +206,12 @@ internal sealed class LocalProvisioner
         }
 
         if (volume.Status?.Phase == "Bound" || !finalizers.Contains(VolumePlan.Finalizer)) return;
-        if (deletes) _folders.Delete(volume.Name);
+        if (deletes && !_folders.TryDelete(volume.Name, DeletionTurn, _time))
+        {
+            _queue.Add(volume.Key);
+            return;
+        }
+
         await client.UpdateAsync(
             volume with { Metadata = volume.Metadata! with { Finalizers = [.. finalizers.Where(f => f != VolumePlan.Finalizer)] } },
             cancellationToken);

@@ -15,7 +15,7 @@ using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Storage.Tests;
 
-public sealed class LocalProvisionerTests : IAsyncLifetime
+public sealed partial class LocalProvisionerTests : IAsyncLifetime
 {
     private const string Provisioner = "mk.dev/local";
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-volumes-");
@@ -23,8 +23,14 @@ public sealed class LocalProvisionerTests : IAsyncLifetime
     private readonly KubeClient _client;
     private readonly CancellationTokenSource _stop = new();
     private readonly List<Task> _running = [];
+    private readonly ShortTurns _time = new();
+    private readonly HangingDeletions _deletions;
 
-    public LocalProvisionerTests() => _client = _api.Client("test");
+    public LocalProvisionerTests()
+    {
+        _deletions = new HangingDeletions { InnerHandler = _api };
+        _client = InMemoryApi.Client("test", _deletions);
+    }
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -34,6 +40,7 @@ public sealed class LocalProvisionerTests : IAsyncLifetime
         await Task.WhenAll(_running);
         _stop.Dispose();
         await _client.DisposeAsync();
+        _deletions.Dispose();
         _api.Dispose();
         _folder.Delete(recursive: true);
     }
@@ -246,7 +253,7 @@ public sealed class LocalProvisionerTests : IAsyncLifetime
             var options = new ProvisionerOptions { NodeName = node, VolumesDir = Path.Combine(_folder.FullName, node) };
             var informers = new InformerFactory(_client, NullLoggerFactory.Instance, TimeProvider.System);
             var events = new EventRecorder(_client, Provisioner, node, TimeProvider.System, NullLogger.Instance);
-            var provisioner = new LocalProvisioner(options, _client, informers, events, TimeProvider.System, NullLogger.Instance);
+            var provisioner = new LocalProvisioner(options, _client, informers, events, _time, NullLogger.Instance);
             _running.Add(new LoopGroup().Add("informers", informers.RunAsync).Add("events", events.RunAsync)
                 .Add("volumes", provisioner.RunAsync).RunAsync(_stop.Token));
         }

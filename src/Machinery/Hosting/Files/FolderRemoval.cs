@@ -10,34 +10,36 @@ public static class FolderRemoval
     /// <summary>Removes the folder with all it holds; nothing happens when there is none. Nothing may be mounted below it.</summary>
     /// <param name="path">A path whose parent folders containers cannot write to.</param>
     /// <exception cref="IOException">Something cannot be removed.</exception>
-    public static void Remove(string path)
+    public static void Remove(string path) => TryRemove(path, CancellationToken.None);
+
+    /// <summary>The same, but gives up when cancelled: a container may write as fast as this removes. A later call continues.</summary>
+    /// <returns>Whether the folder is gone.</returns>
+    public static bool TryRemove(string path, CancellationToken cancellationToken)
     {
-        if (!Directory.Exists(path)) return;
+        if (!Directory.Exists(path)) return true;
         using var parent = FolderCalls.OpenPath(Path.GetDirectoryName(path)!);
         var name = Encoding.UTF8.GetBytes(Path.GetFileName(path));
-        if (FolderCalls.Remove(parent, name)) return;
-        using (var folder = FolderCalls.OpenFolder(parent, name)) Empty(folder, folder);
-        FolderCalls.RemoveFolder(parent, name);
+        return FolderCalls.Remove(parent, name) || TryRemoveFolder(parent, name, null, cancellationToken);
     }
 
-    private static void Empty(SafeFileHandle folder, SafeFileHandle top)
+    /// <param name="top">Where inner folders are moved. Null if this is the top folder.</param>
+    private static bool TryRemoveFolder(SafeFileHandle parent, byte[] folderName, SafeFileHandle? top, CancellationToken cancellationToken)
     {
+        using var folder = FolderCalls.OpenFolder(parent, folderName);
         while (FolderCalls.NextNames(folder) is { Count: > 0 } names)
         {
+            if (cancellationToken.IsCancellationRequested) return false;
             foreach (var name in names)
             {
                 if (FolderCalls.Remove(folder, name)) continue;
-                if (folder == top) RemoveChild(top, name);
-                else FolderCalls.Move(folder, name, top, Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N")));
+                if (top is not null) FolderCalls.Move(folder, name, top, Encoding.ASCII.GetBytes(Guid.NewGuid().ToString("N")));
+                else if (!TryRemoveFolder(folder, name, folder, cancellationToken)) return false;
             }
             // What was moved here, or skipped because others were removed, is found by looking again.
             FolderCalls.Rewind(folder);
         }
-    }
 
-    private static void RemoveChild(SafeFileHandle top, byte[] name)
-    {
-        using (var child = FolderCalls.OpenFolder(top, name)) Empty(child, top);
-        FolderCalls.RemoveFolder(top, name);
+        FolderCalls.RemoveFolder(parent, folderName);
+        return true;
     }
 }
