@@ -117,6 +117,16 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task A_snapshot_is_not_written_through_a_link()
+    {
+        await using var etcd = await EtcdProcess.StartAsync();
+        await File.WriteAllTextAsync(_folder["ca.key"], "key");
+        File.CreateSymbolicLink(_folder["s.db.part"], _folder["ca.key"]);
+        await MkAsync(etcd.Address, "snapshot", "save", _folder["s.db"]);
+        Assert.Equal("key", await File.ReadAllTextAsync(_folder["ca.key"]));
+    }
+
+    [Fact]
     public async Task It_works_on_a_real_etcd_too()
     {
         await using var etcd = await EtcdProcess.StartAsync();

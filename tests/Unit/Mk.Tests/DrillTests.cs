@@ -78,6 +78,20 @@ public sealed class DrillTests
         LoadChart.Count(Requests.Where(r => r.Kind == RequestKind.Write), Seconds(0.5)).Select(s => (s.Key, s.Value)));
 
     [Fact]
+    public void A_report_is_not_written_through_a_link()
+    {
+        var folder = Directory.CreateTempSubdirectory("mk-report-").FullName;
+        var key = Path.Combine(folder, "ca.key");
+        File.WriteAllText(key, "key");
+        File.CreateSymbolicLink(Path.Combine(folder, "drills.json"), key);
+        File.CreateSymbolicLink(Path.Combine(folder, ReportFiles.Page), key);
+        ReportFiles.Write(folder, [Passed]);
+        var left = File.ReadAllText(key);
+        Directory.Delete(folder, recursive: true);
+        Assert.Equal("key", left);
+    }
+
+    [Fact]
     public void The_page_is_complete_and_escaped()
     {
         var page = HtmlReport.Page([Passed]);

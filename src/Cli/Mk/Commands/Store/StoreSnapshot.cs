@@ -16,10 +16,11 @@ public static class StoreSnapshot
     public static async Task<long> SaveAsync(CallInvoker store, string file, CancellationToken cancellationToken)
     {
         var part = file + ".part";
+        File.Delete(part); // another user may have put a link there, or a file that they can read
         await using (var output = new FileStream(part,
             new FileStreamOptions
             {
-                Mode = FileMode.Create,
+                Mode = FileMode.CreateNew,
                 Access = FileAccess.Write,
                 UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             }))

@@ -78,8 +78,15 @@ public static class ReportFiles
     public static void Write(string folder, IReadOnlyList<DrillReport> reports)
     {
         Directory.CreateDirectory(folder);
-        File.WriteAllText(Path.Combine(folder, "drills.json"),
-            JsonSerializer.Serialize(reports, DrillJson.Default.IReadOnlyListDrillReport) + "\n");
-        File.WriteAllText(Path.Combine(folder, Page), HtmlReport.Page(reports));
+        Replace(Path.Combine(folder, "drills.json"), JsonSerializer.Serialize(reports, DrillJson.Default.IReadOnlyListDrillReport) + "\n");
+        Replace(Path.Combine(folder, Page), HtmlReport.Page(reports));
+    }
+
+    /// <summary>Never follows a link: this runs as root, and the folder may be another user's.</summary>
+    private static void Replace(string file, string text)
+    {
+        File.Delete(file);
+        using var output = new StreamWriter(file, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write });
+        output.Write(text);
     }
 }
