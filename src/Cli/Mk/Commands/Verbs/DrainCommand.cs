@@ -3,7 +3,9 @@ using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
@@ -66,9 +68,7 @@ public sealed class DrainCommand(TimeProvider time)
                 cancellationToken);
         }
 
-        var list = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName={Uri.EscapeDataString(name)}",
-            cancellationToken);
-        var pods = list.Items.Where(p => !p.Annotations.ContainsKey(MirrorPod.Annotation)).ToList();
+        var pods = await PodsAsync(session, name, cancellationToken);
         var leaving = pods.Where(p => p.ControllerRef?.Kind != "DaemonSet").ToList();
         RequireAllowed(arguments, name, pods, leaving);
         await WarnAsync(pods, leaving);
@@ -92,6 +92,22 @@ public sealed class DrainCommand(TimeProvider time)
 
         await Console.Out.WriteLineAsync($"node/{name} drained{_dryRun.Suffix(arguments)}");
         return 0;
+    }
+
+    /// <summary>The pods of the node, except mirror pods. Those that name a DaemonSet that does not exist have no controller.</summary>
+    private static async Task<List<Pod>> PodsAsync(ApiSession session, string node, CancellationToken cancellationToken)
+    {
+        var list = await session.GetAsync<PodList>($"{ApiPath.Of<Pod>()}?fieldSelector=spec.nodeName={Uri.EscapeDataString(node)}",
+            cancellationToken);
+        List<Pod> pods = [];
+        foreach (var pod in list.Items.Where(p => !p.Annotations.ContainsKey(MirrorPod.Annotation)))
+        {
+            var isOrphan = pod.ControllerRef is { Kind: "DaemonSet" } owner && (NameRules.Dns1123Subdomain(owner.Name ?? "") is not null
+                || await TryGetAsync<DaemonSet>(session, ApiPath.Of<DaemonSet>(pod.Namespace, owner.Name), cancellationToken) is null);
+            pods.Add(isOrphan ? pod with { Metadata = pod.Metadata! with { OwnerReferences = null } } : pod);
+        }
+
+        return pods;
     }
 
     private static bool IsFinished(Pod pod) => pod.IsTerminal;
@@ -143,6 +159,10 @@ public sealed class DrainCommand(TimeProvider time)
             {
                 return;
             }
+            catch (StatusException e) when (e.IsNamespaceTerminating)
+            {
+                break; // the pod is deleted with its namespace
+            }
             catch (StatusException e) when (e.Status.Code == 429)
             {
                 await Console.Error.WriteLineAsync(
@@ -152,7 +172,7 @@ public sealed class DrainCommand(TimeProvider time)
         }
 
         if (_dryRun.IsServer(arguments)) return;
-        while (await TryGetAsync(session, path, cancellationToken) is { } left && left.Uid == pod.Uid)
+        while (await TryGetAsync<Pod>(session, path, cancellationToken) is { } left && left.Uid == pod.Uid)
             await Task.Delay(TimeSpan.FromMilliseconds(300), time, cancellationToken);
         await Console.Out.WriteLineAsync($"pod/{name} evicted");
     }
@@ -180,11 +200,12 @@ public sealed class DrainCommand(TimeProvider time)
         return session.SendAsync(HttpMethod.Post, path + "/eviction", eviction, null, cancellationToken);
     }
 
-    private static async Task<Pod?> TryGetAsync(ApiSession session, string path, CancellationToken cancellationToken)
+    private static async Task<T?> TryGetAsync<T>(ApiSession session, string path, CancellationToken cancellationToken)
+        where T : class
     {
         try
         {
-            return await session.GetAsync<Pod>(path, cancellationToken);
+            return await session.GetAsync<T>(path, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
