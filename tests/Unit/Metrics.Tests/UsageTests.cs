@@ -34,6 +34,9 @@ public sealed class UsageTests
     }
 
     [Fact]
+    public void A_node_cannot_choose_a_time_far_from_ours() => Assert.Equal(Start, Sample(2_000_000_000).Node.Time);
+
+    [Fact]
     public void Requests_share_the_metrics_of_a_scrape()
     {
         using var store = new UsageStore(TimeProvider.System);

@@ -9,12 +9,16 @@ internal static class MetricsText
     /// <summary>Enough for the longest names. A node must not make up names of megabytes, which every response would repeat.</summary>
     private const int MaxLineLength = 1024;
 
+    /// <summary>A time that is further from ours is ignored. Go clients cannot decode a list in which one window is centuries long.
+    /// </summary>
+    private const long MaxSkewMilliseconds = 24 * 60 * 60 * 1000;
+
     private const string NodeCpu = "node_cpu_usage_seconds_total";
     private const string NodeMemory = "node_memory_working_set_bytes";
     private const string ContainerCpu = "container_cpu_usage_seconds_total";
     private const string ContainerMemory = "container_memory_working_set_bytes";
 
-    /// <param name="now">The time of metrics without one.</param>
+    /// <param name="now">The time of metrics without a plausible one.</param>
     /// <returns>Null if the node's own metrics are missing. Containers need both metrics.</returns>
     public static NodeSample? Parse(string text, DateTimeOffset now)
     {
@@ -52,7 +56,7 @@ internal static class MetricsText
         if (parts.Length == 0 || !double.TryParse(parts[0], CultureInfo.InvariantCulture, out var value) || !(value is >= 0 and < 1e18))
             return null;
         var time = parts.Length > 1 && long.TryParse(parts[1], CultureInfo.InvariantCulture, out var ms)
-            && ms is > 0 and < 253_402_300_799_999
+            && ms > 0 && Math.Abs(ms - now.ToUnixTimeMilliseconds()) < MaxSkewMilliseconds
             ? DateTimeOffset.FromUnixTimeMilliseconds(ms)
             : now;
         return (name, labels, value, time);
