@@ -142,4 +142,25 @@ public sealed class LoadBalancerFlowTests
         await second.Api.UntilAsync(() => second.AddressOf("c") == a, "the freed address");
         File.Delete(file);
     }
+
+    [Fact]
+    public async Task TheNextLeaderFreesTheAddressOfAFailingServiceThatDisappears()
+    {
+        var file = Path.GetTempFileName();
+        await File.WriteAllTextAsync(file, "loadBalancerAddresses: [192.0.2.8/32]");
+        var first = new CloudWorld(new LocalCloud(file));
+        await first.AddServiceAsync("a");
+        await first.Api.UntilAsync(() => first.AddressOf("a").Length > 0, "an address");
+        await first.DisposeAsync();
+        await first.PatchAsync<Service>("default", "a", """{"spec":{"loadBalancerIP":"invalid"}}""");
+
+        await using var second = new CloudWorld(new LocalCloud(file), first.Api);
+        await second.EventAsync("SyncLoadBalancerFailed", "invalid");
+        // The controller does not add the finalizer again to a Service without IPv4.
+        await second.PatchAsync<Service>("default", "a", """{"metadata":{"finalizers":null},"spec":{"ipFamilies":["IPv6"]}}""");
+        await second.DeleteServiceAsync("a");
+        await second.AddServiceAsync("b");
+        await second.Api.UntilAsync(() => second.AddressOf("b") == "192.0.2.8", "the freed address");
+        File.Delete(file);
+    }
 }

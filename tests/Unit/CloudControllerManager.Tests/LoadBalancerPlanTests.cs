@@ -25,6 +25,18 @@ public sealed class LoadBalancerPlanTests
         new() { Metadata = (metadata ?? new ObjectMeta()) with { Name = name }, Spec = new NodeSpec { Taints = taints } };
 
     [Fact]
+    public void AnAddressThatIsWrittenAfterTheCleanupIsRemovedToo()
+    {
+        var deleted = Web with
+        {
+            Metadata = Web.Metadata! with { DeletionTimestamp = new Time(DateTimeOffset.UnixEpoch) },
+            Status = new() { LoadBalancer = new() { Ingress = [new() { Ip = "192.0.2.8" }] } },
+        };
+        Assert.True(LoadBalancerPlan.NeedsCleanup(deleted));
+        Assert.False(LoadBalancerPlan.NeedsCleanup(deleted with { Spec = Web.Spec! with { LoadBalancerClass = "example.com/other" } }));
+    }
+
+    [Fact]
     public void EverythingThatConcernsALoadBalancerIsPassedOn()
     {
         var wanted = LoadBalancerPlan.For(Web, [Node("b"), Node("a")]);

@@ -20,9 +20,13 @@ public static class LoadBalancerPlan
 
     /// <summary>Whether the Service has the finalizer, but no use for a load balancer any more. A Service with a class may have the
     /// finalizer from the controller of that class. Users can remove the finalizer, so an address counts, too.</summary>
-    public static bool NeedsCleanup(Service service) => service.Spec?.Type == "LoadBalancer"
-        ? ServiceWriter.HasFinalizer(service) && service.IsBeingDeleted
-        : ServiceWriter.HasFinalizer(service) || service.Status?.LoadBalancer?.Ingress is { Count: > 0 };
+    public static bool NeedsCleanup(Service service)
+    {
+        var (hasFinalizer, hasAddress) = (ServiceWriter.HasFinalizer(service), service.Status?.LoadBalancer?.Ingress is { Count: > 0 });
+        return service.Spec?.Type == "LoadBalancer"
+            ? service.IsBeingDeleted && (hasFinalizer || (hasAddress && string.IsNullOrEmpty(service.Spec.LoadBalancerClass)))
+            : hasFinalizer || hasAddress;
+    }
 
     /// <summary>Whether a change of a Service may concern its load balancer, or lost what the controller wrote. A change of conditions does
     /// not: the controller writes one when it fails, and would try again at once.</summary>

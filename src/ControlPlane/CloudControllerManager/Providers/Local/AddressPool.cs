@@ -50,6 +50,11 @@ public sealed class AddressPool
         _free.Enqueue(address);
     }
 
+    public void ReleaseAllExcept(IEnumerable<string> owners)
+    {
+        foreach (var owner in _addresses.Keys.Except(owners, StringComparer.Ordinal).ToList()) Release(owner);
+    }
+
     public override string ToString() => string.Join(", ", _networks);
 
     private void Require(string address, IReadOnlySet<string>? shown)

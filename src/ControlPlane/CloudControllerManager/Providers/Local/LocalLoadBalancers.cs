@@ -15,7 +15,9 @@ internal sealed class LocalLoadBalancers(AddressPool pool, ILister<Service> serv
         lock (_gate)
         {
             Restore();
-            var shown = services.List().Where(s => s.Uid != wanted.Id).SelectMany(s => s.Status?.LoadBalancer?.Ingress ?? []);
+            var all = services.List();
+            pool.ReleaseAllExcept(all.Select(s => s.Uid)); // a Service can disappear without its finalizer
+            var shown = all.Where(s => s.Uid != wanted.Id).SelectMany(s => s.Status?.LoadBalancer?.Ingress ?? []);
             var address = pool.Take(wanted.Id, wanted.RequestedAddress, shown.Select(i => i.Ip ?? "").ToHashSet(StringComparer.Ordinal));
             return Task.FromResult<IReadOnlyList<LoadBalancerIngress>>([new LoadBalancerIngress { Ip = address, IpMode = "VIP" }]);
         }
