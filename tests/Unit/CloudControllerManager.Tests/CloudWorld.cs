@@ -33,6 +33,9 @@ internal sealed class CloudWorld : IAsyncDisposable
 
     public KubeClient Client { get; }
 
+    /// <summary>The cache of the controllers.</summary>
+    public SharedInformer<Node> Nodes => _context.Watch<Node>();
+
     public static string Text(JsonNode? node) => node?.GetValue<string>() ?? "";
 
     public Task<Service> AddServiceAsync(string name, ServiceSpec? spec = null) => Client.Resource<Service>().CreateAsync(

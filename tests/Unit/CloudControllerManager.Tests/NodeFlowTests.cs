@@ -123,6 +123,23 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
+    public async Task ANodeIsNotReportedBeforeItsRouteIsCreated()
+    {
+        var cloud = new TestCloud();
+        await using var world = new CloudWorld(cloud);
+        var cached = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var beforeRoute = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Nodes.AddHandler(n => { if (n.Name == "node-2") cached.TrySetResult(); });
+        cloud.CreatingRoute = async name =>
+        {
+            if (name == "node-2") beforeRoute.TrySetResult(world.Find("nodes", name)!.ToJsonString());
+            else await Task.WhenAll(world.AddNodeAsync("node-2", new NodeSpec { PodCIDR = "10.244.2.0/24" }), cached.Task);
+        };
+        await world.AddNodeAsync("node-1", new NodeSpec { PodCIDR = "10.244.1.0/24" });
+        Assert.DoesNotContain("RouteCreated", await beforeRoute.Task, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task AMachineOfTheLocalCloudIsGoneWhenItsFileNoLongerListsIt()
     {
         var file = Path.GetTempFileName();

@@ -21,6 +21,9 @@ internal sealed class TestCloud : ICloudProvider, ILoadBalancers, IInstances, IR
     /// <summary>Why load balancers are refused, or null.</summary>
     public string? Refusal { get; set; }
 
+    /// <summary>Awaited before the route of a node is created.</summary>
+    public Func<string, Task> CreatingRoute { get; set; } = _ => Task.CompletedTask;
+
     IInstances ICloudProvider.Instances => this;
 
     IRoutes ICloudProvider.Routes => this;
@@ -46,10 +49,10 @@ internal sealed class TestCloud : ICloudProvider, ILoadBalancers, IInstances, IR
     public Task<IReadOnlyList<CloudRoute>> ListAsync(CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<CloudRoute>>([.. Routes.Keys]);
 
-    public Task CreateAsync(CloudRoute route, CloudNode node, CancellationToken cancellationToken)
+    public async Task CreateAsync(CloudRoute route, CloudNode node, CancellationToken cancellationToken)
     {
+        await CreatingRoute(node.Name);
         Routes[route] = node;
-        return Task.CompletedTask;
     }
 
     public Task DeleteAsync(CloudRoute route, CancellationToken cancellationToken)

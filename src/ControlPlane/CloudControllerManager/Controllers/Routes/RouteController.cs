@@ -42,13 +42,14 @@ public sealed class RouteController : KeyedController
     {
         try
         {
-            var plan = RoutePlan.For(_nodes.List(), await _routes.ListAsync(cancellationToken), _clusterCidrs);
+            var nodes = _nodes.List(); // also for the report: nodes that change meanwhile have no route yet
+            var plan = RoutePlan.For(nodes, await _routes.ListAsync(cancellationToken), _clusterCidrs);
             foreach (var route in plan.Delete) await DeleteAsync(route, cancellationToken);
             var failed = new HashSet<string>(StringComparer.Ordinal);
             foreach (var (route, node) in plan.Create)
                 if (!await CreateAsync(route, node, cancellationToken)) failed.Add(node.Name);
-            foreach (var node in _nodes.List().Where(n => n.PodCidrs.Count > 0))
-                await ReportAsync(node, hasRoutes: !failed.Contains(node.Name), cancellationToken);
+            await ForEachAsync(nodes.Where(n => n.PodCidrs.Count > 0),
+                node => ReportAsync(node, hasRoutes: !failed.Contains(node.Name), cancellationToken));
         }
         catch (CloudException e)
         {
