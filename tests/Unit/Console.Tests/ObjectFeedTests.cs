@@ -28,6 +28,16 @@ public sealed class ObjectFeedTests
         Assert.DoesNotContain("9999-12", Assert.Single(feed.Entries(events.Reader)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(null, "Node node-1: is down")]
+    [InlineData("tenant-a", "[tenant-a] Node node-1: is down")]
+    public void An_Event_begins_with_its_namespace(string? ns, string expected) => Assert.Equal(expected, TimelineEntry.Of(new Event
+    {
+        Type = "Warning",
+        Message = "is down",
+        InvolvedObject = new() { Kind = "Node", Name = "node-1", Namespace = ns },
+    })!.Text);
+
     private static ChannelReader<Event> Happened(params int[] versions)
     {
         var events = Channel.CreateUnbounded<Event>();

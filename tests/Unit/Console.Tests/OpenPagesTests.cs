@@ -18,6 +18,15 @@ public sealed class OpenPagesTests
     }
 
     [Fact]
+    public async Task Events_do_not_displace_faults()
+    {
+        _pages.Append(["\"fault\""]);
+        _pages.Append([.. Enumerable.Range(0, 2000).Select(i => $"{i}")], areEvents: true);
+        using var page = _pages.Open()!;
+        Assert.StartsWith("[\"fault\",1000,", (await page.ReadAsync(default).FirstAsync()).Json, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_number_of_pages_is_limited()
     {
         var open = Enumerable.Range(0, 20).Select(_ => _pages.Open()).ToList();

@@ -10,6 +10,13 @@ const KINDS = {
   outage: 'Outage', recovery: 'Recovery', eviction: 'Eviction', event: 'Event', failure: 'Failed requests', success: 'Requests succeed',
 };
 
+/** The last entries. Any tenant can write Events, so they have a limit of their own. */
+function latest(entries, max) {
+  const isEvent = e => e.kind === 'event' || e.kind === 'eviction';
+  const kept = new Set([...entries.filter(isEvent).slice(-max), ...entries.filter(e => !isEvent(e)).slice(-max)]);
+  return entries.filter(e => kept.has(e));
+}
+
 export class Timeline {
   entries = [];
   selected = null;
@@ -32,7 +39,7 @@ export class Timeline {
   }
 
   add(entries, isAll) {
-    this.entries = (isAll ? entries : [...this.entries, ...entries]).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)).slice(-MAX);
+    this.entries = latest((isAll ? entries : [...this.entries, ...entries]).sort((a, b) => Date.parse(a.time) - Date.parse(b.time)), MAX);
     if (!this.isPaused) this.draw();
   }
 
@@ -79,7 +86,7 @@ export class Timeline {
 
   draw() {
     const end = this.history.past ? Date.parse(this.history.past.view.time) : Infinity;
-    const shown = this.entries.filter(e => !this.selected || e.process === this.selected || (!e.process && e.kind !== 'event')).slice(-MAX_SHOWN).reverse();
+    const shown = latest(this.entries.filter(e => !this.selected || e.process === this.selected || (!e.process && e.kind !== 'event')), MAX_SHOWN).reverse();
     // The entries stay the same elements, so that the keyboard keeps its place when others are added.
     sync(this.list, shown, e => e, e => this.create(e), (item, e) => set(item, 'data-later', Date.parse(e.time) > end));
     setText(this.empty, this.selected ? `Nothing has happened to ${this.selected} yet.` : 'Nothing has happened yet. Select a box and kill it, or run a drill.');

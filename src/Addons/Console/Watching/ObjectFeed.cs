@@ -59,7 +59,7 @@ internal sealed class ObjectFeed(KubeClient client, OpenPages pages, ILoggerFact
                     Services = ServiceView.Of(services.Lister.List(), slices.Lister.List()),
                 };
                 pages.Show("objects", JsonSerializer.Serialize(_latest, ConsoleJson.Default.ObjectsView));
-                pages.Append(Entries(events.Reader));
+                pages.Append(Entries(events.Reader), areEvents: true);
             }
         }).RunAsync(cancellationToken);
     }

@@ -21,7 +21,8 @@ internal sealed class OpenPages
     private readonly Lock _gate = new();
     private readonly List<OpenPage> _open = [];
     private readonly Dictionary<string, Update> _latest = [];
-    private readonly Queue<string> _timeline = [];
+    private readonly Queue<string> _changes = [];
+    private readonly Queue<string> _events = [];
     private TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly List<CancellationTokenSource> _running = [];
 
@@ -32,7 +33,7 @@ internal sealed class OpenPages
         {
             if (_open.Count == MaxPages) return null;
             var page = new OpenPage(Close);
-            page.Add(new Update(TimelineName, Joined(_timeline)));
+            page.Add(new Update(TimelineName, Joined(_changes.Concat(_events))));
             foreach (var update in _latest.Values) page.Add(update);
             _open.Add(page);
             foreach (var running in _running) running.CancelAfter(Timeout.InfiniteTimeSpan);
@@ -53,15 +54,17 @@ internal sealed class OpenPages
 
     /// <summary>Adds entries to the timeline of all pages.</summary>
     /// <param name="entries">JSON objects, each on one line.</param>
-    public void Append(IReadOnlyCollection<string> entries)
+    /// <param name="areEvents">Any tenant can write Events, so they have a limit of their own.</param>
+    public void Append(IReadOnlyCollection<string> entries, bool areEvents = false)
     {
+        var kept = areEvents ? _events : _changes;
         lock (_gate)
         {
             // Faults that still last are reported again whenever the observation starts anew.
-            entries = [.. entries.Where(e => !_timeline.Contains(e))];
+            entries = [.. entries.Where(e => !kept.Contains(e))];
             if (entries.Count == 0) return;
-            foreach (var entry in entries) _timeline.Enqueue(entry);
-            while (_timeline.Count > MaxEntries) _timeline.Dequeue();
+            foreach (var entry in entries) kept.Enqueue(entry);
+            while (kept.Count > MaxEntries) kept.Dequeue();
             foreach (var page in _open) page.Add(new Update(TimelineName, Joined(entries)));
         }
     }

@@ -18,9 +18,12 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
         happened.Type == "Warning" || Reasons.Contains(happened.Reason ?? "") || Evictions.Contains(happened.Reason ?? "")
             ? new TimelineEntry(TimeOf(happened), Evictions.Contains(happened.Reason ?? "") ? "eviction" : "event",
                 NodeOf(happened) is { Length: > 0 } node ? ShownText.Of("kubelet-" + node) : "",
-                ShownText.Of($"{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}"),
+                ShownText.Of($"{NamespaceOf(happened)}{happened.InvolvedObject?.Kind} {happened.InvolvedObject?.Name}: {happened.Message}"),
                 ShownText.Of(happened.Source?.Component ?? happened.ReportingComponent ?? ""))
             : null;
+
+    /// <summary>It comes first, because it is the only part of an Event that a tenant cannot forge.</summary>
+    private static string NamespaceOf(Event happened) => happened.InvolvedObject?.Namespace is { Length: > 0 } ns ? $"[{ns}] " : "";
 
     private static string? NodeOf(Event happened) => happened.InvolvedObject is { Kind: "Node" } node ? node.Name : happened.Source?.Host;
 
