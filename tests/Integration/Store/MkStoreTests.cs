@@ -127,6 +127,19 @@ public sealed class MkStoreTests : IDisposable
     }
 
     [Fact]
+    public async Task Binary_values_pass_unchanged()
+    {
+        await using var etcd = await EtcdProcess.StartAsync();
+        byte[] value = [0xff, 0, 0xc3, 0x28];
+        await File.WriteAllBytesAsync(_folder["in"], value);
+        const string script = """ "$0" store put k - "$1" <"$2" && "$0" store get k --only=values "$1" >"$3" """;
+        (await Tool.RunAsync("sh",
+            ["-c", script, Path.Combine(AppContext.BaseDirectory, "mk"), $"--endpoints={etcd.Address}", _folder["in"], _folder["out"]]))
+            .Require();
+        Assert.Equal(value.Append((byte)'\n'), await File.ReadAllBytesAsync(_folder["out"]));
+    }
+
+    [Fact]
     public async Task It_works_on_a_real_etcd_too()
     {
         await using var etcd = await EtcdProcess.StartAsync();

@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
+using System.Text.Unicode;
 using Etcdserverpb;
 using Google.Protobuf;
+using MiniKube.Cli.Mk.Printing;
 using MiniKube.Machinery.Grpc.Client;
 using Mvccpb;
 
@@ -43,7 +46,7 @@ internal static class KeyCommands
             };
             var answer = await store.Keys.RangeAsync(request, cancellationToken: cancellation);
             if (what == "count") await Console.Out.WriteLineAsync(Numbers.Text(answer.Count));
-            foreach (var pair in answer.Kvs) await Console.Out.WriteLineAsync(Line(pair, what));
+            foreach (var pair in answer.Kvs) await PrintAsync(Line(pair, what), cancellation);
             return answer.Count > 0 || what == "count" ? 0 : 1;
         });
     }
@@ -58,11 +61,10 @@ internal static class KeyCommands
             {
                 using var store = await target.OpenAnyAsync(cancellation);
                 var text = arguments.GetValue(value)!;
-                if (text == "-") text = await Console.In.ReadToEndAsync(cancellation);
                 var request = new PutRequest
                 {
                     Key = ByteString.CopyFromUtf8(arguments.GetValue(key)!),
-                    Value = ByteString.CopyFromUtf8(text),
+                    Value = text == "-" ? await ReadInputAsync(cancellation) : ByteString.CopyFromUtf8(text),
                     Lease = LeaseCommands.Id(arguments.GetValue(lease)),
                 };
                 var answer = await store.Keys.PutAsync(request, cancellationToken: cancellation);
@@ -118,7 +120,7 @@ internal static class KeyCommands
             {
                 var answer = stream.ResponseStream.Current;
                 foreach (var change in answer.Events.Take((int)Math.Min(left, int.MaxValue)))
-                    await Console.Out.WriteLineAsync(Line(change));
+                    await PrintAsync(Line(change), cancellation);
                 left -= answer.Events.Count;
                 if (answer.Canceled)
                     throw new CommandException(answer.CompactRevision > 0
@@ -130,14 +132,30 @@ internal static class KeyCommands
         });
     }
 
-    private static string Line(KeyValue pair, string? only) => only switch
+    private static async Task<ByteString> ReadInputAsync(CancellationToken cancellationToken)
     {
-        "keys" => pair.Key.ToStringUtf8(),
-        "values" => pair.Value.ToStringUtf8(),
-        _ => $"{pair.Key.ToStringUtf8()}\t{pair.Value.ToStringUtf8()}",
+        await using var input = Console.OpenStandardInput();
+        return await ByteString.FromStreamAsync(input, cancellationToken);
+    }
+
+    /// <summary>Files and pipes get the exact bytes of a value that is not text.</summary>
+    private static async Task PrintAsync(byte[] line, CancellationToken cancellationToken)
+    {
+        if (Utf8.IsValid(line) || !Console.IsOutputRedirected) await Console.Out.WriteLineAsync(Encoding.UTF8.GetString(line));
+        else await StandardOutput.WriteAsync((byte[])[.. line, (byte)'\n'], cancellationToken);
+    }
+
+    private static byte[] Line(KeyValue pair, string? only) => only switch
+    {
+        "keys" => pair.Key.ToByteArray(),
+        "values" => pair.Value.ToByteArray(),
+        _ => [.. pair.Key.Span, (byte)'\t', .. pair.Value.Span],
     };
 
-    private static string Line(Event change) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{change.Kv.ModRevision}\t{(change.Type == Event.Types.EventType.Put ? "put" : "delete")}\t{Line(change.Kv, change.Type == Event.Types.EventType.Put ? null : "keys")}");
+    private static byte[] Line(Event change)
+    {
+        var isPut = change.Type == Event.Types.EventType.Put;
+        var start = string.Create(CultureInfo.InvariantCulture, $"{change.Kv.ModRevision}\t{(isPut ? "put" : "delete")}\t");
+        return [.. Encoding.UTF8.GetBytes(start), .. Line(change.Kv, isPut ? null : "keys")];
+    }
 }
