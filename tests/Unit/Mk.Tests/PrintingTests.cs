@@ -63,6 +63,10 @@ public sealed class PrintingTests
     }
 
     [Fact]
+    public void The_text_of_an_object_cannot_reorder_a_line() =>
+        Assert.Equal("a\\u202eb\\u2066c\u05d0", TerminalText.Escape("a\u202eb\u2066c\u05d0"));
+
+    [Fact]
     public void Yaml_sorts_keys_and_quotes_what_would_read_as_something_else()
     {
         var yaml = PrettyJson.Yaml(

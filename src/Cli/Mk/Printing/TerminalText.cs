@@ -8,6 +8,7 @@ public static class TerminalText
     {
         '\e' => "^[",
         '\r' => @"\r",
+        _ when IsBidirectional(c) => $@"\u{(int)c:x4}",
         _ => IsUnsafe(c) ? $@"\x{(int)c:x2}" : c.ToString(),
     }));
 
@@ -24,5 +25,9 @@ public static class TerminalText
         return string.Concat(lines.Select(line => (line.Length > width ? line[..(width - 1)] + "…" : line) + "\n"));
     }
 
-    private static bool IsUnsafe(char c) => char.IsControl(c) && c is not ('\n' or '\t');
+    private static bool IsUnsafe(char c) => (char.IsControl(c) && c is not ('\n' or '\t')) || IsBidirectional(c);
+
+    /// <summary>Unicode's Bidi_Control: these change the order in which the rest of a line is shown.</summary>
+    private static bool IsBidirectional(char c) =>
+        c is '\u061c' or '\u200e' or '\u200f' or (>= '\u202a' and <= '\u202e') or (>= '\u2066' and <= '\u2069');
 }
