@@ -19,7 +19,7 @@ public static class WatchCommand
             HelpName = "FORMAT",
         };
         var state = StateOption.Create();
-        var command = new Command("watch", "Watch all processes, what does not work, and what has happened") { output, state };
+        var command = new Command("watch", "Watch all processes, what does not work, and what has happened; q quits") { output, state };
         command.SetAction(async (result, cancellationToken) =>
         {
             var format = result.GetValue(output);
@@ -34,18 +34,37 @@ public static class WatchCommand
                 : v => ViewDocument.Of(v, verbs, cluster.Spec.HasContainers) + "\n";
             var loops = new LoopGroup(time).Add("views", stop => PrintAsync(new ClusterObserver(cluster, time), show, stop));
             if (format is null) loops.Add("objects", objects.RunAsync);
-            try
-            {
-                await loops.RunAsync(cancellationToken);
-            }
-            catch (LoopException e) when (e.GetBaseException() is IOException)
-            {
-                // Nobody reads it any more.
-            }
-
+            await RunAsync(loops, format is null && !Console.IsInputRedirected && !Console.IsOutputRedirected, cancellationToken);
             return 0;
         });
         return command;
+    }
+
+    private static async Task RunAsync(LoopGroup loops, bool readsKeys, CancellationToken cancellationToken)
+    {
+        using var quit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var running = loops.RunAsync(quit.Token);
+        if (readsKeys)
+        {
+            // Reading a key cannot be cancelled, so it is not one of the loops. Its thread ends with the process.
+            await Task.WhenAny(running,
+                Task.Factory.StartNew(WaitForQuitKey, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+            await quit.CancelAsync();
+        }
+
+        try
+        {
+            await running;
+        }
+        catch (LoopException e) when (e.GetBaseException() is IOException)
+        {
+            // Nobody reads it any more.
+        }
+    }
+
+    private static void WaitForQuitKey()
+    {
+        while (Console.ReadKey(intercept: true).KeyChar != 'q') continue;
     }
 
     private static async Task PrintAsync(ClusterObserver observer, Func<ClusterView, string> show, CancellationToken cancellationToken)
