@@ -112,6 +112,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
     public Task BindAsync(PodInfo pod, string node, CancellationToken cancellationToken)
     {
         if (BindFails(pod) is { } error) throw error;
+        cancellationToken.ThrowIfCancellationRequested();
         Bound[pod.Name] = node;
         return Task.CompletedTask;
     }

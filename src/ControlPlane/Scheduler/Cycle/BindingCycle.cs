@@ -32,13 +32,16 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
         permitted.Code == PluginCode.Wait || profile.PreBind.Any(p => !p.PreBindPreFlight(state, pod, node).IsSkip);
 
     /// <summary>Waits for the Permit plugins and runs PreBind and Bind. A failure undoes the reservation.</summary>
+    /// <param name="removed">Cancels everything but Bind, because a successful binding also removes the pod from the queue.</param>
     public async Task<PluginStatus> CompleteAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
-        CancellationToken cancellationToken)
+        CancellationToken removed, CancellationToken cancellationToken)
     {
         var bound = false;
         try
         {
-            var status = await RunAsync(profile, state, pod, node, timeout, cancellationToken);
+            using var either = removed.CanBeCanceled ? CancellationTokenSource.CreateLinkedTokenSource(removed, cancellationToken) : null;
+            var status = await PrepareAsync(profile, state, pod, node, timeout, either?.Token ?? cancellationToken);
+            if (status.IsSuccess) status = await BindAsync(profile, state, pod, node, cancellationToken);
             bound = status.IsSuccess;
             return status;
         }
@@ -49,7 +52,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
         }
     }
 
-    private async Task<PluginStatus> RunAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
+    private async ValueTask<PluginStatus> PrepareAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
         CancellationToken cancellationToken)
     {
         var permitted = await waiting.WaitAsync(pod, timeout, cancellationToken);
@@ -61,6 +64,12 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
             if (!prepared.IsSuccess) return prepared with { Plugin = plugin.Name };
         }
 
+        return PluginStatus.Success;
+    }
+
+    private static async ValueTask<PluginStatus> BindAsync(Profile profile, CycleState state, PodInfo pod, string node,
+        CancellationToken cancellationToken)
+    {
         foreach (var plugin in profile.Bind)
         {
             var status = await plugin.BindAsync(state, pod, node, cancellationToken);

@@ -75,8 +75,8 @@ public sealed class SchedulingLoop
 
         if (BindingCycle.HasToWait(profile, state, queued.Pod, node, status))
         {
-            _parts.Queue.Waits(queued);
-            return Remember(BindAsync(profile, state, queued, new Choice(node, timeout, began), null, cancellationToken));
+            var removed = _parts.Queue.Waits(queued);
+            return Remember(BindAsync(profile, state, queued, new Choice(node, timeout, began, removed), null, cancellationToken));
         }
 
         await slots.WaitAsync(cancellationToken);
@@ -117,13 +117,18 @@ public sealed class SchedulingLoop
         await Task.Yield();
         try
         {
-            var status = await _binding.CompleteAsync(profile, state, queued.Pod, choice.Node, choice.Timeout, cancellationToken);
+            var status = await _binding.CompleteAsync(profile, state, queued.Pod, choice.Node, choice.Timeout, choice.Removed,
+                cancellationToken);
             if (status.IsSuccess) Succeeded(profile, queued, choice);
             else BindingFailed(profile, queued, status, choice);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             _parts.Queue.Reject(queued, new HashSet<string>());
+        }
+        catch (OperationCanceledException) when (choice.Removed.IsCancellationRequested)
+        {
+            NoteFreed(queued);
         }
         catch (Exception e)
         {
@@ -150,12 +155,13 @@ public sealed class SchedulingLoop
         _failure.Rejected(queued, status);
         _parts.Metrics.Attempted(status.IsRejected ? "unschedulable" : "error", profile.SchedulerName,
             _parts.Time.GetElapsedTime(choice.Began));
-
-        // The reserved resources are free again, which may help other pods.
-        _parts.Queue.Note(new ClusterChange(ClusterEvent.PodDeleted, Pod: queued.Pod));
+        NoteFreed(queued);
     }
+
+    // The reserved resources are free again, which may help other pods.
+    private void NoteFreed(QueuedPod queued) => _parts.Queue.Note(new ClusterChange(ClusterEvent.PodDeleted, Pod: queued.Pod));
 
     private Profile? ProfileOf(PodInfo pod) => _parts.Profiles.GetValueOrDefault(pod.SchedulerName);
 
-    private sealed record Choice(string Node, TimeSpan Timeout, long Began);
+    private sealed record Choice(string Node, TimeSpan Timeout, long Began, CancellationToken Removed = default);
 }

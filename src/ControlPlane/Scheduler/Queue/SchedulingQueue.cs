@@ -56,6 +56,7 @@ public sealed partial class SchedulingQueue : IDisposable
             Nominated.Remove(uid);
             if (!_pods.Remove(uid, out var known)) return;
             Unplace(known);
+            _ = known.Removal?.CancelAsync(); // The callbacks must not run under the lock.
             DropOldEvents();
         }
     }
@@ -84,12 +85,14 @@ public sealed partial class SchedulingQueue : IDisposable
 
     /// <summary>The pod has a node, and may wait for minutes before it is bound. Events contain whole pods, so they are not kept for that
     /// long: if the pod is rejected, it is retried after its back-off.</summary>
-    public void Waits(QueuedPod pod)
+    /// <returns>A token that is cancelled when the pod is removed.</returns>
+    public CancellationToken Waits(QueuedPod pod)
     {
         lock (_gate)
         {
             _inFlight.Remove(pod);
             DropOldEvents();
+            return (pod.Removal ??= new CancellationTokenSource()).Token;
         }
     }
 
