@@ -35,6 +35,31 @@ public sealed class DeletedPodTests : IDisposable
         Assert.StartsWith("Normal Scheduled", Assert.Single(_world.Messages));
     }
 
+    [Fact]
+    public async Task A_pod_that_is_deleted_during_its_cycle_takes_no_room()
+    {
+        await DeleteDuringCycleAsync(WithVolumeThatNeverComes());
+        Assert.Empty(_world.Cache.Snapshot().Nodes[0].Pods);
+    }
+
+    [Fact]
+    public async Task A_pod_that_is_deleted_during_its_cycle_is_not_nominated()
+    {
+        _world.Watch.PodAdded(Make.Pod("low", cpu: "1", node: "a"));
+        await DeleteDuringCycleAsync(Make.Pod("vip", cpu: "1", priority: 1));
+        Assert.True(_world.Queue.Nominated.IsEmpty);
+    }
+
+    private async Task DeleteDuringCycleAsync(Pod pod)
+    {
+        using var slots = new SemaphoreSlim(1);
+        _world.Watch.PodAdded(pod);
+        var queued = await _world.Queue.PopAsync(default);
+        _world.Watch.PodDeleted(pod);
+        var binding = await _world.Loop.ScheduleOneAsync(queued, slots, default);
+        await binding.WaitAsync(Patience);
+    }
+
     private Pod WithVolumeThatNeverComes()
     {
         _world.Storage.Binds = false;

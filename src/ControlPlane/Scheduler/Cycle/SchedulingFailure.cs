@@ -24,8 +24,7 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
         string? nominated = null;
         if (diagnosis.Snapshot.Nodes.Count > 0)
             nominated = await MakeRoomAsync(profile, state, queued.Pod, diagnosis, cancellationToken);
-        if (nominated is { Length: > 0 }) parts.Queue.Nominated.Set(queued.Pod, nominated);
-        else if (nominated is "") parts.Queue.Nominated.Remove(queued.Pod.Uid);
+        if (nominated is not null) parts.Queue.Nominate(queued, nominated);
         PutBack(queued, diagnosis.Snapshot.Nodes.Count == 0 ? NoNodes : diagnosis.Plugins, Unschedulable, diagnosis.Describe(), nominated);
     }
 

@@ -88,7 +88,7 @@ public sealed partial class SchedulingQueue
 
     // A pod that was removed or moved leaves a stale entry behind.
     private bool IsCurrent(QueuedPod pod, DateTimeOffset until) =>
-        pod.Place == QueuePlace.Backoff && pod.BackoffUntil == until && _pods.TryGetValue(pod.Pod.Uid, out var known) && known == pod;
+        pod.Place == QueuePlace.Backoff && pod.BackoffUntil == until && Contains(pod);
 
     private void SetTimer()
     {

@@ -85,14 +85,23 @@ public sealed partial class SchedulingQueue : IDisposable
 
     /// <summary>The pod has a node, and may wait for minutes before it is bound. Events contain whole pods, so they are not kept for that
     /// long: if the pod is rejected, it is retried after its back-off.</summary>
-    /// <returns>A token that is cancelled when the pod is removed.</returns>
+    /// <returns>A token that is cancelled when the pod is removed, which may already have happened.</returns>
     public CancellationToken Waits(QueuedPod pod)
     {
         lock (_gate)
         {
             _inFlight.Remove(pod);
             DropOldEvents();
-            return (pod.Removal ??= new CancellationTokenSource()).Token;
+            return Contains(pod) ? (pod.Removal ??= new CancellationTokenSource()).Token : new CancellationToken(canceled: true);
+        }
+    }
+
+    /// <summary>Nominates the pod for a node unless it was removed in the meantime. An empty name clears the nomination.</summary>
+    public void Nominate(QueuedPod pod, string node)
+    {
+        lock (_gate)
+        {
+            if (Contains(pod)) Nominated.Set(pod.Pod, node);
         }
     }
 
@@ -105,7 +114,7 @@ public sealed partial class SchedulingQueue : IDisposable
     {
         lock (_gate)
         {
-            if (!_pods.TryGetValue(pod.Pod.Uid, out var known) || known != pod || pod.Place != QueuePlace.InFlight) return;
+            if (!Contains(pod) || pod.Place != QueuePlace.InFlight) return;
             pod.RejectedBy = rejectedBy;
             pod.Since = _time.GetUtcNow();
             var missed = _events.Where(e => e.Number > pod.PoppedAt).Select(e => e.Change).ToList();
@@ -122,6 +131,8 @@ public sealed partial class SchedulingQueue : IDisposable
         _timer.Dispose();
         _ready.Dispose();
     }
+
+    private bool Contains(QueuedPod pod) => _pods.GetValueOrDefault(pod.Pod.Uid) == pod;
 
     private void AddNew(PodInfo pod)
     {
