@@ -7,7 +7,7 @@ namespace MiniKube.Machinery.Api.Rules;
 /// <param name="IsEphemeral">Whether the claim is created for the pod, from a template in one of its volumes, and deleted with it.</param>
 public sealed record PodClaim(string Name, bool IsEphemeral = false)
 {
-    /// <summary>The claims of a pod in the order of its volumes.</summary>
+    /// <summary>The claims of a pod in the order of its volumes, each once.</summary>
     public static IReadOnlyList<PodClaim> Of(Pod pod)
     {
         List<PodClaim>? claims = null;
@@ -16,7 +16,7 @@ public sealed record PodClaim(string Name, bool IsEphemeral = false)
             if (Of(pod, volume) is { } claim) (claims ??= []).Add(claim);
         }
 
-        return claims ?? (IReadOnlyList<PodClaim>)[];
+        return claims is null ? [] : [.. claims.Distinct()];
     }
 
     /// <summary>The claim of a volume, or null if the volume has none.</summary>

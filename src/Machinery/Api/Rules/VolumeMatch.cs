@@ -5,7 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Machinery.Api.Rules;
 
-/// <summary>Which persistent volumes fit a claim. The binder asks for any node, the scheduler for the node of a pod.</summary>
+/// <summary>Which persistent volumes fit a claim. The scheduler also checks that the node of the pod can reach them.</summary>
 public static class VolumeMatch
 {
     private const string Storage = "storage";
@@ -53,29 +53,16 @@ public static class VolumeMatch
     }
 
     /// <summary>The volume that is reserved for the claim, or the available volume that fits best, or null.</summary>
-    /// <param name="volumes">The volumes to choose from. The scheduler leaves out those it has chosen for other claims.</param>
-    /// <param name="node">If not null, the volume must be reachable from it.</param>
-    public static PersistentVolume? Find(PersistentVolumeClaim claim, IReadOnlyCollection<PersistentVolume> volumes, Node? node = null) =>
-        FindReserved(claim, volumes) is { } reserved
-            ? (node is null || reserved.IsReachableFrom(node) ? reserved : null)
-            : FindAvailable(claim, volumes, node);
+    public static PersistentVolume? Find(PersistentVolumeClaim claim, IReadOnlyCollection<PersistentVolume> volumes) =>
+        Candidates(claim, volumes).FirstOrDefault();
+
+    /// <summary>Only the volume that is reserved for the claim, or else the available volumes that fit, the best first.</summary>
+    public static IEnumerable<PersistentVolume> Candidates(PersistentVolumeClaim claim, IReadOnlyCollection<PersistentVolume> volumes) =>
+        FindReserved(claim, volumes) is { } reserved ? [reserved] : Available(claim, volumes);
 
     /// <summary>The volume that names the claim and can hold what it requests, or null.</summary>
     public static PersistentVolume? FindReserved(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
         volumes.FirstOrDefault(v => v.IsReservedFor(claim) && WhyUnsuitable(claim, v, anyClass: true) is null);
-
-    /// <summary>The available volume with the fewest other access modes and, among those, the least capacity; null if none fits.</summary>
-    public static PersistentVolume? FindAvailable(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes, Node? node = null)
-    {
-        var selector = claim.Spec?.Selector is { } wanted ? Selector.From(wanted) : Selector.Everything;
-        return volumes
-            .Where(v => v.Spec?.ClaimRef is null && v.Status?.Phase == "Available")
-            .Where(v => WhyUnsuitable(claim, v) is null && selector.Matches(v.Labels) && (node is null || v.IsReachableFrom(node)))
-            .OrderBy(v => v.Spec?.AccessModes?.Distinct().Count())
-            .ThenBy(v => v.StorageCapacity)
-            .ThenBy(v => v.Name, StringComparer.Ordinal)
-            .FirstOrDefault();
-    }
 
     /// <summary>Why a claim cannot use a volume, in the words of Kubernetes' events; null if it can.</summary>
     /// <param name="anyClass">Whether the classes may differ, as they may if the volume names the claim.</param>
@@ -88,5 +75,17 @@ public static class VolumeMatch
             return "volumeAttributesClassName does not match";
         if ((volume.Spec?.VolumeMode ?? "Filesystem") != (claim.Spec?.VolumeMode ?? "Filesystem")) return "incompatible volumeMode";
         return (claim.Spec?.AccessModes ?? []).Except(volume.Spec?.AccessModes ?? []).Any() ? "incompatible accessMode" : null;
+    }
+
+    /// <summary>Sorted by the number of access modes, and then by capacity.</summary>
+    private static IEnumerable<PersistentVolume> Available(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes)
+    {
+        var selector = claim.Spec?.Selector is { } wanted ? Selector.From(wanted) : Selector.Everything;
+        return volumes
+            .Where(v => v.Spec?.ClaimRef is null && v.Status?.Phase == "Available")
+            .Where(v => WhyUnsuitable(claim, v) is null && selector.Matches(v.Labels))
+            .OrderBy(v => v.Spec?.AccessModes?.Distinct().Count())
+            .ThenBy(v => v.StorageCapacity)
+            .ThenBy(v => v.Name, StringComparer.Ordinal);
     }
 }

@@ -92,11 +92,14 @@ public sealed class VolumeMatchTests
     public void Only_volumes_that_the_node_reaches_are_found()
     {
         var node = new Node { Metadata = new ObjectMeta { Name = "n1" } };
-        Assert.Equal("here", VolumeMatch.Find(Claim, [Volume("there", "5Gi", At("n2")), Volume("here", "9Gi", At("n1"))], node)?.Name);
+        Assert.Equal("here", Reachable(Volume("there", "5Gi", At("n2")), Volume("here", "9Gi", At("n1")))?.Name);
 
         var reserved = Volume("mine", "5Gi",
             s => At("n2")(s) with { ClaimRef = new ObjectReference { Namespace = "default", Name = "data" } });
-        Assert.Null(VolumeMatch.Find(Claim, [reserved, Volume("here", "9Gi", At("n1"))], node));
+        Assert.Null(Reachable(reserved, Volume("here", "9Gi", At("n1"))));
+
+        PersistentVolume? Reachable(params PersistentVolume[] volumes) =>
+            VolumeMatch.Candidates(Claim, volumes).FirstOrDefault(v => v.IsReachableFrom(node));
     }
 
     private static Func<PersistentVolumeSpec, PersistentVolumeSpec> At(string node) => s => s with

@@ -61,6 +61,34 @@ public sealed class VolumeBindingTests : IDisposable
     }
 
     [Fact]
+    public async Task A_claim_that_several_volumes_name_is_provisioned_once()
+    {
+        Storage.Put(Make.Class("fast"));
+        Storage.Put(Make.Claim("data", "fast"));
+        await _world.ScheduleAsync(Make.Pod("p").Using("data", "data"));
+        Assert.Single(Storage.Writes);
+    }
+
+    [Fact]
+    public void The_cost_of_filtering_a_node_does_not_grow_with_the_size_of_a_claim()
+    {
+        var many = Enumerable.Range(0, 1000).ToDictionary(i => $"k{i}", _ => "v");
+        var claim = Make.Claim("data", "fast");
+        Storage.Put(Make.Class("fast"));
+        Storage.Put(claim with
+        {
+            Metadata = claim.Metadata! with { Annotations = many },
+            Spec = claim.Spec! with { Selector = new() { MatchLabels = many } },
+        });
+        var (plugin, state, snapshot) = (new VolumeBinding(_world.Context()), new CycleState(), _world.Cache.Snapshot());
+        var pod = Make.Info(Make.Pod("p").Using("data"));
+        plugin.PreFilter(state, pod, snapshot);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 100; i++) Assert.True(plugin.Filter(state, pod, snapshot.Nodes[0]).IsSuccess);
+        Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / 100, 0, 5000);
+    }
+
+    [Fact]
     public async Task Existing_volumes_are_used_first_and_each_once()
     {
         Storage.Put(Make.Class("local", "kubernetes.io/no-provisioner"));

@@ -28,7 +28,7 @@ internal sealed class PodVolumes
     private readonly StorageObjects _storage;
     private readonly IReadOnlyList<PersistentVolume?> _bound;
 
-    // The smallest claims choose first. Each claim has its own list of volumes, because most volumes never fit.
+    // The smallest claims choose first. The volumes that fit each claim are found once for all nodes.
     private readonly IReadOnlyList<(PersistentVolumeClaim Claim, IReadOnlyList<PersistentVolume> Volumes)> _unbound;
 
     /// <param name="unbound">Claims whose class waits for the first consumer.</param>
@@ -43,35 +43,41 @@ internal sealed class PodVolumes
 
     public ClusterSnapshot Snapshot { get; }
 
-    /// <summary>The plan for a node, or the reasons why the node cannot have the volumes.</summary>
+    /// <summary>The reasons why the node cannot have the volumes. Empty if it can.</summary>
+    public IReadOnlyList<string> Check(Node node) => Choose(node, []);
+
+    /// <summary>The plan for a node, or the reasons why there is none. It copies claims, so call it only for the chosen node.</summary>
     public (VolumePlan? Plan, IReadOnlyList<string> Reasons) PlanFor(Node node)
     {
-        if (_bound.Contains(null)) return (null, [NoSuchVolume]);
-        var isReachable = _bound.All(v => v!.IsReachableFrom(node));
-        var (reserved, provisioned) = (new List<PersistentVolume>(), new List<PersistentVolumeClaim>());
+        var chosen = new Dictionary<string, PersistentVolumeClaim>(StringComparer.Ordinal);
+        if (Choose(node, chosen) is { Count: > 0 } reasons) return (null, reasons);
+        var reserved = chosen.Select(c => Reserve(Snapshot.Storage.Volumes.Get(c.Key)!, c.Value));
+        var provisioned = _unbound.Select(u => u.Claim).ExceptBy(chosen.Values.Select(c => c.Name), c => c.Name, StringComparer.Ordinal);
+        return (new VolumePlan(node, [.. reserved], [.. provisioned.Select(c => SelectNode(c, node))]), []);
+    }
+
+    /// <param name="chosen">Receives the claims that get an existing volume, by the name of the volume.</param>
+    private IReadOnlyList<string> Choose(Node node, Dictionary<string, PersistentVolumeClaim> chosen)
+    {
+        if (_bound.Contains(null)) return [NoSuchVolume];
         string? problem = null;
         foreach (var (claim, volumes) in _unbound)
         {
-            var isOffered = claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var selected);
-            var found = isOffered ? null : VolumeMatch.Find(claim, Left(volumes, reserved), node);
-            if (isOffered && selected != node.Name) problem = NoneAvailable;
-            else if (found is not null) reserved.Add(Reserve(found, claim));
-            else if (WhyNotProvisioned(claim, node) is { } why) problem = why;
-            else provisioned.Add(SelectNode(claim, node));
+            if (claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var selected))
+                problem = selected == node.Name ? WhyNotProvisioned(claim, node) : NoneAvailable;
+            else if (volumes.FirstOrDefault(v => !chosen.ContainsKey(v.Name) && v.IsReachableFrom(node)) is { } found)
+                chosen[found.Name] = claim;
+            else problem = WhyNotProvisioned(claim, node);
             if (problem is not null) break;
         }
 
-        if (isReachable && problem is null) return (new VolumePlan(node, reserved, provisioned), []);
-        return (null, isReachable ? [problem!] : problem is null ? [NotReachable] : [NotReachable, problem]);
+        if (_bound.All(v => v!.IsReachableFrom(node))) return problem is null ? [] : [problem];
+        return problem is null ? [NotReachable] : [NotReachable, problem];
     }
 
     private static IReadOnlyList<PersistentVolume> Candidates(PersistentVolumeClaim claim, IEnumerable<PersistentVolume> volumes) =>
-        [.. volumes.Where(v => v.Spec?.ClaimRef is null
-            ? VolumeMatch.WhyUnsuitable(claim, v) is null
-            : v.IsReservedFor(claim) && !v.IsProvisionedFor(claim))];
-
-    private static IReadOnlyCollection<PersistentVolume> Left(IReadOnlyList<PersistentVolume> volumes, List<PersistentVolume> taken) =>
-        taken.Count == 0 ? volumes : [.. volumes.Where(v => !taken.Exists(t => t.Name == v.Name))];
+        [.. VolumeMatch.Candidates(claim,
+            [.. volumes.Where(v => v.Spec?.ClaimRef is null || (v.IsReservedFor(claim) && !v.IsProvisionedFor(claim)))])];
 
     private static PersistentVolume Reserve(PersistentVolume volume, PersistentVolumeClaim claim) => volume with
     {

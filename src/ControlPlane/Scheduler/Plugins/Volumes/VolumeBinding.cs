@@ -51,8 +51,7 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     public PluginStatus Filter(CycleState state, PodInfo pod, NodeInfo node)
     {
         if (state.Read<PodVolumes>(PluginName) is not { } volumes || node.Node is null) return PluginStatus.Success;
-        var (plan, reasons) = volumes.PlanFor(node.Node);
-        return plan is null ? PluginStatus.Unresolvable([.. reasons]) : PluginStatus.Success;
+        return volumes.Check(node.Node) is { Count: > 0 } reasons ? PluginStatus.Unresolvable([.. reasons]) : PluginStatus.Success;
     }
 
     /// <summary>Other pods do not get the volumes from now on, although nothing is written yet.</summary>
