@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.Scheduler.Cycle;
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Plugins;
 using MiniKube.ControlPlane.Scheduler.Queue;
@@ -130,6 +131,19 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
+    public async Task A_long_attempt_is_charged_in_full()
+    {
+        Add("a", pods: 2);
+        Add("c", pods: 4);
+        var slow = new SlowAttempts(_world);
+        using var stop = new CancellationTokenSource();
+        var run = new SchedulingLoop(_world.Parts with { Status = slow }).RunAsync(stop.Token);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => run);
+        Assert.Equal("acccca", string.Concat(slow.Namespaces));
+    }
+
+    [Fact]
     public async Task A_namespace_gains_nothing_by_adding_its_pods_one_by_one()
     {
         Add("a", pods: 1);
@@ -172,5 +186,17 @@ public sealed class QueueTests : IDisposable
     {
         Queue.AddOrUpdate(Make.Info(pod));
         Queue.Reject(await Queue.PopAsync(default), new HashSet<string> { plugin });
+    }
+
+    /// <summary>Makes a failed attempt take 10 s in the namespace "a", and 1 s in others.</summary>
+    private sealed class SlowAttempts(World world) : IPodStatusWriter
+    {
+        public List<string> Namespaces { get; } = [];
+
+        public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
+        {
+            Namespaces.Add(pod.Namespace);
+            world.Time.Advance(TimeSpan.FromSeconds(pod.Namespace == "a" ? 10 : 1));
+        }
     }
 }

@@ -94,8 +94,12 @@ public sealed class SchedulingLoop
     {
         try
         {
+            // The call returns when the attempt has ended or waits for the API server. Until then, it has only computed.
+            var attempt = ScheduleOneAsync(pod, slots, cancellationToken);
+            _parts.Queue.Charge();
+
             // The task never throws, and RunAsync waits for its end through the slots.
-            _ = await ScheduleOneAsync(pod, slots, cancellationToken);
+            _ = await attempt;
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {

@@ -6,7 +6,7 @@ namespace MiniKube.ControlPlane.Scheduler.Queue;
 /// scheduler's time goes first, because an attempt for a pod with large selectors can take as long as a thousand others.</summary>
 internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
 {
-    /// <summary>A longer attempt has probably waited for the API server, which must not count against its namespace.</summary>
+    /// <summary>The limit for the time after <see cref="Charge"/>. A slow API server must not count against a namespace.</summary>
     private static readonly TimeSpan MaxCharge = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<string, Share> _shares = new(StringComparer.Ordinal);
@@ -24,6 +24,13 @@ internal sealed class ActivePods(IComparer<QueuedPod> order, TimeProvider time)
         if (!_shares.TryGetValue(pod.Pod.Namespace, out var share) || !share.Pods.Remove(pod)) return false;
         if (IsUnused(share)) _shares.Remove(pod.Pod.Namespace);
         return true;
+    }
+
+    /// <summary>Charges all the time since <see cref="BeginNext"/> to the namespace that it chose.</summary>
+    public void Charge()
+    {
+        _current?.Lead += time.GetElapsedTime(_began);
+        _began = time.GetTimestamp();
     }
 
     /// <summary>Chooses the next pod without removing it. The time until the next call is charged to its namespace.</summary>

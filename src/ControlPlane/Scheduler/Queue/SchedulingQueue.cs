@@ -83,6 +83,12 @@ public sealed partial class SchedulingQueue : IDisposable
         }
     }
 
+    /// <inheritdoc cref="ActivePods.Charge"/>
+    public void Charge()
+    {
+        lock (_gate) _active.Charge();
+    }
+
     /// <summary>The pod has a node, and may wait for minutes before it is bound. Events contain whole pods, so they are not kept for that
     /// long: if the pod is rejected, it is retried after its back-off.</summary>
     /// <returns>A token that is cancelled when the pod is removed, which may already have happened.</returns>
