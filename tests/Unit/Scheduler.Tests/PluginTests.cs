@@ -115,9 +115,29 @@ public sealed class PluginTests
         Assert.Equal("node(s) didn't have free ports for the requested pod ports",
             plugin.Filter(State, Make.Info(Make.Pod("q", hostPort: 80)), node).Message);
         Assert.True(plugin.Filter(State, Make.Info(Make.Pod("r", hostPort: 81)), node).IsSuccess);
-        Assert.True(new HostPort("127.0.0.1", "TCP", 80).ConflictsWith(new HostPort("0.0.0.0", "TCP", 80)));
-        Assert.False(new HostPort("127.0.0.1", "TCP", 80).ConflictsWith(new HostPort("127.0.0.2", "TCP", 80)));
-        Assert.False(new HostPort("0.0.0.0", "UDP", 80).ConflictsWith(new HostPort("0.0.0.0", "TCP", 80)));
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1", "0.0.0.0", "TCP", true)]
+    [InlineData("0.0.0.0", "127.0.0.1", "TCP", true)]
+    [InlineData("127.0.0.1", "127.0.0.1", "TCP", true)]
+    [InlineData("127.0.0.1", "127.0.0.2", "TCP", false)]
+    [InlineData("0.0.0.0", "0.0.0.0", "UDP", false)]
+    public void Host_ports_conflict_if_their_addresses_overlap(string wanted, string taken, string protocol, bool conflicts) =>
+        Assert.Equal(conflicts, HostPort.AnyConflict([new HostPort(wanted, "TCP", 80)], [new HostPort(taken, protocol, 80)]));
+
+    /// <summary>Comparing each pair would take many minutes.</summary>
+    [Fact]
+    public void Many_host_ports_are_not_compared_pair_by_pair()
+    {
+        Assert.False(new NodePorts().Hints[0].Helps!(WithPorts(1), new ClusterChange(ClusterEvent.PodDeleted, Pod: WithPorts(2))));
+
+        static PodInfo WithPorts(int network)
+        {
+            var ports = Enumerable.Range(0, 300_000)
+                .Select(i => new ContainerPort { HostPort = 80, HostIP = $"{network}.{i >> 16}.{(i >> 8) & 255}.{i & 255}" });
+            return PodInfo.Of(new Pod { Spec = new() { Containers = [new Container { Ports = [.. ports] }] } });
+        }
     }
 
     [Fact]

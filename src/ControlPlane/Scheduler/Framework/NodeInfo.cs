@@ -94,7 +94,8 @@ public sealed record NodeInfo
         };
     }
 
-    public bool HasFree(IReadOnlyList<HostPort> wanted) => !HostPort.AnyConflict(wanted, PodsWithPorts.SelectMany(p => p.Ports));
+    public bool HasFree(IReadOnlyList<HostPort> wanted) =>
+        PodsWithPorts.Count == 0 || !HostPort.AnyConflict(wanted, PodsWithPorts.SelectMany(p => p.Ports));
 
     private static Dictionary<string, long> ImagesOf(Node? node)
     {

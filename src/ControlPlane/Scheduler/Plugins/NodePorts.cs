@@ -13,8 +13,7 @@ public sealed class NodePorts : IPreFilterPlugin, IFilterPlugin, IEventHintPlugi
 
     public IReadOnlyList<EventHint> Hints { get; } =
     [
-        new(ClusterEvent.PodDeleted,
-            (pod, change) => change.Pod is { } gone && gone.Ports.Any(taken => pod.Ports.Any(taken.ConflictsWith))),
+        new(ClusterEvent.PodDeleted, (pod, change) => change.Pod is { } gone && HostPort.AnyConflict(gone.Ports, pod.Ports)),
         new(ClusterEvent.NodeAdd),
     ];
 

@@ -19,10 +19,7 @@ public readonly record struct HostPort(string Ip, string Protocol, int Port)
     public static bool AnyConflict(IReadOnlyCollection<HostPort> wanted, IEnumerable<HostPort> taken)
     {
         if (wanted.Count == 0) return false;
-        var byPort = wanted.ToLookup(p => (p.Protocol, p.Port));
-        return taken.Any(t => byPort[(t.Protocol, t.Port)].Any(t.ConflictsWith));
+        var (exact, onAnyIp) = (wanted.ToHashSet(), wanted.Select(p => p with { Ip = Any }).ToHashSet());
+        return taken.Any(t => t.Ip == Any ? onAnyIp.Contains(t) : exact.Contains(t) || exact.Contains(t with { Ip = Any }));
     }
-
-    public bool ConflictsWith(HostPort other) =>
-        Port == other.Port && Protocol == other.Protocol && (Ip == other.Ip || Ip == Any || other.Ip == Any);
 }
