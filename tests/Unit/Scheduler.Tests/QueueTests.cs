@@ -70,6 +70,23 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
+    public void A_nomination_is_kept_until_the_status_names_another()
+    {
+        var pod = Make.Pod("p");
+        Queue.AddOrUpdate(Make.Info(pod));
+        Queue.Nominated.Set(Make.Info(pod), "a");
+        Assert.Equal("a", AfterUpdate(null));
+        Assert.Equal("b", AfterUpdate("b"));
+        Assert.Null(AfterUpdate(null));
+
+        string? AfterUpdate(string? node)
+        {
+            Queue.AddOrUpdate(Make.Info(pod with { Status = new PodStatus { NominatedNodeName = node } }));
+            return Queue.Nominated.NodeOf(pod.Uid);
+        }
+    }
+
+    [Fact]
     public async Task A_taint_lifted_helps_whom_it_kept_out()
     {
         await RejectAsync(Make.Pod("p"), TaintToleration.PluginName);

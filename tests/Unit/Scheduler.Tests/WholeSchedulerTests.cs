@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControlPlane.Scheduler;
+using MiniKube.ControlPlane.Scheduler.Cycle;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Scheduler.Tests;
@@ -36,6 +38,24 @@ public sealed class WholeSchedulerTests : IDisposable
         await run;
         Assert.NotNull(cluster.Get(lease)?["spec"]);
         Assert.Null(cluster.Get(lease)!["spec"]!["holderIdentity"]);
+    }
+
+    [Fact]
+    public async Task A_later_status_keeps_a_nomination_that_is_not_written_yet()
+    {
+        await using var cluster = await FakeCluster.StartAsync();
+        await using var client = KubeClient.FromKubeConfig(cluster.WriteKubeconfig(_folder), new KubeClientOptions());
+        var pod = Make.Pod("p");
+        cluster.Put(Pods, pod);
+        var writer = new PodStatusWriter(client, TimeProvider.System, NullLogger.Instance);
+        writer.Unscheduled(Make.Info(pod), "Unschedulable", "first", "a");
+        writer.Unscheduled(Make.Info(pod), "Unschedulable", "second", null);
+        using var stop = new CancellationTokenSource();
+        var run = writer.RunAsync(stop.Token);
+        await UntilAsync(() => cluster.Get($"{Pods}/p")?["status"]?["conditions"] is not null);
+        await stop.CancelAsync();
+        await Task.WhenAny(run);
+        Assert.Equal("a", (string?)cluster.Get($"{Pods}/p")!["status"]!["nominatedNodeName"]);
     }
 
     private SchedulerOptions Options(FakeCluster cluster)

@@ -28,7 +28,7 @@ public sealed class PodStatusWriter(KubeClient client, TimeProvider time, ILogge
 
     public void Unscheduled(PodInfo pod, string reason, string message, string? nominatedNode)
     {
-        _wanted[pod.Uid] = new Wanted(pod, reason, message, nominatedNode);
+        _wanted[pod.Uid] = new Wanted(pod, reason, message, nominatedNode ?? _wanted.GetValueOrDefault(pod.Uid)?.NominatedNode);
         _queue.Add(pod.Uid);
     }
 

@@ -42,8 +42,10 @@ public sealed partial class SchedulingQueue : IDisposable
     {
         lock (_gate)
         {
-            Nominated.Set(pod, pod.Status.NominatedNodeName);
-            if (_pods.TryGetValue(pod.Uid, out var known)) Update(known, pod);
+            // The status is written in the background, so it replaces the nomination in memory only when it changes.
+            var (known, reported) = (_pods.GetValueOrDefault(pod.Uid), pod.Status.NominatedNodeName);
+            Nominated.Set(pod, reported == known?.Pod.Status.NominatedNodeName ? Nominated.NodeOf(pod.Uid) : reported);
+            if (known is not null) Update(known, pod);
             else AddNew(pod);
         }
     }
