@@ -65,6 +65,14 @@ public sealed class SchedulingTests
     }
 
     [Fact]
+    public async Task A_long_message_is_cut()
+    {
+        using var world = new World().Nodes(Make.Node("a"));
+        await world.ScheduleAsync(Make.Pod("p").Using(new string('x', 100_000)));
+        Assert.InRange(Assert.Single(world.Statuses).Message.Length, 1, 10_000);
+    }
+
+    [Fact]
     public async Task Without_nodes_the_pod_waits_for_one()
     {
         using var world = new World();

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
 using MiniKube.ControlPlane.Scheduler.Queue;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.Scheduler.Cycle;
 
@@ -52,6 +53,8 @@ internal sealed class SchedulingFailure(SchedulingParts parts)
 
     private void PutBack(QueuedPod queued, IReadOnlySet<string> rejectedBy, string reason, string message, string? nominated)
     {
+        // The message can quote the pod, and must not make it too large to be stored.
+        message = LongText.Shorten(message);
         parts.Queue.Reject(queued, rejectedBy);
         SchedulerLog.Unschedulable(parts.Log, queued.Pod.Key, message);
         parts.Events.Event(queued.Pod, "Warning", "FailedScheduling", message);
