@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.Scheduler.Configuration;
+using MiniKube.ControlPlane.Scheduler.Preemption;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
@@ -51,10 +53,14 @@ public sealed class PreemptionTests
             Assert.Single(world.Statuses).Message);
     }
 
-    [Fact]
-    public async Task Victims_that_a_budget_protects_are_spared_where_others_will_do()
+    [Theory]
+    [InlineData(100)]
+    [InlineData(1)]
+    public async Task Victims_that_a_budget_protects_are_spared_where_others_will_do(int candidates)
     {
-        using var world = new World().Nodes(Make.Node("a", cpu: "1"), Make.Node("b", cpu: "1"));
+        var arguments = new Dictionary<string, object> { [DefaultPreemption.PluginName] = new PreemptionArguments(0, candidates) };
+        var configuration = new SchedulerConfiguration { Profiles = [new ProfileConfiguration { Arguments = arguments }] };
+        using var world = new World(configuration).Nodes(Make.Node("a", cpu: "1"), Make.Node("b", cpu: "1"));
         world.Budgets =
         [
             new PodDisruptionBudget

@@ -42,17 +42,18 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
         return leaving ? "a terminating pod on the nominated node" : null;
     }
 
-    /// <summary>Some of the nodes are enough to choose from. Starts where the last search ended.</summary>
+    /// <summary>Some nodes are enough to choose from, if one of them violates no budget. Starts where the last search ended.</summary>
     private List<Candidate> Candidates(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, FilterDiagnosis answers)
     {
         var found = new List<Candidate>();
-        var tried = 0;
-        for (; tried < nodes.Count && found.Count < _arguments.Enough(nodes.Count); tried++)
+        var (tried, keepsBudgets) = (0, false);
+        for (; tried < nodes.Count && (!keepsBudgets || found.Count < _arguments.Enough(nodes.Count)); tried++)
         {
             var node = nodes[(_start + tried) % nodes.Count];
             var (candidate, status) = Try(state, pod, node);
             if (candidate is not null) found.Add(candidate);
             else answers.Reject(node.Name, status);
+            keepsBudgets |= candidate?.Violations == 0;
         }
 
         if (nodes.Count > 0) _start = (_start + tried) % nodes.Count;
