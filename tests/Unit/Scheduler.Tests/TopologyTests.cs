@@ -64,6 +64,16 @@ public sealed class TopologyTests
     }
 
     [Fact]
+    public async Task The_anti_affinity_of_a_nominated_pod_counts()
+    {
+        using var world = new World().Nodes(InZone("a", "1"), InZone("b", "2"));
+        var anti = new Affinity { PodAntiAffinity = new PodAntiAffinity { RequiredDuringSchedulingIgnoredDuringExecution = [Term(Zone)] } };
+        world.Watch.PodAdded(Labelled("running", anti, node: "a"));
+        world.Queue.Nominated.Set(Make.Info(Labelled("nominated", anti)), "b");
+        Assert.Null(await world.ScheduleAsync(Labelled("plain", null)));
+    }
+
+    [Fact]
     public async Task Pods_that_seek_each_other_share_a_zone_and_the_first_goes_anywhere()
     {
         using var world = new World().Nodes(InZone("a", "1"), InZone("b", "1", cpu: "1"), InZone("c", "2"));

@@ -59,8 +59,13 @@ internal sealed class AffinityCounts
             if (count + Delta(node, key, p => Forbids(p).Count(t => t.TopologyKey == key)) > 0) return true;
         }
 
-        return false;
+        return node.PodsWithAffinity.Count > 0 && IsForbiddenByNominated(node);
     }
+
+    // Nominated pods are not in the snapshot, so their topology keys may not have been counted.
+    private bool IsForbiddenByNominated(NodeInfo node) =>
+        _snapshot.Get(node.Name) is { } known && !ReferenceEquals(known.PodsWithAffinity, node.PodsWithAffinity)
+        && node.PodsWithAffinity.Any(p => p.NodeName is null && Forbids(p).Any(t => node.Labels.ContainsKey(t.TopologyKey)));
 
     private static int At(Dictionary<(string Key, string Value), int> counts, NodeInfo node, string key) =>
         node.Labels.TryGetValue(key, out var value) ? counts.GetValueOrDefault((key, value)) : 0;
