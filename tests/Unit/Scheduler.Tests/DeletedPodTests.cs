@@ -50,6 +50,25 @@ public sealed class DeletedPodTests : IDisposable
         Assert.True(_world.Queue.Nominated.IsEmpty);
     }
 
+    [Fact]
+    public async Task A_volume_that_was_assumed_for_a_deleted_pod_is_offered_to_others()
+    {
+        _world.Storage.HangsFor = "first";
+        _world.Storage.Put(Make.Class("local", "kubernetes.io/no-provisioner"));
+        _world.Storage.Put(Make.Volume("pv", "local"));
+        _world.Storage.Put(Make.Claim("first", "local"));
+        _world.Storage.Put(Make.Claim("second", "local"));
+        var pod = Make.Pod("p").Using("first");
+        _world.Watch.PodAdded(pod);
+        var binding = await _world.ScheduleNextAsync();
+        Assert.Null(await _world.ScheduleAsync(Make.Pod("q").Using("second")));
+        _world.Watch.PodDeleted(pod);
+        await binding.WaitAsync(Patience);
+        _world.Time.Advance(TimeSpan.FromSeconds(2));
+        await _world.DrainAsync();
+        Assert.Equal(["q"], _world.Bound.Keys);
+    }
+
     private async Task DeleteDuringCycleAsync(Pod pod)
     {
         using var slots = new SemaphoreSlim(1);

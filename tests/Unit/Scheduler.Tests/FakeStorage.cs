@@ -44,6 +44,9 @@ internal sealed class FakeStorage : IVolumeWriter
     /// <summary>False if nobody binds claims.</summary>
     public bool Binds { get; set; } = true;
 
+    /// <summary>The claim for which reserving a volume never completes.</summary>
+    public string? HangsFor { get; set; }
+
     /// <summary>What was written, each after it took effect.</summary>
     public ConcurrentQueue<string> Writes { get; } = [];
 
@@ -82,6 +85,7 @@ internal sealed class FakeStorage : IVolumeWriter
     public Task ReserveAsync(PersistentVolume volume, CancellationToken cancellationToken)
     {
         var claim = volume.Spec!.ClaimRef!;
+        if (claim.Name == HangsFor) return new TaskCompletionSource().Task.WaitAsync(cancellationToken);
         if (_volumes.Get(volume.Name)?.Spec?.ClaimRef?.Uid != claim.Uid) Put(volume); // A patch without an effect makes no new version.
         Writes.Enqueue($"{volume.Name} for {claim.Name}");
         if (Binds) Bind(_claims.Get(claim.Namespace, claim.Name!)!, volume.Name);

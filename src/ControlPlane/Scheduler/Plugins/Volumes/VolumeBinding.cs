@@ -119,6 +119,8 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
         new(ClusterEvent.StorageClass, (pod, change) => change.Storage is StorageClass changed && HasClass(storage, pod, changed.Name)),
         new(ClusterEvent.StorageCapacity,
             (pod, change) => change.Storage is CSIStorageCapacity changed && HasClass(storage, pod, changed.StorageClassName)),
+        // A pod that was not bound releases the volumes that were assumed for it.
+        new(ClusterEvent.PodDeleted, (_, change) => change.Pod is { NodeName: null, Claims.Count: > 0 }),
         new(ClusterEvent.CsiDriver | ClusterEvent.NodeAdd | ClusterEvent.NodeLabel),
     ];
 
