@@ -48,6 +48,7 @@ public sealed class EventRecorderTests
         Assert.All(plans.Take(9), p => Assert.False(p.IsRepeat));
         Assert.All(plans.Skip(9), p => Assert.StartsWith("(combined from similar events): ", p.Event.Message));
         Assert.Equal(14 - 9, plans[^1].Event.Count);
+        Assert.EndsWith("message 13", plans[^1].Event.Message);
     }
 
     [Fact]

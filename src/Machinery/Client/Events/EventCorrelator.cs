@@ -37,13 +37,15 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
     /// <summary>Null if the object has had too many events already.</summary>
     public EventPlan? Correlate(RecordedEvent recorded)
     {
-        var message = Combine(recorded);
+        var isCombined = IsCombined(recorded);
         if (!Allows(recorded)) return null;
-        var key = $"{SimilarityKey(recorded)}|{message}";
+        var message = isCombined ? $"(combined from similar events): {recorded.Message}" : recorded.Message;
+        var key = isCombined ? SimilarityKey(recorded) : $"{SimilarityKey(recorded)}|{message}";
         Time now = recorded.At;
         if (_written.TryGetValue(key, out var before))
         {
-            return new EventPlan(key, before with { Count = (before.Count ?? 1) + 1, LastTimestamp = now }, IsRepeat: true);
+            var repeated = before with { Count = (before.Count ?? 1) + 1, LastTimestamp = now, Message = message };
+            return new EventPlan(key, repeated, IsRepeat: true);
         }
 
         return new EventPlan(key, Make(recorded, message, now), IsRepeat: false);
@@ -84,7 +86,7 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
         $"{about}.{((at - DateTimeOffset.UnixEpoch).Ticks * 100).ToString("x", CultureInfo.InvariantCulture)}{Random.Shared.Next(16):x}";
 
     /// <summary>More than ten different messages with the same reason within ten minutes are combined into one.</summary>
-    private string Combine(RecordedEvent recorded)
+    private bool IsCombined(RecordedEvent recorded)
     {
         var key = SimilarityKey(recorded);
         if (!_similar.TryGetValue(key, out var similar) || recorded.At - similar.Last > SimilarWindow)
@@ -95,9 +97,9 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
 
         similar.Last = recorded.At;
         similar.Messages.Add(recorded.Message);
-        if (similar.Messages.Count < MaxSimilar) return recorded.Message;
+        if (similar.Messages.Count < MaxSimilar) return false;
         similar.Messages.Remove(recorded.Message);
-        return "(combined from similar events): " + (similar.Combined ??= recorded.Message);
+        return true;
     }
 
     /// <summary>An object can have 25 events at once, and then one every five minutes.</summary>
@@ -130,8 +132,6 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
     private sealed class SimilarEvents
     {
         public HashSet<string> Messages { get; } = [];
-
-        public string? Combined { get; set; }
 
         public DateTimeOffset Last { get; set; }
     }
