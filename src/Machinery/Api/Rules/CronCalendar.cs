@@ -49,6 +49,9 @@ internal sealed class CronCalendar : CronSchedule
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
         if (after.Year + Years >= DateTimeOffset.MaxValue.Year) return null;
+
+        // A field of only commas is valid, but has no values. Searching for one would take millions of steps.
+        if (_minutes.Values == 0 || _hours.Values == 0) return null;
         var time = TimeZoneInfo.ConvertTime(after.AddTicks(-(after.Ticks % TimeSpan.TicksPerMinute)).AddMinutes(1), _zone);
         for (var last = time.Year + Years; time.Year <= last;)
         {

@@ -75,6 +75,8 @@ public sealed class CronScheduleTests
 
     [Theory]
     [InlineData("0 0 30 2 *", "2026-01-01T00:00:00Z")]
+    [InlineData(", * * * *", "2026-01-01T00:00:00Z")]
+    [InlineData("* , * * *", "2026-01-01T00:00:00Z")]
     [InlineData("* * * * *", "9999-12-31T23:59:00Z")]
     [InlineData("@every 1h", "9999-12-31T23:59:00Z")]
     public void What_cannot_come_never_comes(string schedule, string after) =>
