@@ -54,6 +54,7 @@ public sealed class HostileExpressionTests
     [InlineData("[self.map(n, optional.of(n))].all(l, self.all(n, l.unwrapOpt().size() > 0))")]
     [InlineData("[url('/?' + self.map(n, 'a').join('&'))].all(u, lists.range(200).all(n, u.getQuery().size() == 1))")]
     [InlineData("[self.map(n, '')].all(l, self.all(n, l.join() == ''))")]
+    [InlineData("self.all(n, self.join() == '')")]
     [InlineData("self.all(n, !sets.intersects(self, []))")]
     [InlineData("self.exists(n, {1: true}[self])")]
     [InlineData("self.all(n, {1: true}[self] || true)")]

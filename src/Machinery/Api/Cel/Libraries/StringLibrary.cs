@@ -126,12 +126,13 @@ internal static class StringLibrary
     private static CelValue Join(CelCall call, string separator)
     {
         var list = call[0].AsList;
+        call.Budget.Work(4L * list.Count); // the whole list was read to price the call, even if it fails at the first element
         var result = new StringBuilder();
         for (var i = 0; i < list.Count; i++)
         {
             var part = list[i];
             if (part.Kind != CelKind.String) return part.IsError ? part : CelValue.Fail($"join: invalid input: {part}");
-            call.Budget.Work(4 + part.AsString.Length + separator.Length);
+            call.Budget.Work(part.AsString.Length + separator.Length);
             if (i > 0) result.Append(separator);
             result.Append(part.AsString);
         }
