@@ -72,6 +72,17 @@ public sealed class DocumentTests
         Assert.Equal(expected is not null, program.Evaluate([self, self]).Value.IsTrue);
     }
 
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Every_element_with_a_repeated_key_is_compared(int first, bool isEqual)
+    {
+        static CelValue With(int value) =>
+            CelDocument.Of(JsonNode.Parse($$"""{"spec":{"map":[{"k":"a","v":{{value}} },{"k":"a","v":2}]} }"""), Schema);
+        var program = Environment.Compile("self == oldSelf").Program!;
+        Assert.Equal(isEqual, program.Evaluate([With(1), With(first)]).Value.IsTrue);
+    }
+
     [Fact]
     public void A_long_text_with_a_format_is_parsed_once()
     {

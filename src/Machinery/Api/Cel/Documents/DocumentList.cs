@@ -35,6 +35,8 @@ internal sealed class MergingList(CelList elements, IReadOnlyList<string> keys) 
         budget?.Work(16 * Count);
         var mine = new Dictionary<CelValue, CelValue>(new BudgetedComparer(budget));
         foreach (var element in elements.ToArray()) mine[KeyOf(element)] = element;
+        // Keys that differ in the document can be equal as values, such as 1h and 60m. Then only the order tells the elements apart.
+        if (keys.Count > 0 && mine.Count < Count) return base.IsEqualTo(other, budget);
         var matched = new HashSet<CelValue>(mine.Comparer); // the other list can repeat a value, for example a time in two notations
         foreach (var element in other.ToArray())
         {
