@@ -9,6 +9,9 @@ internal sealed partial class PatternParser(string text)
 
     /// <summary>Go allows 1,000, but its stack grows.</summary>
     private const int MostDepth = 100;
+
+    /// <summary>Repetitions also nest without groups, as in <c>a?(?i)?</c>, and compiling them is recursive.</summary>
+    private const int MostHeight = 1000;
     private const string FlagLetters = "imsU";
 
     private static readonly AtomNode Any = Of(new CharacterSet([], isNegated: true));
@@ -65,6 +68,7 @@ internal sealed partial class PatternParser(string text)
             if (parts.Count == 0) throw Error("missing argument to repetition operator", start);
             parts[^1] = new RepeatNode(parts[^1], least, most, isGreedy);
             if (least > most || parts[^1].Repetitions > MostRepetitions) throw Error("invalid repeat count", start);
+            if (parts[^1].Height > MostHeight) throw Error("expression nests too deeply", text);
             lastRepetition = start;
         }
 

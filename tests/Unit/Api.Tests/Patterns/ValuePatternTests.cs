@@ -63,6 +63,10 @@ public sealed class ValuePatternTests
         Assert.Contains(complaint, new ValuePattern(string.Concat(Enumerable.Repeat(part, count))).Complaint, StringComparison.Ordinal);
 
     [Fact]
+    public void Repetitions_that_nest_without_groups_are_limited() => Assert.Contains("nests too deeply",
+        new ValuePattern("a" + string.Concat(Enumerable.Repeat("(?)?", 1100))).Complaint, StringComparison.Ordinal);
+
+    [Fact]
     public void A_search_ends_with_its_steps()
     {
         var steps = 10_000L;
