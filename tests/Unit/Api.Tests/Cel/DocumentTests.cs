@@ -91,6 +91,16 @@ public sealed class DocumentTests
         Assert.Same(program.Evaluate([self, self]).Value.AsObject, program.Evaluate([self, self]).Value.AsObject);
     }
 
+    [Fact]
+    public void A_duration_in_words_is_parsed_once()
+    {
+        var (text, schema) = (JsonValue.Create(string.Concat(Enumerable.Repeat("1d", 20))), Schema.Find("spec")!.Node.Find("every")!.Node);
+        CelDocument.Of(text, schema);
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 1000; i++) CelDocument.Of(text, schema);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 500_000);
+    }
+
     [Theory]
     [InlineData("self.spec.free.x == 1", "undefined field 'x'")]
     [InlineData("self.metadata.labels == {}", "undefined field 'labels'")]

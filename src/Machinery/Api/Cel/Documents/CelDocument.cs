@@ -18,8 +18,8 @@ public static class CelDocument
     /// <summary>A parsed document would decode a text whenever it is read, and each list made of such texts would have copies.</summary>
     private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
 
-    /// <summary>A duration can have any number of parts, but reading it costs 1.</summary>
-    private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> LongFormattedTexts = [];
+    /// <summary>A duration can have any number of parts, and one in words is slow to parse, but reading it costs 1.</summary>
+    private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> SlowValues = [];
 
     /// <summary>A document without a schema: numbers are of the type that fits them, and all strings are strings.</summary>
     public static CelValue Of(JsonNode? node) => node switch
@@ -95,9 +95,13 @@ public static class CelDocument
         _ => Invalid("float"),
     };
 
-    private static CelValue OfFormatted(JsonNode node, string text, string? format) => format is null || text.Length <= LongFormattedText
-        ? OfText(text, format)
-        : LongFormattedTexts.GetOrAdd(node, static (_, s) => new StrongBox<CelValue>(OfText(s.text, s.format)), (text, format)).Value;
+    private static CelValue OfFormatted(JsonNode node, string text, string? format)
+    {
+        var isShort = text.Length <= LongFormattedText;
+        if (format is null || (isShort && format != "duration")) return OfText(text, format);
+        if (isShort && CelDuration.TryParse(text, out var nanoseconds)) return CelValue.FromDuration(nanoseconds);
+        return SlowValues.GetOrAdd(node, static (_, s) => new StrongBox<CelValue>(OfText(s.text, s.format)), (text, format)).Value;
+    }
 
     private static CelValue OfText(string text, string? format)
     {
