@@ -25,7 +25,7 @@ internal static class NetworkLibrary
         {
             Cost = sizes => new(sizes[0].Times(2 * CelCosts.Traversal)),
         },
-        Global("string", [Ip], CelType.String, c => AddressOf(c[0]).ToString()),
+        Global("string", [Ip], CelType.String, c => TextOf(AddressOf(c[0]))),
         Method("family", Ip, [], CelType.Int, c => IsV4(AddressOf(c[0])) ? 4 : 6),
         Test("isUnspecified", a => a.Equals(IPAddress.Any) || a.Equals(IPAddress.IPv6Any)),
         Test("isLoopback", IPAddress.IsLoopback),
@@ -81,10 +81,24 @@ internal static class NetworkLibrary
             && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any);
     }
 
+    /// <summary>As Go writes it. .NET ends some IPv6 addresses in the notation of IPv4.</summary>
+    private static string TextOf(IPAddress address)
+    {
+        var text = address.ToString();
+        if (IsV4(address) || !text.Contains('.', StringComparison.Ordinal)) return text;
+        text = $":{string.Join(':', address.GetAddressBytes().Chunk(2).Select(b => $"{(b[0] << 8) | b[1]:x}"))}:";
+        for (var zeros = ":0:0:0:0:0:0:0:"; zeros.Length >= ":0:0:".Length; zeros = zeros[2..])
+        {
+            if (text.Split(zeros, 2) is [var head, var tail]) return $"{head.TrimStart(':')}::{tail.TrimEnd(':')}";
+        }
+
+        return text.Trim(':');
+    }
+
     private static CelValue IsCanonical(CelCall call)
     {
         var address = ParseIp(call[0].AsString);
-        return address.IsError ? address : AddressOf(address).ToString() == call[0].AsString;
+        return address.IsError ? address : TextOf(AddressOf(address)) == call[0].AsString;
     }
 
     private static CelValue ParseIp(string text)
@@ -124,7 +138,7 @@ internal static class NetworkLibrary
         public override bool IsEqualTo(CelObject other, CelBudget? budget) =>
             other is CidrObject range && address.Equals(range.Address) && length == range.Length;
 
-        public override string ToString() => $"{address}/{length}";
+        public override string ToString() => $"{TextOf(address)}/{length}";
 
         public bool Contains(IPAddress other) => other.AddressFamily == address.AddressFamily && Masked().Equals(Masked(other));
 
