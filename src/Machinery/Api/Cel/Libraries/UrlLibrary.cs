@@ -89,9 +89,9 @@ internal sealed partial record UrlParts(string Scheme, string Host, string Path,
         var length = SchemeLength(text);
         if (length == 0) return "missing protocol scheme";
         if (length > 0) (url, rest) = (url with { Scheme = text[..length].ToLowerInvariant() }, text[(length + 1)..]);
-        if (!rest.StartsWith('/')) return length > 0 ? null : "invalid URI for request";
         var query = rest.IndexOf('?', StringComparison.Ordinal);
         if (query >= 0) (url, rest) = (url with { Query = rest[(query + 1)..] }, rest[..query]);
+        if (!rest.StartsWith('/')) return length > 0 ? null : "invalid URI for request";
         if (rest.StartsWith("//", StringComparison.Ordinal) && (url.Scheme.Length > 0 || rest is not [_, _, '/', ..]))
         {
             var end = rest.IndexOf('/', 2);
