@@ -18,10 +18,9 @@ internal static class FieldSetBuilder
         foreach (var (name, value) in document)
         {
             if (IsUnownedRoot(name)) continue;
-            var below = new FieldSet();
-            if (name == "metadata" && value is JsonObject meta) Metadata(meta, schema, below);
-            else Walk(value, shape.Member(name), below, shape.Declares(name), FieldPath.Of(name));
-            root.Put(PathSteps.Field(name), below);
+            root.Put(PathSteps.Field(name), name == "metadata" && value is JsonObject meta
+                ? Metadata(meta, schema)
+                : Walk(value, shape.Member(name), shape.Declares(name), FieldPath.Of(name)));
         }
 
         return root;
@@ -31,24 +30,27 @@ internal static class FieldSetBuilder
 
     public static bool IsUnownedMetadata(string name) => Unowned.Contains(name);
 
-    private static void Metadata(JsonObject meta, SchemaNode schema, FieldSet set)
+    private static FieldSet Metadata(JsonObject meta, SchemaNode schema)
     {
-        var shape = new Shape(schema).Member("metadata");
+        var (set, shape) = (new FieldSet(), new Shape(schema).Member("metadata"));
         foreach (var (name, value) in meta)
         {
             if (!IsUnownedMetadata(name))
-                Walk(value, shape.Member(name), set.Below(PathSteps.Field(name)), isNamed: true, FieldPath.Of("metadata", name));
+                set.Put(PathSteps.Field(name), Walk(value, shape.Member(name), isNamed: true, FieldPath.Of("metadata", name)));
         }
+
+        return set;
     }
 
-    private static void Walk(JsonNode? value, Shape shape, FieldSet set, bool isNamed, FieldPath path)
+    /// <summary>Empty for a keyed list or set without elements: only its elements have owners.</summary>
+    private static FieldSet Walk(JsonNode? value, Shape shape, bool isNamed, FieldPath path)
     {
-        if (!isNamed) set.Mark();
+        var set = new FieldSet(isMember: !isNamed);
         switch (value)
         {
             case JsonObject { Count: > 0 } obj when shape.IsMapping:
                 foreach (var (name, member) in obj)
-                    Walk(member, shape.Member(name), set.Below(PathSteps.Field(name)), shape.Declares(name), path.Child(name));
+                    set.Put(PathSteps.Field(name), Walk(member, shape.Member(name), shape.Declares(name), path.Child(name)));
                 break;
             case JsonArray list when shape.MergesElements:
                 Elements(list, shape, set, path);
@@ -57,6 +59,8 @@ internal static class FieldSetBuilder
                 set.Mark();
                 break;
         }
+
+        return set;
     }
 
     private static void Elements(JsonArray list, Shape shape, FieldSet set, FieldPath path)
@@ -68,9 +72,8 @@ internal static class FieldSetBuilder
                 ?? throw new FormatException(
                     $".{path}: element {seen.Count}: associative list with keys has an element that omits key field \"{shape.Node!.ListKeys[0]}\" (and doesn't have default value)");
             if (!seen.Add(step)) throw new FormatException($".{path}: duplicate entries for key {PathSteps.Print(step)}");
-            var below = set.Below(step);
-            if (shape.IsSet) below.Mark();
-            else Walk(element, shape.Element, below, isNamed: false, path.Key(PathSteps.Print(step)[1..^1]));
+            if (shape.IsSet) set.Add(step);
+            else set.Put(step, Walk(element, shape.Element, isNamed: false, path.Key(PathSteps.Print(step)[1..^1])));
         }
     }
 }
