@@ -17,6 +17,12 @@ internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Re
         return new(found.Changed ?? new FieldSet(), found.Removed ?? new FieldSet());
     }
 
+    /// <summary>The fields of a manager that the write has changed.</summary>
+    public FieldSet ChangedOf(FieldSet owned) => owned.Intersect(Changed);
+
+    /// <summary>The fields of a manager that the write has neither changed nor removed.</summary>
+    public FieldSet Untouched(FieldSet owned) => owned.Except(Changed).Except(Removed);
+
     private static Difference Members(JsonObject? before, JsonObject? after, Shape shape, Level level)
     {
         var found = default(Difference);

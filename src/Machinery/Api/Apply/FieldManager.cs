@@ -48,11 +48,10 @@ public static class FieldManager
         // Fields of an existing object that has no managers are tracked from the first apply on.
         if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
-        var comparison = DocumentComparison.Of(live, updated, write.Schema, write.KeepsSpec);
-        var (changed, removed) = (WithoutReset(comparison.Changed, write), WithoutReset(comparison.Removed, write));
-        managed.ForOthers(self, set => set.Except(changed).Except(removed));
-        var own = (managed[self] ?? new FieldSet()).Except(removed).Union(changed);
-        managed.Put(self, own, changed.IsEmpty ? null : Stamp(write));
+        var changes = WithoutReset(DocumentComparison.Of(live, updated, write.Schema, write.KeepsSpec), write);
+        managed.ForOthers(self, changes.Untouched);
+        var own = (managed[self] ?? new FieldSet()).Except(changes.Removed).Union(changes.Changed);
+        managed.Put(self, own, changes.Changed.IsEmpty ? null : Stamp(write));
         return managed.ToJson();
     }
 
@@ -174,22 +173,26 @@ public static class FieldManager
 
     /// <param name="changedIn">The changes in the versions that name their fields differently.</param>
     private static void Settle(JsonObject live, JsonObject merged, ManagedFields managed, FieldWrite write, bool force,
-        IReadOnlyDictionary<string, FieldSet>? changedIn)
+        Dictionary<string, DocumentComparison>? changedIn)
     {
         var self = Applier(write);
-        var changed = WithoutReset(DocumentComparison.Of(live, merged, write.Schema).Changed, write);
+        var changes = OfApply(DocumentComparison.Of(live, merged, write.Schema), write);
         var disputed = force || write.Manager != ClientSideApply.Manager
-            ? changed
-            : changed.Except(ClientSideApply.UnchangedFields(live, write));
+            ? changes
+            : changes with { Changed = changes.Changed.Except(ClientSideApply.UnchangedFields(live, write)) };
         var others = managed.Managers.Where(m => m != self).ToList();
-        var conflicts = others.Select(m => (Manager: m, Set: managed[m]!.Intersect(Converted(m) ?? disputed)))
+        var conflicts = others.Select(m => (Manager: m, Set: (Converted(m) ?? disputed).ChangedOf(managed[m]!)))
             .Where(c => !c.Set.IsEmpty).ToList();
         if (conflicts.Count > 0 && !force) throw ApplyConflicts.Error(conflicts);
-        foreach (var other in others) managed.Put(other, managed[other]!.Except(Converted(other) ?? changed), null);
+        foreach (var other in others) managed.Put(other, (Converted(other) ?? changes).Untouched(managed[other]!), null);
 
-        FieldSet? Converted(Manager manager) =>
-            changedIn?.GetValueOrDefault(manager.ApiVersion) is { } set ? WithoutReset(set, write) : null;
+        DocumentComparison? Converted(Manager manager) =>
+            changedIn is not null && changedIn.TryGetValue(manager.ApiVersion, out var found) ? OfApply(found, write) : null;
     }
+
+    /// <summary>As in Kubernetes, a map or list that an apply has only emptied keeps its owners.</summary>
+    private static DocumentComparison OfApply(DocumentComparison changes, FieldWrite write) =>
+        WithoutReset(changes with { Removed = changes.Removed.Elements() }, write);
 
     private static bool SameDocument(JsonObject live, JsonObject merged) => SameExcept("metadata", live, merged)
         && SameExcept("managedFields", live["metadata"] as JsonObject ?? [], merged["metadata"] as JsonObject ?? []);
@@ -200,6 +203,9 @@ public static class FieldManager
 
     private static FieldSet WithoutReset(FieldSet set, FieldWrite write) =>
         write.ResetFields is null ? set : set.ExceptBelow(write.ResetFields);
+
+    private static DocumentComparison WithoutReset(DocumentComparison changes, FieldWrite write) =>
+        changes with { Changed = WithoutReset(changes.Changed, write), Removed = WithoutReset(changes.Removed, write) };
 
     private static string Stamp(FieldWrite write) => new Time(write.Now).ToString();
 }

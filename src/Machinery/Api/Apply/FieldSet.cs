@@ -101,6 +101,14 @@ public sealed partial class FieldSet
         return result;
     }
 
+    /// <summary>The list elements that are in this set, with the paths below them.</summary>
+    public FieldSet Elements()
+    {
+        var result = new FieldSet();
+        foreach (var (step, child) in _children) result.Put(step, child.IsMember && !PathSteps.IsField(step) ? child : child.Elements());
+        return result;
+    }
+
     public bool SetEquals(FieldSet other)
     {
         if (IsMember != other.IsMember || _children.Count != other._children.Count) return false;

@@ -38,14 +38,14 @@ public sealed class OtherVersions(Func<string, SchemaNode?> schemaOf, Func<JsonO
     }
 
     /// <summary>What has changed in each of the versions except the applied one.</summary>
-    internal async Task<Dictionary<string, FieldSet>> ChangesAsync(JsonObject live, JsonObject merged, IEnumerable<string> versions,
-        FieldWrite write)
+    internal async Task<Dictionary<string, DocumentComparison>> ChangesAsync(JsonObject live, JsonObject merged,
+        IEnumerable<string> versions, FieldWrite write)
     {
-        var changes = new Dictionary<string, FieldSet>(StringComparer.Ordinal);
+        var changes = new Dictionary<string, DocumentComparison>(StringComparer.Ordinal);
         foreach (var version in versions.Where(v => v != write.ApiVersion))
         {
             var (before, after) = (await convert(live, version), await convert(merged, version));
-            changes[version] = DocumentComparison.Of(before, after, schemaOf(version)!).Changed;
+            changes[version] = DocumentComparison.Of(before, after, schemaOf(version)!);
         }
 
         return changes;

@@ -18,6 +18,16 @@ public sealed class OwnershipTests
         Assert.Equal("""{"f:spec":{"f:n":{}}}""", FieldsOf("a"));
     }
 
+    [Fact]
+    public void The_members_of_a_removed_element_lose_their_owners()
+    {
+        Apply("a", """{"n":1,"list":[{"k":"x","v":1}]}""");
+        Update("b", """{"n":1,"list":[{"k":"x","v":2}]}""");
+        Apply("a", """{"n":1,"list":[{"k":"y"}]}""");
+        Assert.Null(FieldsOf("b"));
+        Assert.Equal("""{"n":1,"list":[{"k":"x","v":1}]}""", Apply("a", """{"n":1,"list":[{"k":"x","v":1}]}"""));
+    }
+
     private static SchemaNode SchemaWith(string mapType) => OpenApiSchemaReader.ReadKind(JsonElement.Parse($$"""
         {"type":"object","properties":{"spec":{"type":"object","properties":{
           "n":{"type":"integer"},
@@ -32,6 +42,13 @@ public sealed class OwnershipTests
     {
         _live = FieldManager.Apply(_live, new JsonObject { ["spec"] = JsonNode.Parse(spec) }, By(manager), force);
         return _live["spec"]!.ToJsonString();
+    }
+
+    private void Update(string manager, string spec)
+    {
+        var updated = new JsonObject { ["spec"] = JsonNode.Parse(spec) };
+        FieldManager.TrackUpdate(_live!, updated, By(manager));
+        _live = updated;
     }
 
     private string? FieldsOf(string manager) => _live!["metadata"]!["managedFields"]!.AsArray()
