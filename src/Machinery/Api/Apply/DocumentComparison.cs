@@ -6,7 +6,7 @@ namespace MiniKube.Machinery.Api.Apply;
 /// <summary>The fields that a write changed and removed, for tracking their owners. The sets are built from the leaves up, so
 /// unchanged fields need no memory.</summary>
 /// <param name="Changed">The fields that were added or modified, which the writer now owns.</param>
-internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Removed)
+internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Removed, SchemaNode Schema)
 {
     private static readonly JsonObject Empty = [];
     private static readonly Dictionary<string, List<JsonNode?>> NoElements = [];
@@ -14,14 +14,19 @@ internal readonly record struct DocumentComparison(FieldSet Changed, FieldSet Re
     public static DocumentComparison Of(JsonObject before, JsonObject after, SchemaNode schema, bool hasSameSpec = false)
     {
         var found = Members(before, after, new Shape(schema), hasSameSpec ? Level.RootWithoutSpec : Level.Root);
-        return new(found.Changed ?? new FieldSet(), found.Removed ?? new FieldSet());
+        return new(found.Changed ?? new FieldSet(), found.Removed ?? new FieldSet(), schema);
     }
 
     /// <summary>The fields of a manager that the write has changed.</summary>
-    public FieldSet ChangedOf(FieldSet owned) => owned.Intersect(Changed);
+    public FieldSet ChangedOf(FieldSet owned) => Reconcile(owned).Intersect(Changed);
 
     /// <summary>The fields of a manager that the write has neither changed nor removed.</summary>
-    public FieldSet Untouched(FieldSet owned) => owned.Except(Changed).Except(Removed);
+    public FieldSet Untouched(FieldSet owned) => Reconcile(owned).Except(Changed).Except(Removed);
+
+    /// <summary>A definition can make a value atomic while its parts have owners. They then own the whole value. Kubernetes rewrites all
+    /// such paths in every write; it only matters for the values that a write touches.</summary>
+    public FieldSet Reconcile(FieldSet owned) =>
+        Schema.IsStructural ? owned.CollapseAtomic(Changed, new Shape(Schema)).CollapseAtomic(Removed, new Shape(Schema)) : owned;
 
     private static Difference Members(JsonObject? before, JsonObject? after, Shape shape, Level level)
     {

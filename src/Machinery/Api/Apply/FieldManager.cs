@@ -50,7 +50,7 @@ public static class FieldManager
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);
         var changes = WithoutReset(DocumentComparison.Of(live, updated, write.Schema, write.KeepsSpec), write);
         managed.ForOthers(self, changes.Untouched);
-        var own = (managed[self] ?? new FieldSet()).Except(changes.Removed).Union(changes.Changed);
+        var own = changes.Reconcile(managed[self] ?? new FieldSet()).Except(changes.Removed).Union(changes.Changed);
         managed.Put(self, own, changes.Changed.IsEmpty ? null : Stamp(write));
         return managed.ToJson();
     }

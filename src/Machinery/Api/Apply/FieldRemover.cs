@@ -22,7 +22,7 @@ internal static class FieldRemover
     {
         switch (value)
         {
-            case JsonObject { Count: > 0 } obj:
+            case JsonObject { Count: > 0 } obj when shape.IsMapping:
                 Members(obj, set, shape, kept);
                 return obj.Count == 0 && kept?.IsMember != true;
             case JsonArray { Count: > 0 } list when shape.MergesElements:

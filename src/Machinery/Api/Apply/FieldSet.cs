@@ -130,6 +130,22 @@ public sealed partial class FieldSet
         }
     }
 
+    /// <summary>Replaces the paths below an atomic value with the path of that value, but only along the paths of another set.</summary>
+    internal FieldSet CollapseAtomic(FieldSet along, Shape shape)
+    {
+        if (along._children.Count == 0) return this;
+        FieldSet? result = null;
+        foreach (var (step, child) in _children)
+        {
+            if (child._children.Count == 0 || !along._children.TryGetValue(step, out var its)) continue;
+            var below = PathSteps.IsField(step) ? shape.Member(step[2..]) : shape.Element;
+            var collapsed = below.IsMapping || below.MergesElements ? child.CollapseAtomic(its, below) : new FieldSet(isMember: true);
+            if (collapsed != child) (result ??= new FieldSet(IsMember) { _children = new(_children) })._children[step] = collapsed;
+        }
+
+        return result ?? this;
+    }
+
     /// <summary>The node at a step, made if need be. Only while the set is being built.</summary>
     internal FieldSet Below(string step)
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.Api.Tests.Apply;
@@ -26,6 +27,36 @@ public sealed class OwnershipTests
         Apply("a", """{"n":1,"list":[{"k":"y"}]}""");
         Assert.Null(FieldsOf("b"));
         Assert.Equal("""{"n":1,"list":[{"k":"x","v":1}]}""", Apply("a", """{"n":1,"list":[{"k":"x","v":1}]}"""));
+    }
+
+    [Fact]
+    public void An_object_that_has_become_atomic_keeps_its_members()
+    {
+        Apply("a", """{"map":{"x":1}}""");
+        _schema = SchemaWith("atomic");
+        Assert.Equal("""{"map":{"x":1}}""", Apply("a", """{"map":{"x":1}}"""));
+    }
+
+    [Fact]
+    public void The_owner_of_a_member_owns_an_object_that_has_become_atomic()
+    {
+        Apply("a", """{"map":{"x":1}}""");
+        _schema = SchemaWith("atomic");
+        Assert.Equal("Apply failed with 1 conflict: conflict with \"a\": .spec.map",
+            Assert.Throws<StatusException>(() => Apply("b", """{"map":{"y":1}}""")).Message);
+        Apply("b", """{"map":{"y":1}}""", force: true);
+        Assert.Null(FieldsOf("a"));
+    }
+
+    [Theory]
+    [InlineData("""{"n":1,"map":{"y":1}}""")]
+    [InlineData("""{"n":1}""")]
+    public void An_update_takes_an_object_that_has_become_atomic_from_its_owners(string spec)
+    {
+        Apply("a", """{"n":1,"map":{"x":1}}""");
+        _schema = SchemaWith("atomic");
+        Update("b", spec);
+        Assert.Equal("""{"f:spec":{"f:n":{}}}""", FieldsOf("a"));
     }
 
     private static SchemaNode SchemaWith(string mapType) => OpenApiSchemaReader.ReadKind(JsonElement.Parse($$"""
