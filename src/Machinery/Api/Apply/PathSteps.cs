@@ -16,7 +16,7 @@ internal static class PathSteps
 
     public static string Field(string name) => "f:" + name;
 
-    public static string Value(JsonNode? value) => "v:" + Text(value);
+    public static string Value(JsonNode? value) => "v:" + Text(value is JsonValue ? value : Sorted(value));
 
     public static bool IsField(string step) => step.StartsWith("f:", StringComparison.Ordinal);
 
@@ -78,6 +78,15 @@ internal static class PathSteps
         text.Writer.WriteEndObject();
         return "k:" + Encoding.UTF8.GetString(text.Written);
     }
+
+    /// <summary>The order of members must not change the identity of an element.</summary>
+    private static JsonNode? Sorted(JsonNode? value) => value switch
+    {
+        JsonObject obj =>
+            new JsonObject(obj.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => KeyValuePair.Create(m.Key, Sorted(m.Value)))),
+        JsonArray list => new JsonArray([.. list.Select(Sorted)]),
+        _ => value?.DeepClone(),
+    };
 
     private static string Text(JsonNode? value) => value?.ToJsonString(Plain) ?? "null";
 }

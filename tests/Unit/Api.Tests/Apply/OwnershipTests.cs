@@ -59,6 +59,13 @@ public sealed class OwnershipTests
         Assert.Equal("""{"f:spec":{"f:n":{}}}""", FieldsOf("a"));
     }
 
+    [Fact]
+    public void An_object_in_a_set_is_shared_whatever_the_order_of_its_members()
+    {
+        Apply("a", """{"set":[{"x":1,"y":2}]}""");
+        Assert.Equal("""{"set":[{"y":2,"x":1}]}""", Apply("b", """{"set":[{"y":2,"x":1}]}"""));
+    }
+
     private static SchemaNode SchemaWith(string mapType) => OpenApiSchemaReader.ReadKind(JsonElement.Parse($$"""
         {"type":"object","properties":{"spec":{"type":"object","properties":{
           "n":{"type":"integer"},
