@@ -1,7 +1,10 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Patch;
+using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Selectors;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -25,6 +28,19 @@ public sealed class HostileApplyTests
         var conflict = Assert.Throws<StatusException>(() => FieldManager.Apply(live, PodWith("2"), write with { Manager = "y" }, false));
 
         Assert.InRange(conflict.Message.Length, 1, 100_000);
+    }
+
+    [Fact]
+    public void Atomic_values_below_a_long_key_are_reported_briefly()
+    {
+        var schema = OpenApiSchemaReader.ReadKind(JsonElement.Parse("""{"type":"object","x-kubernetes-preserve-unknown-fields":true}"""),
+            new ApiKindAttribute("a.io", "v1", "A"), "");
+        var lists = new JsonObject();
+        for (var i = 0; i < 1000; i++) lists[$"l{i}"] = new JsonArray();
+
+        var error = Assert.Throws<PatchException>(() => FieldOverlay.Apply([], new JsonObject { [Long] = lists }, schema));
+
+        Assert.InRange(error.Message.Length, 1, 100_000);
     }
 
     [Fact]
