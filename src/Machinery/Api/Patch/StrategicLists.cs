@@ -19,12 +19,15 @@ internal static class StrategicLists
         if (patch.Select(e => Identity(e, key)).OfType<string>().CountBy(k => k).Any(k => k.Value > MostRepetitions))
             throw new PatchException($"more than {MostRepetitions} elements of {field.Name} have the same {key}", isMalformed: true);
         var merged = new KeyedElements(original, key);
-        foreach (var element in patch)
-            MergeElement(merged,
-                element as JsonObject ?? throw new PatchException("a list of objects is patched with objects", isMalformed: true), key,
-                field);
-        var present = patch.OfType<JsonObject>().Where(e => StrategicMergePatch.Directive(e) != "delete");
-        return Arrange(merged.ToList(), present, original, key);
+        var present = RunDeletions(merged, patch, key);
+        foreach (var (identity, element) in present)
+        {
+            merged.Put(identity, merged.Find(identity) is { } before
+                ? StrategicMergePatch.Merge(before, element, field.Node.Element)
+                : StrategicMergePatch.Clean(element));
+        }
+
+        return Arrange(merged.ToList(), present.Select(p => p.Element), original, key);
     }
 
     public static void DeletePrimitives(JsonObject original, string name, JsonNode? values)
@@ -91,14 +94,23 @@ internal static class StrategicLists
         return places;
     }
 
-    private static void MergeElement(KeyedElements merged, JsonObject element, string key, SchemaField field)
+    /// <summary>Deletions come first, wherever they are in the patch: to reduce a repeated key to one element, kubectl sends that element
+    /// and then a deletion of the key.</summary>
+    /// <returns>The other elements of the patch.</returns>
+    private static List<(string Identity, JsonObject Element)> RunDeletions(KeyedElements merged, JsonArray patch, string key)
     {
-        if (StrategicMergePatch.IsBareDirective(element)) return;
-        if (Identity(element, key) is not { } identity)
-            throw new PatchException($"map: {element.ToJsonString()} does not contain declared merge key: {key}", isMalformed: true);
-        if (StrategicMergePatch.Directive(element) == "delete") merged.Remove(identity);
-        else if (merged.Find(identity) is { } before) merged.Put(identity, StrategicMergePatch.Merge(before, element, field.Node.Element));
-        else merged.Put(identity, StrategicMergePatch.Clean(element));
+        var present = new List<(string, JsonObject)>(patch.Count);
+        foreach (var node in patch)
+        {
+            if (node is not JsonObject element) throw new PatchException("a list of objects is patched with objects", isMalformed: true);
+            if (StrategicMergePatch.IsBareDirective(element)) continue;
+            if (Identity(element, key) is not { } identity)
+                throw new PatchException($"map: {element.ToJsonString()} does not contain declared merge key: {key}", isMalformed: true);
+            if (StrategicMergePatch.Directive(element) == "delete") merged.Remove(identity);
+            else present.Add((identity, element));
+        }
+
+        return present;
     }
 
     private static List<JsonNode?> Union(JsonArray original, JsonArray patch)

@@ -82,6 +82,10 @@ public class PatchTests
         """{"spec":{"containers":[{"name":"a","env":[{"name":"X","value":"1"}]}]}}""",
         """{"spec":{"containers":[{"name":"a","env":[{"name":"Y","value":"2"},{"name":"X","value":null,"valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}}]}]}}""",
         """{"spec":{"containers":[{"name":"a","env":[{"name":"Y","value":"2"},{"name":"X","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}}]}]}}""")]
+    [InlineData(
+        """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"1"},{"name":"B"},{"name":"A","value":"2"}]}]}}""",
+        """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"3"},{"name":"A","$patch":"delete"}]}]}}""",
+        """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"3"},{"name":"B"}]}]}}""")]
     public void Strategic_merge_patch(string document, string patch, string result) =>
         Assert.True(
             JsonNode.DeepEquals(JsonNode.Parse(result), JsonNode.Parse(Patched(PatchMediaTypes.StrategicMerge, document, patch))),
