@@ -53,7 +53,7 @@ public static class StrategicMergePatch
                 && (name is PatchDirective or RetainKeys || name.StartsWith(SetElementOrder, StringComparison.Ordinal)
                     || name.StartsWith(DeleteFromPrimitives, StringComparison.Ordinal)))
                 continue;
-            if (value is not null) result[name] = CleanValue(value);
+            if (value is not null && (value is not JsonObject obj || Directive(obj) != "delete")) result[name] = CleanValue(value);
         }
 
         return result;

@@ -86,6 +86,7 @@ public class PatchTests
         """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"1"},{"name":"B"},{"name":"A","value":"2"}]}]}}""",
         """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"3"},{"name":"A","$patch":"delete"}]}]}}""",
         """{"spec":{"containers":[{"name":"a","env":[{"name":"A","value":"3"},{"name":"B"}]}]}}""")]
+    [InlineData("""{"spec":{}}""", """{"spec":{"affinity":{"nodeAffinity":{"$patch":"delete"}}}}""", """{"spec":{"affinity":{}}}""")]
     public void Strategic_merge_patch(string document, string patch, string result) =>
         Assert.True(
             JsonNode.DeepEquals(JsonNode.Parse(result), JsonNode.Parse(Patched(PatchMediaTypes.StrategicMerge, document, patch))),
