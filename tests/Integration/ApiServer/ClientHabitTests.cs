@@ -137,6 +137,17 @@ public sealed class ClientHabitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AProtobufBodyMustBeOfTheRightKind()
+    {
+        byte[] secret = "k8s\0\n\f\n\u0002v1\u0012\u0006Secret\u0012\u0005\n\u0003\n\u0001a"u8.ToArray();
+
+        Answer answer = await _server.SendAsync(HttpMethod.Post, ConfigMaps, secret, "application/vnd.kubernetes.protobuf");
+
+        Assert.Contains("Secret in version \"v1\" cannot be handled as a ConfigMap", (string?)answer.Body["message"],
+            StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task DiscoveryIsAvailableAsYamlAndOpenApiNamesSelectableFields()
     {
         await DefineAsync();

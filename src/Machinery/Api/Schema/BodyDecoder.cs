@@ -132,6 +132,11 @@ public static class BodyDecoder
         return decoded.Object;
     }
 
+    /// <summary>For a body that was not read from JSON or YAML. It may lack <c>apiVersion</c> and <c>kind</c>.</summary>
+    /// <exception cref="StatusException">400: it names another kind or version.</exception>
+    public static void CheckKind(JsonObject body, SchemaNode schema) =>
+        CheckKind((string?)body["apiVersion"] ?? "", (string?)body["kind"] ?? "", schema.Kind!, schema);
+
     internal static void CheckKind(string dataVersion, string dataKind, ApiKindAttribute kind, SchemaNode schema)
     {
         var expected = kind.ApiVersion;

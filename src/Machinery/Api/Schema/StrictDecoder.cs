@@ -13,7 +13,6 @@ public static class StrictDecoder
     /// <exception cref="DecodeException">The body is not JSON or does not fit the schema.</exception>
     public static Decoded Decode(ReadOnlySpan<byte> utf8, SchemaNode schema, JsonExtent? stored = null)
     {
-        if (utf8.StartsWith("\uFEFF"u8)) utf8 = utf8[3..];
         var pass = new DecodePass(utf8, schema, JsonExtent.MostAfter(stored));
         try
         {

@@ -91,6 +91,10 @@ public class StrictDecoderTests
     }
 
     [Fact]
+    public void A_byte_order_mark_is_not_json() =>
+        Assert.Contains("json parse error", Refused("\uFEFF{\"kind\":\"Service\"}", Pods), StringComparison.Ordinal);
+
+    [Fact]
     public void Errors_name_the_kind_and_a_syntax_error_shows_the_start()
     {
         Assert.Equal(

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.Machinery.Api.Errors;
@@ -18,7 +19,7 @@ public static class ObjectBody
             || (type == ProtobufBody.MediaType && schema.IsStructural))
             throw ApiErrors.UnsupportedMediaType(Accepted);
         var obj = new ApiObject(type == ProtobufBody.MediaType
-            ? BodyDecoder.Decode(ProtobufBody.Decode(request.Body, schema), schema, validation, request.Context.AddWarning)
+            ? BodyDecoder.Decode(FromProtobuf(request.Body, schema), schema, validation, request.Context.AddWarning)
             : BodyDecoder.Decode(request.Body, type == "application/yaml", schema, validation, request.Context.AddWarning));
         request.Context.Audit?.SetRequest(obj.Document);
         return obj;
@@ -62,5 +63,12 @@ public static class ObjectBody
         if (name.Length > 0 && name != request.Context.Name)
             throw ApiErrors.BadRequest($"the name of the object ({name}) does not match the name on the URL ({request.Context.Name})");
         metadata.Name = request.Context.Name;
+    }
+
+    private static JsonObject FromProtobuf(byte[] body, SchemaNode schema)
+    {
+        JsonObject document = ProtobufBody.Decode(body, schema);
+        BodyDecoder.CheckKind(document, schema);
+        return document;
     }
 }
