@@ -107,6 +107,22 @@ public sealed class ClientHabitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnEmptyDryRunDoesNotWrite() =>
+        Assert.Equal(422, (await PostAsync($"{ConfigMaps}?dryRun=", """{"metadata":{"name":"a"}}""")).Code);
+
+    [Fact]
+    public async Task PreconditionsOfADeletionCanBeInTheQuery()
+    {
+        Answer created = await PostAsync(ConfigMaps, """{"metadata":{"name":"a"}}""");
+
+        Assert.Equal(409, await DeleteAsync("uid=other"));
+        Assert.Equal(409, await DeleteAsync("resourceVersion=1"));
+        Assert.Equal(200, await DeleteAsync($"uid={created.Body["metadata"]!["uid"]}&resourceVersion={created.Version}"));
+
+        async Task<int> DeleteAsync(string query) => (await _server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}/a?{query}")).Code;
+    }
+
+    [Fact]
     public async Task AWebhookCanRunOnTheLoopbackAddress()
     {
         using var webhook = new TcpListener(IPAddress.Loopback, 0);

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.Machinery.Api;
@@ -20,7 +19,7 @@ public static class DeleteOptionsBody
     {
         DeleteOptions options = request.Body.Length > 0
             ? Decode(ObjectBody.MediaType(request), request.Body)
-            : FromQuery(request.Http.Request.Query);
+            : FromQuery(request.Http.Request.Query, isNamed: request.Context.Name.Length > 0);
         Check(options);
         return options;
     }
@@ -43,13 +42,19 @@ public static class DeleteOptionsBody
         }
     }
 
-    private static DeleteOptions FromQuery(IQueryCollection query) => query.Count == 0 ? new DeleteOptions() : new DeleteOptions
+    private static DeleteOptions FromQuery(IQueryCollection query, bool isNamed) => query.Count == 0 ? new DeleteOptions() : new()
     {
+        // For a collection, the resourceVersion is that of the list.
+        Preconditions = PreconditionsOf(ListQuery.Text(query, "uid"), isNamed ? ListQuery.Text(query, "resourceVersion") : ""),
         GracePeriodSeconds = ListQuery.Number(query, "gracePeriodSeconds"),
         PropagationPolicy = ListQuery.Text(query, "propagationPolicy") is { Length: > 0 } policy ? policy : null,
         OrphanDependents = query.ContainsKey("orphanDependents") ? ListQuery.Flag(query, "orphanDependents") : null,
         DryRun = query.ContainsKey("dryRun") ? [.. query["dryRun"].OfType<string>()] : null,
     };
+
+    private static Preconditions? PreconditionsOf(string uid, string version) => uid.Length == 0 && version.Length == 0
+        ? null
+        : new Preconditions { Uid = uid.Length > 0 ? uid : null, ResourceVersion = version.Length > 0 ? version : null };
 
     private static void Check(DeleteOptions options)
     {
@@ -60,9 +65,7 @@ public static class DeleteOptionsBody
         if (options.PropagationPolicy is not (null or "Foreground" or "Background" or "Orphan"))
             errors.Add(FieldError.NotSupported(FieldPath.Of("propagationPolicy"), options.PropagationPolicy,
                 ["Foreground", "Background", "Orphan", "nil"]));
-        if (options.DryRun?.FirstOrDefault(d => d != "All") is not null)
-            errors.Add(FieldError.NotSupported(FieldPath.Of("dryRun"), new JsonArray([.. options.DryRun.Select(d => (JsonNode)d)]),
-                ["All"]));
+        WriteQuery.CheckDryRun(options.DryRun ?? [], errors);
         if (errors.Count > 0)
             throw ApiErrors.Invalid(Kind, "", errors);
     }

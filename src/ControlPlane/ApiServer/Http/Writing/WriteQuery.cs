@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Machinery.Api.Apply;
 using MiniKube.Machinery.Api.Errors;
@@ -13,16 +14,22 @@ public readonly record struct WriteQuery(bool DryRun, string FieldManager, Field
     public static WriteQuery Read(IQueryCollection query, string optionsKind, bool isApply)
     {
         var kind = new GroupKind("meta.k8s.io", optionsKind);
-        string[] dryRun = [.. query["dryRun"].OfType<string>().Where(v => v.Length > 0)];
+        string[] dryRun = [.. query["dryRun"].OfType<string>()];
         string manager = ListQuery.Text(query, "fieldManager");
         bool? force = query.ContainsKey("force") ? ListQuery.Flag(query, "force") : null;
-        List<FieldError> errors = [.. dryRun.Where(d => d != "All").Select(
-            d => FieldError.NotSupported(FieldPath.Of("dryRun"), new System.Text.Json.Nodes.JsonArray(d), ["All"]))];
+        List<FieldError> errors = [];
+        CheckDryRun(dryRun, errors);
         if (optionsKind == "PatchOptions" || manager.Length > 0)
             errors.AddRange(FieldManagerNames.Validate(manager, isApply, force is not null));
         if (errors.Count > 0)
             throw ApiErrors.Invalid(kind, "", errors);
         FieldValidation validation = BodyDecoder.ParseFieldValidation(ListQuery.Text(query, "fieldValidation"), kind);
         return new WriteQuery(dryRun.Length > 0, manager, validation, force);
+    }
+
+    internal static void CheckDryRun(IReadOnlyList<string> values, List<FieldError> errors)
+    {
+        if (values.Any(v => v != "All"))
+            errors.Add(FieldError.NotSupported(FieldPath.Of("dryRun"), new JsonArray([.. values.Select(v => (JsonNode)v)]), ["All"]));
     }
 }
