@@ -51,6 +51,13 @@ public class HostileBodyTests
     public void Anchors_aliases_and_merge_keys_become_what_they_stand_for(string text, string json) =>
         Assert.Equal(json, Encoding.UTF8.GetString(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(text))));
 
+    [Theory]
+    [InlineData("[!!binary aGk=, !!binary \"aG k=\"]", """["hi","hi"]""")]
+    [InlineData("[_1, 1_, -_1, -0, 0644]", """["_1",1,-1,0,420]""")]
+    [InlineData("[0xFFFFFFFFFFFFFFFF, -0xFFFFFFFFFFFFFFFF]", """[18446744073709551615,"-0xFFFFFFFFFFFFFFFF"]""")]
+    public void Scalars_are_read_as_in_Kubernetes(string text, string json) =>
+        Assert.Equal(json, Encoding.UTF8.GetString(YamlDocuments.ToJson(Encoding.UTF8.GetBytes(text))));
+
     [Fact]
     public void One_depth_holds_for_every_way_in()
     {

@@ -1,4 +1,6 @@
+using System.Buffers.Text;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
@@ -10,12 +12,12 @@ public static class YamlScalars
 {
     public static void Write(Utf8JsonWriter writer, Scalar scalar)
     {
-        var text = scalar.Value;
-        if (scalar.Style != ScalarStyle.Plain || (!scalar.Tag.IsEmpty && scalar.Tag.Value == "tag:yaml.org,2002:str"))
-            writer.WriteStringValue(text);
+        var (text, tag) = (scalar.Value, scalar.Tag.IsEmpty ? null : scalar.Tag.Value);
+        if (tag == "tag:yaml.org,2002:binary") writer.WriteStringValue(FromBinary(text));
+        else if (scalar.Style != ScalarStyle.Plain || tag == "tag:yaml.org,2002:str") writer.WriteStringValue(text);
         else if (IsNull(text)) writer.WriteNullValue();
         else if (AsBoolean(text) is { } flag) writer.WriteBooleanValue(flag);
-        else if (AsInteger(text) is { } number) writer.WriteNumberValue(number);
+        else if (AsInteger(text) is { } number) writer.WriteNumberValue((decimal)number);
         else if (AsFloat(text) is { } real) writer.WriteNumberValue(real);
         else writer.WriteStringValue(text);
     }
@@ -23,6 +25,10 @@ public static class YamlScalars
     /// <summary>Whether a string must be quoted to stay one.</summary>
     public static bool LooksTyped(string text) =>
         IsNull(text) || AsBoolean(text) is not null || AsInteger(text) is not null || AsFloat(text) is not null;
+
+    private static string FromBinary(string text) => Base64.IsValid(text)
+        ? Encoding.UTF8.GetString(Convert.FromBase64String(text))
+        : throw YamlDocuments.Fault("!!binary value contains invalid base64 data");
 
     private static bool IsNull(string text) => text is "" or "~" or "null" or "Null" or "NULL";
 
@@ -33,35 +39,37 @@ public static class YamlScalars
         _ => null,
     };
 
-    private static long? AsInteger(string text)
+    private static Int128? AsInteger(string text)
     {
+        if (text.StartsWith('_')) return null;
         var digits = text.Replace("_", "", StringComparison.Ordinal);
         var negative = digits.StartsWith('-');
         if (negative || digits.StartsWith('+')) digits = digits[1..];
         if (digits.Length == 0 || !char.IsAsciiDigit(digits[0])) return null;
-        var value = Magnitude(digits);
-        return negative ? -value : value;
+        if (Magnitude(digits) is not { } magnitude) return null;
+        var value = negative ? -(Int128)magnitude : magnitude;
+        return value >= long.MinValue ? value : null;
     }
 
-    private static long? Magnitude(string digits)
+    private static ulong? Magnitude(string digits)
     {
         if (digits.StartsWith("0x", StringComparison.OrdinalIgnoreCase))
-            return long.TryParse(digits.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex) ? hex : null;
+            return ulong.TryParse(digits.AsSpan(2), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var hex) ? hex : null;
         if (digits.StartsWith("0b", StringComparison.OrdinalIgnoreCase))
-            return long.TryParse(digits.AsSpan(2), NumberStyles.AllowBinarySpecifier, CultureInfo.InvariantCulture, out var bits)
+            return ulong.TryParse(digits.AsSpan(2), NumberStyles.AllowBinarySpecifier, CultureInfo.InvariantCulture, out var bits)
                 ? bits
                 : null;
         if (digits.Length > 1 && digits[0] == '0') return Octal(digits.TrimStart('0').StartsWith('o') ? digits[2..] : digits);
-        return long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
+        return ulong.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;
     }
 
-    private static long? Octal(string digits)
+    private static ulong? Octal(string digits)
     {
-        long value = 0;
+        ulong value = 0;
         foreach (var c in digits)
         {
-            if (c is < '0' or > '7' || value > long.MaxValue / 8) return null;
-            value = (value * 8) + (c - '0');
+            if (c is < '0' or > '7' || value > ulong.MaxValue / 8) return null;
+            value = (value * 8) + (uint)(c - '0');
         }
 
         return value;
