@@ -22,6 +22,9 @@ internal sealed class FasterValueTier : IValueTier
     private volatile ValueEngine? _cleared;
     private Task _compacting = Task.CompletedTask;
     private long _live;
+
+    /// <summary>Bytes removed since all values were last rewritten.</summary>
+    private long _removed;
     private bool _isUsed;
     private int _generation;
 
@@ -40,9 +43,6 @@ internal sealed class FasterValueTier : IValueTier
     }
 
     public long AllocatedBytes => _engine.Size;
-
-    /// <summary>Why values could not be moved to disk and stay in memory; null if there is room.</summary>
-    public string? Shortage => _engine.Shortage;
 
     public void Write(long id, ByteString value) => Write(id, value.Span);
 
@@ -65,6 +65,7 @@ internal sealed class FasterValueTier : IValueTier
         var engine = _engine;
         engine.Delete(id);
         _live -= length + ValueEngine.RecordOverhead;
+        Interlocked.Add(ref _removed, length + ValueEngine.RecordOverhead);
         if (engine.Size < _compactAt || engine.Size < 2 * _live) return;
         lock (_gate)
         {
@@ -81,7 +82,11 @@ internal sealed class FasterValueTier : IValueTier
             return _compacting = Task.Run(async () =>
             {
                 await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                if (engine.Size > Volatile.Read(ref _live) + ValueEngine.SegmentBytes) engine.Compact(whole: true);
+
+                // The size alone does not tell, because it includes the unused ends of pages, which no compaction frees.
+                if (Math.Min(Volatile.Read(ref _removed), engine.Size - Volatile.Read(ref _live)) <= ValueEngine.SegmentBytes) return;
+                Interlocked.Exchange(ref _removed, 0);
+                engine.Compact(whole: true);
             });
         }
     }

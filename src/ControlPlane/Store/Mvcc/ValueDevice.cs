@@ -5,10 +5,10 @@ using Microsoft.Win32.SafeHandles;
 namespace MiniKube.ControlPlane.Store.Mvcc;
 
 /// <summary>
-/// The files of FasterKV, one for each segment. If a write fails, the data stays in memory and <see cref="Shortage"/> says why: FasterKV
-/// itself would wait for a full disk forever. Nothing is synced, because the files are not needed after the process ends. Writes bypass the
-/// page cache if the file system allows it (<see cref="DirectFile"/>), because the log's syncs would have to wait for large amounts of
-/// dirty pages.
+/// The files of FasterKV, one for each segment. If a write fails, the data stays in memory until another write succeeds, and
+/// <see cref="Shortage"/> says why: FasterKV itself would wait for a full disk forever. Nothing is synced, because the files are not needed
+/// after the process ends. Writes bypass the page cache if the file system allows it (<see cref="DirectFile"/>), because the log's syncs
+/// would have to wait for large amounts of dirty pages.
 /// </summary>
 /// <param name="written">Receives the duration of every write.</param>
 internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
@@ -34,6 +34,9 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
     private readonly BlockingCollection<Action> _writes = new(boundedCapacity: 1024);
 #pragma warning restore CA2213
     private readonly Lock _gate = new();
+
+    /// <summary>Keeps a repeated write from creating the file of a removed segment again.</summary>
+    private readonly Lock _removing = new();
     private Thread? _writer;
 
     /// <summary>The last segment that was written. Used by the writer thread only.</summary>
@@ -101,10 +104,14 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
 
     public override void RemoveSegmentAsync(int segment, AsyncCallback callback, IAsyncResult result)
     {
-        if (_files.TryRemove(segment, out var file)) file.Dispose();
-        if (_direct.TryRemove(segment, out var direct)) direct.Dispose();
-        File.Delete(NameOf(segment));
-        foreach (var key in _unwritten.Keys.Where(k => k.Segment == segment)) _unwritten.TryRemove(key, out _);
+        lock (_removing)
+        {
+            if (_files.TryRemove(segment, out var file)) file.Dispose();
+            if (_direct.TryRemove(segment, out var direct)) direct.Dispose();
+            File.Delete(NameOf(segment));
+            foreach (var key in _unwritten.Keys.Where(k => k.Segment == segment)) _unwritten.TryRemove(key, out _);
+        }
+
         callback?.Invoke(result);
     }
 
@@ -147,6 +154,23 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
     private void Write(int segment, ulong address, ReadOnlySpan<byte> bytes)
     {
         UpdateUnwritten(segment, address, bytes);
+        if (TryWrite(segment, address, bytes)) RetryUnwritten();
+        else _unwritten[(segment, address)] = bytes.ToArray();
+    }
+
+    private void RetryUnwritten()
+    {
+        foreach (var (key, bytes) in _unwritten)
+        {
+            lock (_removing)
+            {
+                if (_unwritten.ContainsKey(key) && !TryWrite(key.Segment, key.Address, bytes)) return;
+            }
+        }
+    }
+
+    private bool TryWrite(int segment, ulong address, ReadOnlySpan<byte> bytes)
+    {
         try
         {
             _newest = Math.Max(_newest, segment);
@@ -157,11 +181,12 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
             written?.Invoke(TimeProvider.System.GetElapsedTime(began));
             _unwritten.TryRemove((segment, address), out _);
             Shortage = null;
+            return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            _unwritten[(segment, address)] = bytes.ToArray();
             Shortage = e.Message;
+            return false;
         }
     }
 
@@ -176,6 +201,8 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
 
     private bool Read(int segment, ulong address, Span<byte> target)
     {
+        // Before the file is read, because these bytes may be written and leave memory at any moment.
+        var unwritten = _unwritten.Where(u => u.Key.Segment == segment).Select(u => (u.Key.Address, u.Value)).ToList();
         var isComplete = true;
         try
         {
@@ -184,21 +211,17 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            isComplete = IsUnwritten(segment, address, address + (ulong)target.Length);
+            isComplete = Covers(unwritten, address, address + (ulong)target.Length);
         }
 
-        foreach (var ((inSegment, start), bytes) in _unwritten)
-        {
-            if (inSegment == segment) Overlay(bytes, start, target, address);
-        }
-
+        foreach (var (start, bytes) in unwritten) Overlay(bytes, start, target, address);
         return isComplete;
     }
 
-    /// <summary>Whether all bytes of a range are in memory.</summary>
-    private bool IsUnwritten(int segment, ulong from, ulong to)
+    /// <summary>Whether all bytes of a range are among the pieces.</summary>
+    private static bool Covers(List<(ulong Start, byte[] Bytes)> pieces, ulong from, ulong to)
     {
-        foreach (var ((_, start), bytes) in _unwritten.Where(u => u.Key.Segment == segment).OrderBy(u => u.Key.Address))
+        foreach (var (start, bytes) in pieces.OrderBy(p => p.Start))
         {
             if (start <= from) from = Math.Max(from, start + (ulong)bytes.Length);
         }

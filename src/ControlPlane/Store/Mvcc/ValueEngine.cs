@@ -126,14 +126,14 @@ internal sealed class ValueEngine : IDisposable
         using var session = _store.NewSession(_functions);
         if (whole) _store.Log.ShiftReadOnlyAddress(_store.Log.TailAddress, wait: true);
 
-        // One file at a time: FasterKV copies up to 256 values of any size at once, and keeps their buffers forever.
+        // One file at a time: FasterKV copies up to 256 values of any size at once, and keeps their buffers forever. Each file is
+        // deleted before the next one is copied, because the disk may have no room for a second copy of all values.
         for (long at = _store.Log.BeginAddress, end = _store.Log.SafeReadOnlyAddress; at < end;)
         {
             at = Math.Min(((at / SegmentBytes) + 1) * SegmentBytes, end);
             session.Compact(at, CompactionType.Lookup);
+            _store.Log.Truncate();
         }
-
-        _store.Log.Truncate();
     }
 
     /// <summary>Ends the engine and deletes its files.</summary>

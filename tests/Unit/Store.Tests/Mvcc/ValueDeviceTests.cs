@@ -27,6 +27,24 @@ public sealed class ValueDeviceTests : IDisposable
         static byte[] Value(byte id, int length) => [.. Enumerable.Repeat(id, length)];
     }
 
+    [Fact]
+    public async Task A_failed_write_is_repeated_when_another_one_succeeds()
+    {
+        var obstacle = _folder.CreateSubdirectory("0.0");
+        var buffer = GC.AllocateArray<byte>(Sector, pinned: true);
+        buffer.AsSpan().Fill(7);
+        var address = Marshal.UnsafeAddrOfPinnedArrayElement(buffer, 0);
+        using var device = new ValueDevice(Path.Combine(_folder.FullName, "0"), written: null);
+        var failed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        device.WriteAsync(address, 0, 0, Sector, (_, _, _) => failed.SetResult(), this);
+        await failed.Task;
+
+        obstacle.Delete();
+        device.WriteAsync(address, 1, 0, Sector, (_, _, _) => { }, this);
+        device.Drain();
+        Assert.Equal(buffer, await File.ReadAllBytesAsync(obstacle.FullName));
+    }
+
     [Theory]
     [InlineData(0, 3, true)]
     [InlineData(1, 1, true)]

@@ -25,4 +25,22 @@ public sealed class ValueEngineTests : IDisposable
 
         static byte[] Value(byte id) => [.. Enumerable.Repeat(id, 1_000_000)];
     }
+
+    [Fact]
+    public void A_compaction_needs_no_room_for_a_second_copy_of_all_values()
+    {
+        var mostFiles = 0;
+        using (var engine = new ValueEngine(Path.Combine(_folder.FullName, "0"), _ => mostFiles = Math.Max(mostFiles, Files())))
+        {
+            var value = new byte[1_000_000];
+            for (var id = 0; id < 160; id++) engine.Write(id, value);
+            engine.Compact(whole: true);
+            for (var id = 0; id < 160; id++) Assert.Equal(value.Length, engine.Read(id)?.Length);
+        }
+
+        // The values fill ten files.
+        Assert.InRange(mostFiles, 10, 16);
+
+        int Files() => Directory.GetFiles(_folder.FullName).Length;
+    }
 }

@@ -125,6 +125,19 @@ public sealed class FasterValueTierTests : ValueTierTests, IDisposable
     }
 
     [Fact]
+    public async Task Defragmentation_does_not_rewrite_values_because_they_leave_pages_half_empty()
+    {
+        var pages = 0;
+        using (var tier = new FasterValueTier(_folder, written: _ => pages++))
+        {
+            for (var i = 0; i < 40; i++) tier.Write(i, new byte[1_100_000]);
+            await tier.FreeSpaceAsync();
+        }
+
+        Assert.InRange(pages, 1, 40);
+    }
+
+    [Fact]
     public void Files_of_a_previous_run_are_reused_or_deleted()
     {
         using (var before = Create())
