@@ -22,7 +22,7 @@ public sealed partial class RaftNode
     public bool TryDescribeApplied(out ulong term) => _log.TryTerm(_log.Applied, out term);
 
     /// <summary>
-    /// Drops applied entries up to an index. While a follower is receiving a snapshot, the entries after that snapshot are kept.
+    /// Drops applied entries up to an index. While a follower receives or installs a snapshot, the entries after the newest one are kept.
     /// </summary>
     public void Compact(ulong through)
     {
@@ -35,7 +35,9 @@ public sealed partial class RaftNode
     public void ReportUnreachable(ulong id)
     {
         if (Role == RaftRole.Follower && id == Leader && !_leaderUnreachable) ShortenElectionTimeout();
-        if (Role == RaftRole.Leader && _tracker.Find(id) is { State: ProgressState.Replicate } progress) progress.BecomeProbe();
+        if (Role != RaftRole.Leader || _tracker.Find(id) is not { } progress) return;
+        progress.IsInstalling = false;
+        if (progress.State == ProgressState.Replicate) progress.BecomeProbe();
     }
 
     /// <summary>The snapshot sent to a member has arrived, or has not.</summary>
@@ -45,6 +47,7 @@ public sealed partial class RaftNode
         if (success) progress.BecomeProbe();
         else progress.SnapshotFailed();
         progress.FlowPaused = true;
+        progress.IsInstalling = success;
     }
 
     /// <summary>
@@ -62,8 +65,11 @@ public sealed partial class RaftNode
     private bool HasMemberBehindLog()
     {
         foreach (Progress member in _tracker.Members)
-            if (member.Id != Id && member.IsResponsive && (member.State == ProgressState.Snapshot || member.Next < _log.FirstIndex))
-                return true;
+        {
+            bool isBehind = member.State == ProgressState.Snapshot || member.Next < _log.FirstIndex;
+            if (member.IsInstalling || (member.Id != Id && member.IsResponsive && isBehind)) return true;
+        }
+
         return false;
     }
 

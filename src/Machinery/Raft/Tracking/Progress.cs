@@ -41,6 +41,9 @@ internal sealed class Progress(ulong id, ulong next, RaftConfig config)
     /// <summary>Unlike <see cref="RecentlyActive"/>, this stays true between a check and the member's next response.</summary>
     public bool IsResponsive => RecentlyActive || WasActive;
 
+    /// <summary>The member has received a snapshot and not acknowledged it yet. It may be silent while it installs it.</summary>
+    public bool IsInstalling { get; set; }
+
     /// <summary>Highest heartbeat number that the member has echoed in this term.</summary>
     public ulong AcknowledgedHeartbeat { get; set; }
 
@@ -150,6 +153,7 @@ internal sealed class Progress(ulong id, ulong next, RaftConfig config)
         State = state;
         PendingSnapshot = 0;
         FlowPaused = false;
+        IsInstalling = false;
         _inflights.Clear();
     }
 }
