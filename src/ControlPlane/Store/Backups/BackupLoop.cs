@@ -13,6 +13,7 @@ internal sealed record BackupSchedule(TimeSpan Interval, BackupRetention Retenti
 /// </summary>
 internal sealed class BackupLoop
 {
+    private const int MostSkippedChecks = 31;
     private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(1);
 
@@ -26,6 +27,10 @@ internal sealed class BackupLoop
     private readonly MetricValue _failures;
     private readonly MetricValue _lastTaken;
     private readonly MetricValue _lastProven;
+
+    /// <summary>How many checks are skipped after the last failure. An attempt on a full disk takes its last free space.</summary>
+    private int _backoff;
+    private int _skipped;
 
     /// <param name="drill">Restores a backup, stores the result in its record and returns that.</param>
     public BackupLoop(
@@ -66,26 +71,40 @@ internal sealed class BackupLoop
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
         if (!_consensus.Leader.IsLeader) return;
+        if (_skipped < _backoff)
+        {
+            _skipped++;
+            return;
+        }
+
         try
         {
             var backups = _catalog.List();
             // The drill may have been run by hand, by another leader, or before a restart.
             _lastProven.Set(backups.Where(b => b.Failure is null).Max(b => b.ProvenAt)?.ToUnixTimeSeconds() ?? 0);
             if (backups is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
+            DeleteOld(); // also before the backup, because it may need the space, and the last attempt may have failed
             var taken = await _taker.TakeAsync(cancellationToken);
+            _backoff = 0;
             _lastTaken.Set(taken.TakenAt.ToUnixTimeSeconds());
             BackupLog.Taken(_log, taken.File, taken.Revision, taken.Keys, taken.Size);
             await DrillAsync(taken, cancellationToken);
-            foreach (var old in _schedule.Retention.ToDelete(_catalog.List(), _time.GetUtcNow()))
-            {
-                _catalog.Remove(old.File);
-                BackupLog.Removed(_log, old.File);
-            }
+            DeleteOld();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConsensusException or InvalidDataException)
         {
             _failures.Increment();
             BackupLog.Failed(_log, e);
+            (_backoff, _skipped) = (Math.Min((_backoff * 2) + 1, MostSkippedChecks), 0);
+        }
+    }
+
+    private void DeleteOld()
+    {
+        foreach (var old in _schedule.Retention.ToDelete(_catalog.List(), _time.GetUtcNow()))
+        {
+            _catalog.Remove(old.File);
+            BackupLog.Removed(_log, old.File);
         }
     }
 

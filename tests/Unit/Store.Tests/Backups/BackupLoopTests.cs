@@ -1,0 +1,89 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControlPlane.Store.Backups;
+using MiniKube.ControlPlane.Store.Consensus;
+using MiniKube.ControlPlane.Store.Leases;
+using MiniKube.ControlPlane.Store.Mvcc;
+using MiniKube.ControlPlane.Store.State;
+using MiniKube.Machinery.Hosting.Metrics;
+
+namespace MiniKube.Store.Tests.Backups;
+
+/// <summary>Hourly backups, of which two are kept, when something goes wrong.</summary>
+public sealed class BackupLoopTests : IDisposable
+{
+    private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
+
+    private readonly string _folder = Directory.CreateTempSubdirectory("mk-backups-").FullName;
+    private readonly FakeTimeProvider _time = new();
+    private readonly StoreStateMachine _state;
+    private readonly LocalConsensus _consensus;
+    private readonly BackupCatalog _catalog;
+    private readonly BackupLoop _loop;
+    private Exception? _drillFailure;
+
+    public BackupLoopTests()
+    {
+        _state = new StoreStateMachine(new MemoryValueTier(), listener: null, new LeaseClock(_time));
+        _consensus = new LocalConsensus(_state);
+        _catalog = new BackupCatalog(_folder);
+        _loop = new BackupLoop(
+            _consensus, new BackupTaker(_consensus, _state, _catalog, _time), _catalog,
+            new BackupSchedule(Hour, new BackupRetention(2, null)),
+            (file, _) => _drillFailure is null ? Task.FromResult(_catalog.Read(file)) : throw _drillFailure,
+            new MetricRegistry(), _time, NullLogger.Instance);
+    }
+
+    public void Dispose()
+    {
+        _state.Dispose();
+        Directory.Delete(_folder, recursive: true);
+    }
+
+    [Fact]
+    public async Task Backups_do_not_pile_up_while_drills_end_without_a_result()
+    {
+        _drillFailure = new InvalidDataException("the restore drill exited with code 137");
+        await RunAsync(hours: 6);
+        Assert.Equal(3, _catalog.List().Count);
+    }
+
+    [Fact]
+    public async Task Old_backups_are_deleted_although_no_new_one_can_be_taken()
+    {
+        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1), -age * Hour);
+        _consensus.Failing = ConsensusFailure.Timeout;
+        await _loop.CheckAsync(default);
+        Assert.Equal(2, _catalog.List().Count);
+    }
+
+    [Fact]
+    public async Task The_pause_after_a_failed_backup_grows()
+    {
+        _consensus.Failing = ConsensusFailure.Timeout;
+        for (var check = 0; check < 3; check++) await _loop.CheckAsync(default);
+        _consensus.Failing = null;
+        for (var check = 0; check < 3; check++) await _loop.CheckAsync(default);
+        Assert.Empty(_catalog.List());
+        await _loop.CheckAsync(default);
+        Assert.Single(_catalog.List());
+    }
+
+    private async Task RunAsync(int hours)
+    {
+        for (var check = 0; check < hours * 4; check++)
+        {
+            await _loop.CheckAsync(default);
+            _time.Advance(Hour / 4);
+        }
+    }
+
+    /// <summary>Creates a file whose time is relative to now.</summary>
+    private string Add(string file, TimeSpan when)
+    {
+        var path = _catalog.PathOf(file);
+        File.WriteAllText(path, "");
+        File.SetLastWriteTimeUtc(path, (_time.GetUtcNow() + when).UtcDateTime);
+        return path;
+    }
+}
