@@ -91,8 +91,9 @@ internal sealed class BackupLoop
             await DrillAsync(taken, cancellationToken);
             DeleteOld();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ConsensusException or InvalidDataException)
+        catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
+            // No failure of a backup is a reason to stop the member.
             _failures.Increment();
             BackupLog.Failed(_log, e);
             (_backoff, _skipped) = (Math.Min((_backoff * 2) + 1, MostSkippedChecks), 0);

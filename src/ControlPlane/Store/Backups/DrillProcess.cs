@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 
 namespace MiniKube.ControlPlane.Store.Backups;
@@ -17,7 +18,7 @@ internal sealed class DrillProcess(string folder, BackupCatalog catalog)
         using var process = Process.Start(start) ?? throw new InvalidDataException("the restore drill could not be started");
         try
         {
-            process.PriorityClass = ProcessPriorityClass.BelowNormal;
+            LowerPriority(process);
             var (output, error) = (
                 process.StandardOutput.ReadToEndAsync(cancellationToken), process.StandardError.ReadToEndAsync(cancellationToken));
             await process.WaitForExitAsync(cancellationToken);
@@ -31,6 +32,18 @@ internal sealed class DrillProcess(string folder, BackupCatalog catalog)
         {
             process.Kill();
             throw;
+        }
+    }
+
+    private static void LowerPriority(Process process)
+    {
+        try
+        {
+            process.PriorityClass = ProcessPriorityClass.BelowNormal;
+        }
+        catch (Exception e) when (e is Win32Exception or InvalidOperationException)
+        {
+            // It has inherited an even lower priority, or has already exited.
         }
     }
 }

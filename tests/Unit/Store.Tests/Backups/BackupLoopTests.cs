@@ -69,6 +69,14 @@ public sealed class BackupLoopTests : IDisposable
         Assert.Single(_catalog.List());
     }
 
+    [Fact]
+    public async Task A_drill_that_cannot_be_started_does_not_end_the_loop()
+    {
+        _drillFailure = new System.ComponentModel.Win32Exception("Resource temporarily unavailable");
+        await RunAsync(hours: 2);
+        Assert.Equal(2, _catalog.List().Count);
+    }
+
     private async Task RunAsync(int hours)
     {
         for (var check = 0; check < hours * 4; check++)
