@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using MiniKube.ControlPlane.Store.Wal;
 
 namespace MiniKube.ControlPlane.Store.Backups;
@@ -8,7 +9,7 @@ namespace MiniKube.ControlPlane.Store.Backups;
 /// The folder of backups: saved snapshots (<c>*.db</c>), each with a record (<c>*.db.json</c>). A file gets its final name only when it is
 /// complete and durable. Several members can share a folder.
 /// </summary>
-internal sealed class BackupCatalog
+internal sealed partial class BackupCatalog
 {
     private const string Suffix = ".db";
     private const string RecordSuffix = ".json";
@@ -28,6 +29,9 @@ internal sealed class BackupCatalog
 
     public static string NameFor(DateTimeOffset takenAt, long revision) =>
         string.Create(CultureInfo.InvariantCulture, $"store-{takenAt.UtcDateTime:yyyyMMdd'T'HHmmss'Z'}-r{revision}{Suffix}");
+
+    /// <summary>Whether a name is from <see cref="NameFor"/>.</summary>
+    public static bool IsScheduled(string file) => ScheduledName().IsMatch(file);
 
     /// <summary>
     /// All backups, newest first. A backup without a record, for example one that was copied here by hand, is described by its file alone.
@@ -117,4 +121,7 @@ internal sealed class BackupCatalog
         BufferSize = 128 << 10,
         UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
     });
+
+    [GeneratedRegex(@"^store-\d{8}T\d{6}Z-r\d+\.db$")]
+    private static partial Regex ScheduledName();
 }

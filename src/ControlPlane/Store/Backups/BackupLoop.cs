@@ -82,7 +82,7 @@ internal sealed class BackupLoop
             var backups = _catalog.List();
             // The drill may have been run by hand, by another leader, or before a restart.
             _lastProven.Set(backups.Where(b => b.Failure is null).Max(b => b.ProvenAt)?.ToUnixTimeSeconds() ?? 0);
-            if (backups is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
+            if (Scheduled(backups) is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
             DeleteOld(); // also before the backup, because it may need the space, and the last attempt may have failed
             var taken = await _taker.TakeAsync(cancellationToken);
             _backoff = 0;
@@ -100,9 +100,13 @@ internal sealed class BackupLoop
         }
     }
 
+    /// <summary>Leaves out backups that were saved by hand.</summary>
+    private static List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>
+        [.. backups.Where(b => BackupCatalog.IsScheduled(b.File))];
+
     private void DeleteOld()
     {
-        foreach (var old in _schedule.Retention.ToDelete(_catalog.List(), _time.GetUtcNow()))
+        foreach (var old in _schedule.Retention.ToDelete(Scheduled(_catalog.List()), _time.GetUtcNow()))
         {
             _catalog.Remove(old.File);
             BackupLog.Removed(_log, old.File);

@@ -77,6 +77,15 @@ public sealed class BackupLoopTests : IDisposable
         Assert.Equal(2, _catalog.List().Count);
     }
 
+    [Fact]
+    public async Task A_backup_that_was_saved_by_hand_is_kept()
+    {
+        var mine = Add("before-upgrade.db", -Hour);
+        await RunAsync(hours: 4);
+        Assert.True(File.Exists(mine));
+        Assert.Equal(3, _catalog.List().Count);
+    }
+
     private async Task RunAsync(int hours)
     {
         for (var check = 0; check < hours * 4; check++)
