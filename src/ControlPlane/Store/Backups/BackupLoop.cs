@@ -100,9 +100,9 @@ internal sealed class BackupLoop
         }
     }
 
-    /// <summary>Leaves out backups that were saved by hand.</summary>
-    private static List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>
-        [.. backups.Where(b => BackupCatalog.IsScheduled(b.File))];
+    /// <summary>Leaves out backups that were saved by hand, and those that a wrong clock has dated in the future.</summary>
+    private List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>
+        [.. backups.Where(b => BackupCatalog.IsScheduled(b.File) && b.TakenAt - _time.GetUtcNow() < _schedule.Interval)];
 
     private void DeleteOld()
     {

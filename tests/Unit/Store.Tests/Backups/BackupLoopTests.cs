@@ -86,6 +86,14 @@ public sealed class BackupLoopTests : IDisposable
         Assert.Equal(3, _catalog.List().Count);
     }
 
+    [Fact]
+    public async Task A_backup_from_the_future_neither_stops_nor_replaces_new_ones()
+    {
+        Add(BackupCatalog.NameFor(_time.GetUtcNow() + (100 * Hour), 1), 100 * Hour);
+        await RunAsync(hours: 4);
+        Assert.Equal(2, _catalog.List().Count(b => b.TakenAt < _time.GetUtcNow()));
+    }
+
     private async Task RunAsync(int hours)
     {
         for (var check = 0; check < hours * 4; check++)
