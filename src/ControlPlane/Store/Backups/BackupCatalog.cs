@@ -113,6 +113,15 @@ internal sealed partial class BackupCatalog
         File.Delete(PathOf(file + RecordSuffix));
     }
 
+    /// <summary>Deletes what a crash has left of backups. Another member may still be writing newer files.</summary>
+    public void RemoveUnfinished(DateTimeOffset writtenBefore)
+    {
+        foreach (var part in Directory.GetFiles(_folder, "store-*" + Unfinished))
+        {
+            if (File.GetLastWriteTimeUtc(part) < writtenBefore.UtcDateTime) File.Delete(part);
+        }
+    }
+
     private static FileStream CreatePrivate(string path) => new(path, new FileStreamOptions
     {
         Mode = FileMode.Create,

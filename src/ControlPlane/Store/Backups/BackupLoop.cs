@@ -14,6 +14,7 @@ internal sealed record BackupSchedule(TimeSpan Interval, BackupRetention Retenti
 internal sealed class BackupLoop
 {
     private const int MostSkippedChecks = 31;
+    private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(1);
 
@@ -52,7 +53,7 @@ internal sealed class BackupLoop
         var catalog = new BackupCatalog(options.BackupDir);
         var taker = new BackupTaker(parts.Consensus, parts.State, catalog, time);
         var schedule = new BackupSchedule(options.BackupInterval, BackupRetention.Parse(options.BackupRetention)!);
-        var drill = new DrillProcess(options.BackupDir, catalog);
+        var drill = new DrillProcess(Environment.ProcessPath!, options.BackupDir, catalog);
         return new BackupLoop(
             parts.Consensus, taker, catalog, schedule,
             (file, cancellationToken) => options.BackupDrill
@@ -106,6 +107,7 @@ internal sealed class BackupLoop
 
     private void DeleteOld()
     {
+        _catalog.RemoveUnfinished(_time.GetUtcNow() - AbandonedAfter);
         foreach (var old in _schedule.Retention.ToDelete(Scheduled(_catalog.List()), _time.GetUtcNow()))
         {
             _catalog.Remove(old.File);

@@ -4,16 +4,31 @@ using System.Diagnostics;
 namespace MiniKube.ControlPlane.Store.Backups;
 
 /// <summary>Runs the restore drill in a separate process with low priority, so that it does not affect the running store.</summary>
-internal sealed class DrillProcess(string folder, BackupCatalog catalog)
+internal sealed class DrillProcess(string program, string folder, BackupCatalog catalog)
 {
     /// <returns>The backup's record with the result.</returns>
     /// <exception cref="InvalidDataException">The drill could not be run.</exception>
     public async Task<BackupRecord> RunAsync(string file, CancellationToken cancellationToken)
     {
-        var start = new ProcessStartInfo(Environment.ProcessPath!, ["drill", "--backup-dir", folder, "--backup", file])
+        // A drill that is killed cannot delete its copy of the store, which contains all Secrets.
+        var scratch = Directory.CreateTempSubdirectory("mk-drill-");
+        try
+        {
+            return await RunInAsync(scratch.FullName, file, cancellationToken);
+        }
+        finally
+        {
+            scratch.Delete(recursive: true);
+        }
+    }
+
+    private async Task<BackupRecord> RunInAsync(string scratch, string file, CancellationToken cancellationToken)
+    {
+        var start = new ProcessStartInfo(program, ["drill", "--backup-dir", folder, "--backup", file])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            Environment = { ["TMPDIR"] = scratch },
         };
         using var process = Process.Start(start) ?? throw new InvalidDataException("the restore drill could not be started");
         try
@@ -31,6 +46,7 @@ internal sealed class DrillProcess(string folder, BackupCatalog catalog)
         catch (OperationCanceledException)
         {
             process.Kill();
+            await process.WaitForExitAsync(CancellationToken.None);
             throw;
         }
     }

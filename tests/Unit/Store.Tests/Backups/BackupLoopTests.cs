@@ -94,6 +94,25 @@ public sealed class BackupLoopTests : IDisposable
         Assert.Equal(2, _catalog.List().Count(b => b.TakenAt < _time.GetUtcNow()));
     }
 
+    [Fact]
+    public async Task An_interrupted_backup_is_deleted_unless_it_may_still_be_written()
+    {
+        var (abandoned, current) = (Add("store-1.db.part", -Hour), Add("store-2.db.part", TimeSpan.Zero));
+        await _loop.CheckAsync(default);
+        Assert.Equal((false, true), (File.Exists(abandoned), File.Exists(current)));
+    }
+
+    [Fact]
+    public async Task A_drill_that_is_killed_leaves_no_temporary_files()
+    {
+        var program = Path.Combine(_folder, "drill");
+        await File.WriteAllTextAsync(program, "#!/bin/sh\nmktemp >\"$0.made\"\nkill -9 $$\n");
+        File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Add("a.db", TimeSpan.Zero);
+        await Assert.ThrowsAsync<InvalidDataException>(() => new DrillProcess(program, _folder, _catalog).RunAsync("a.db", default));
+        Assert.False(File.Exists(Assert.Single(await File.ReadAllLinesAsync(program + ".made"))));
+    }
+
     private async Task RunAsync(int hours)
     {
         for (var check = 0; check < hours * 4; check++)
