@@ -88,8 +88,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
 
         var write = StoreCommand.Encode(new PutRequest { Key = Probe, Value = Probe }, Caller.Store);
         var written = await consensus.ProposeAsync(write, cancellationToken);
-        var alarmed = state.Alarms.All.Count > 0;
-        checks.Add(new DrillCheck("a write", "succeeds", written.Value is PutResponse || alarmed ? "succeeds" : $"{written.Value}"));
+        checks.Add(new DrillCheck("a write", "succeeds", written.Value is PutResponse ? "succeeds" : $"{written.Value}"));
     }
 
     private static DrillCheck Check(string what, long recorded, long restored) => new(what, $"{recorded}", $"{restored}");

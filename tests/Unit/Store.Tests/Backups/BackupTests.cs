@@ -68,6 +68,18 @@ public sealed class BackupTests : IDisposable
         Assert.Contains("FAILED", List(), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(AlarmType.Nospace, true)]
+    [InlineData(AlarmType.Corrupt, false)]
+    public async Task A_backup_of_a_corrupt_store_is_not_proven(AlarmType alarm, bool isProven)
+    {
+        await FillAsync();
+        await ProposeAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = 1, Alarm = alarm });
+        var taken = await Taker().TakeAsync(default);
+        var record = (await new RestoreDrill(_catalog, _time).RunAsync(taken.File, default)).Record;
+        Assert.Equal(isProven, record.Failure is null);
+    }
+
     [Fact]
     public async Task A_backup_without_a_record_is_compared_with_its_own_contents()
     {
