@@ -10,13 +10,23 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 /// release.</param>
 internal sealed record CopyComparison(IReadOnlyList<Member> Agreeing, IReadOnlyList<Member> Differing, IReadOnlyList<Member> Unknown)
 {
-    /// <summary>Whether it is probably this member that is wrong: at least as many members differ as agree, including itself.</summary>
-    public bool IsOutvoted => Differing.Count > 0 && Differing.Count >= Agreeing.Count + 1;
+    /// <summary>Whether a majority of all members agrees with this one.</summary>
+    public bool IsConfirmed { get; private init; }
+
+    /// <summary>Whether a majority of all members agrees on other data.</summary>
+    public bool IsOutvoted { get; private init; }
 
     public static CopyComparison Of(HistoryHash own, IEnumerable<(Member Member, HistoryHash? Hash)> others)
     {
-        var groups = others.ToLookup(o => Judge(own, o.Hash), o => o.Member);
-        return new CopyComparison([.. groups[true]], [.. groups[false]], [.. groups[null]]);
+        var groups = others.ToLookup(o => Judge(own, o.Hash));
+        var majority = ((groups.Sum(g => g.Count()) + 1) / 2) + 1;
+        return new CopyComparison(Members(true), Members(false), Members(null))
+        {
+            IsConfirmed = groups[true].Count() + 1 >= majority,
+            IsOutvoted = groups[false].CountBy(o => o.Hash!.Hash).Any(same => same.Value >= majority),
+        };
+
+        Member[] Members(bool? agrees) => [.. groups[agrees].Select(o => o.Member)];
     }
 
     /// <summary>Member names for log messages.</summary>

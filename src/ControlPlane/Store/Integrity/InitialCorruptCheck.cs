@@ -30,8 +30,9 @@ internal sealed class InitialCorruptCheck(IConsensus consensus, IPeerComparison 
         if (found.IsOutvoted)
             throw new InvalidDataException(
                 $"found data inconsistency with peers: at revision {own.Revision} this member's keys differ from those of {CopyComparison.Names(found.Differing)}");
-        if (found.Differing.Count > 0) IntegrityLog.OtherDiffers(log, CopyComparison.Names(found.Differing), own.Revision);
-        else IntegrityLog.Same(log, own.Revision, found.Agreeing.Count);
+        if (found.Differing.Count == 0) IntegrityLog.Same(log, own.Revision, found.Agreeing.Count);
+        else if (found.IsConfirmed) IntegrityLog.OtherDiffers(log, CopyComparison.Names(found.Differing), own.Revision);
+        else IntegrityLog.Undecided(log, CopyComparison.Names(found.Differing), own.Revision);
     }
 
     /// <summary>Asks until the member answers or time is up.</summary>

@@ -15,6 +15,10 @@ internal static partial class IntegrityLog
         Message = "The keys of {Members} at revision {Revision} differ from those of this member and most others")]
     public static partial void OtherDiffers(ILogger log, string members, long revision);
 
+    [LoggerMessage(Level = LogLevel.Error,
+        Message = "The keys of {Members} at revision {Revision} differ from this member's, and no majority shows which are right")]
+    public static partial void Undecided(ILogger log, string members, long revision);
+
     [LoggerMessage(Level = LogLevel.Critical,
         Message = "The keys of member {Member} at revision {Revision} differ from the others': raising the CORRUPT alarm, which stops all writes")]
     public static partial void Corrupt(ILogger log, string member, long revision);

@@ -8,7 +8,8 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 
 /// <summary>
 /// <c>--experimental-corrupt-check-time</c>: the leader periodically compares its keys with the other members'. It raises the CORRUPT
-/// alarm, which ends writes, for members that differ from the majority, which can be the leader itself.
+/// alarm, which ends writes, for members that differ from the majority, which can be the leader itself. Without a majority it raises the
+/// alarm for member 0, like etcd.
 /// </summary>
 internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, TimeProvider time, ILogger log)
 {
@@ -35,7 +36,7 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
         }
     }
 
-    private async Task CheckAsync(IPeerComparison peers, CancellationToken cancellationToken)
+    internal async Task CheckAsync(IPeerComparison peers, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(CheckTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
@@ -44,14 +45,25 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
         var others = parts.Consensus.Members.Members.Where(m => m.Id != parts.Consensus.MemberId).ToArray();
         var answers = await Task.WhenAll(others.Select(m => peers.HashOfAsync(m.Id, own.Revision, either.Token)));
         var found = CopyComparison.Of(own, others.Zip(answers));
-        if (found.IsOutvoted) await RaiseAsync(parts.Consensus.MemberId, own.Revision, cancellationToken);
-        else foreach (var member in found.Differing) await RaiseAsync(member.Id, own.Revision, cancellationToken);
+        if (found.Differing.Count == 0) return;
+        if (found.IsOutvoted) await BlameAsync(parts.Consensus.MemberId, own.Revision, cancellationToken);
+        else if (found.IsConfirmed) foreach (var member in found.Differing) await BlameAsync(member.Id, own.Revision, cancellationToken);
+        else if (!parts.State.Alarms.IsRaised(AlarmType.Corrupt))
+        {
+            IntegrityLog.Undecided(log, CopyComparison.Names(found.Differing), own.Revision);
+            await RaiseAsync(0, cancellationToken);
+        }
     }
 
-    private async Task RaiseAsync(ulong member, long revision, CancellationToken cancellationToken)
+    private async Task BlameAsync(ulong member, long revision, CancellationToken cancellationToken)
     {
         if (parts.State.Alarms.All.Any(a => a.MemberID == member && a.Alarm == AlarmType.Corrupt)) return;
         IntegrityLog.Corrupt(log, member.ToString("x", System.Globalization.CultureInfo.InvariantCulture), revision);
+        await RaiseAsync(member, cancellationToken);
+    }
+
+    private async Task RaiseAsync(ulong member, CancellationToken cancellationToken)
+    {
         var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = member, Alarm = AlarmType.Corrupt };
         await parts.Consensus.ProposeAsync(StoreCommand.Encode(alarm, Caller.Store), cancellationToken);
     }

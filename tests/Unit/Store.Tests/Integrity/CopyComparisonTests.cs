@@ -26,7 +26,9 @@ public sealed class CopyComparisonTests
         Assert.False(Compare(Own, Own).IsOutvoted);
         Assert.False(Compare(Own, other).IsOutvoted);
         Assert.True(Compare(other, other).IsOutvoted);
-        Assert.True(Compare(other).IsOutvoted);
+        Assert.False(Compare(other).IsOutvoted);
+        Assert.False(Compare(other, null).IsOutvoted);
+        Assert.False(Compare(other, Own with { Hash = 3 }).IsOutvoted);
         Assert.False(Compare(null, null).IsOutvoted);
         Assert.True(Compare(Own, other, other, other).IsOutvoted);
     }
