@@ -16,6 +16,15 @@ public sealed partial class ConsensusHost
     Task<HistoryHash?> IPeerComparison.HashOfAsync(ulong memberId, long revision, CancellationToken cancellationToken) =>
         _peers.HashAsync(memberId, revision, cancellationToken);
 
-    Task<HistoryHash?> IPeerReports.HashAsync(long revision, CancellationToken cancellationToken) =>
-        (_machine as IHashedState)?.HashAsync(revision, cancellationToken) ?? Task.FromResult<HistoryHash?>(null);
+    async Task<HistoryHash?> IPeerReports.HashAsync(long revision, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return _machine is IHashedState state ? await state.HashAsync(revision, cancellationToken) : null;
+        }
+        catch (InvalidDataException)
+        {
+            return HistoryHash.Damaged;
+        }
+    }
 }

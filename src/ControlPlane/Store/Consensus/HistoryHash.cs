@@ -5,7 +5,11 @@ namespace MiniKube.ControlPlane.Store.Consensus;
 /// <param name="CompactRevision">Hashes can be compared only if this is equal.</param>
 /// <param name="NewestRevision">The member's revision at that moment.</param>
 /// <param name="Hash">Equal for equal histories.</param>
-public sealed record HistoryHash(long Revision, long CompactRevision, long NewestRevision, uint Hash);
+public sealed record HistoryHash(long Revision, long CompactRevision, long NewestRevision, uint Hash)
+{
+    /// <summary>The answer of a member that cannot read one of its values.</summary>
+    public static HistoryHash Damaged { get; } = new(-1, -1, -1, 0);
+}
 
 /// <summary>A state machine whose replicas can be compared. Thread-safe.</summary>
 public interface IHashedState

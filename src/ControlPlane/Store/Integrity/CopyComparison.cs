@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 
 /// <summary>Compares the hashes of the other members with this one's.</summary>
 /// <param name="Agreeing">Members with the same data.</param>
-/// <param name="Differing">Members with other data at the same revision and the same compaction.</param>
+/// <param name="Differing">Members with other data at the same revision and the same compaction, or with a missing value.</param>
 /// <param name="Unknown">Members that cannot be compared: not reachable, too far behind, compacted at another revision, or of an older
 /// release.</param>
 internal sealed record CopyComparison(IReadOnlyList<Member> Agreeing, IReadOnlyList<Member> Differing, IReadOnlyList<Member> Unknown)
@@ -23,7 +23,7 @@ internal sealed record CopyComparison(IReadOnlyList<Member> Agreeing, IReadOnlyL
         return new CopyComparison(Members(true), Members(false), Members(null))
         {
             IsConfirmed = groups[true].Count() + 1 >= majority,
-            IsOutvoted = groups[false].CountBy(o => o.Hash!.Hash).Any(same => same.Value >= majority),
+            IsOutvoted = groups[false].Where(o => o.Hash != HistoryHash.Damaged).CountBy(o => o.Hash!.Hash).Any(n => n.Value >= majority),
         };
 
         Member[] Members(bool? agrees) => [.. groups[agrees].Select(o => o.Member)];
@@ -36,6 +36,10 @@ internal sealed record CopyComparison(IReadOnlyList<Member> Agreeing, IReadOnlyL
             members.Select(m => m.Name.Length > 0 ? m.Name : m.Id.ToString("x", System.Globalization.CultureInfo.InvariantCulture)).Order(
                 StringComparer.Ordinal));
 
-    private static bool? Judge(HistoryHash own, HistoryHash? other) =>
-        other is null || other.Revision != own.Revision || other.CompactRevision != own.CompactRevision ? null : other.Hash == own.Hash;
+    private static bool? Judge(HistoryHash own, HistoryHash? other)
+    {
+        if (other == HistoryHash.Damaged) return false;
+        if (other is null || other.Revision != own.Revision || other.CompactRevision != own.CompactRevision) return null;
+        return other.Hash == own.Hash;
+    }
 }

@@ -13,8 +13,6 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 /// </summary>
 internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(5);
-
     /// <summary>Returns immediately if the check is disabled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -27,9 +25,7 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
             {
                 await CheckAsync(peers, cancellationToken);
             }
-            catch (Exception e) when (
-                e is ConsensusException or InvalidDataException
-                    || (e is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+            catch (Exception e) when (e is ConsensusException or InvalidDataException)
             {
                 IntegrityLog.CheckFailed(log, e);
             }
@@ -38,19 +34,14 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
 
     internal async Task CheckAsync(IPeerComparison peers, CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(CheckTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
-        await parts.Consensus.ReadIndexAsync(either.Token);
-        if (await parts.State.HashAsync(0, either.Token) is not { } own) return;
-        var others = parts.Consensus.Members.Members.Where(m => m.Id != parts.Consensus.MemberId).ToArray();
-        var answers = await Task.WhenAll(others.Select(m => peers.HashOfAsync(m.Id, own.Revision, either.Token)));
-        var found = CopyComparison.Of(own, others.Zip(answers));
-        if (found.Differing.Count == 0) return;
-        if (found.IsOutvoted) await BlameAsync(parts.Consensus.MemberId, own.Revision, cancellationToken);
-        else if (found.IsConfirmed) foreach (var member in found.Differing) await BlameAsync(member.Id, own.Revision, cancellationToken);
+        await parts.Consensus.ReadIndexAsync(cancellationToken);
+        var hashes = new PeerHashes(parts.Consensus, peers, parts.State, time, log);
+        if (await hashes.CompareAsync(cancellationToken) is not var (revision, found) || found.Differing.Count == 0) return;
+        if (found.IsOutvoted) await BlameAsync(parts.Consensus.MemberId, revision, cancellationToken);
+        else if (found.IsConfirmed) foreach (var member in found.Differing) await BlameAsync(member.Id, revision, cancellationToken);
         else if (!parts.State.Alarms.IsRaised(AlarmType.Corrupt))
         {
-            IntegrityLog.Undecided(log, CopyComparison.Names(found.Differing), own.Revision);
+            IntegrityLog.Undecided(log, CopyComparison.Names(found.Differing), revision);
             await RaiseAsync(0, cancellationToken);
         }
     }

@@ -7,7 +7,7 @@ namespace MiniKube.Store.Tests.Consensus;
 /// A state machine that keeps a list of requests. A repeated request is ignored, so callers can retry. The result is the position in the
 /// list, starting at 1.
 /// </summary>
-internal sealed class ListMachine : IStateMachine
+internal sealed class ListMachine : IStateMachine, IHashedState
 {
     private readonly List<byte[]> _items = [];
 
@@ -44,6 +44,9 @@ internal sealed class ListMachine : IStateMachine
     public void CompleteBatch(ulong appliedIndex)
     {
     }
+
+    public Task<HistoryHash?> HashAsync(long revision, CancellationToken cancellationToken) =>
+        throw new InvalidDataException("a value is missing");
 
     public ISnapshotSource CaptureSnapshot()
     {

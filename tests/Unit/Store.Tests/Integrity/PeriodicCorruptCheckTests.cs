@@ -12,12 +12,15 @@ using MiniKube.ControlPlane.Store.Mvcc;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Watch;
 using MiniKube.Machinery.Hosting.Metrics;
+using MiniKube.Store.Tests.Consensus;
 
 namespace MiniKube.Store.Tests.Integrity;
 
 /// <summary>The leader, whose id is 0xA1, compares its keys with those of members 2 and 3.</summary>
 public sealed class PeriodicCorruptCheckTests
 {
+    private static readonly TimeSpan SlowHash = TimeSpan.FromSeconds(20);
+
     private readonly FakeTimeProvider _time = new();
 
     [Theory]
@@ -26,8 +29,22 @@ public sealed class PeriodicCorruptCheckTests
     [InlineData("other", "same", 2)]
     [InlineData("other", "other", 0xA1)]
     [InlineData("other", "down", 0)]
+    [InlineData("damaged", "same", 2)]
+    [InlineData("damaged", "damaged", 0)]
     public async Task The_alarm_names_a_member_only_if_a_majority_differs_from_it(string second, string third, int? blamed) =>
         Assert.Equal((ulong?)blamed, await CheckAsync(new MemoryValueTier(), second, third));
+
+    [Fact]
+    public async Task The_others_get_more_time_if_hashing_is_slow() =>
+        Assert.Equal(2ul, await CheckAsync(new SlowTier(_time), "other", "slow"));
+
+    [Fact]
+    public async Task A_member_with_a_missing_value_says_that_it_is_damaged()
+    {
+        await using var cluster = new TestCluster(1);
+        await cluster.StartAllAsync();
+        Assert.Equal(HistoryHash.Damaged, await ((IPeerReports)cluster.Hosts[1]).HashAsync(0, default));
+    }
 
     /// <summary>Returns the member of the alarm; null if none is raised.</summary>
     private async Task<ulong?> CheckAsync(IValueTier values, string second, string third)
@@ -56,11 +73,34 @@ public sealed class PeriodicCorruptCheckTests
         {
             var behavior = memberId == 2 ? second : third;
             if (behavior == "down") time.Advance(TimeSpan.FromHours(1));
+            if (behavior == "slow") time.Advance(SlowHash);
             return Task.FromResult<HistoryHash?>(cancellationToken.IsCancellationRequested ? null : behavior switch
             {
                 "other" => own with { Hash = own.Hash + 1 },
+                "damaged" => HistoryHash.Damaged,
                 _ => own,
             });
         }
+    }
+
+    private sealed class SlowTier(FakeTimeProvider time) : IValueTier
+    {
+        private ByteString? _value;
+
+        public long AllocatedBytes => 0;
+
+        public void Write(long id, ByteString value) => _value = ByteString.CopyFrom(value.Span);
+
+        public ByteString? Read(long id)
+        {
+            time.Advance(SlowHash);
+            return _value;
+        }
+
+        public void Remove(long id, int length) => Clear();
+
+        public void Clear() => _value = null;
+
+        public void Dispose() => Clear();
     }
 }
