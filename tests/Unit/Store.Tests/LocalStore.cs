@@ -30,6 +30,8 @@ public sealed class LocalStore : IAsyncDisposable
 
     public LocalConsensus Consensus { get; }
 
+    internal WatchHub Watches { get; private init; } = null!;
+
     public string Address { get; }
 
     public GrpcChannel Channel { get; }
@@ -45,7 +47,7 @@ public sealed class LocalStore : IAsyncDisposable
         var consensus = new LocalConsensus(state) { CaughtUp = caughtUp ?? Task.CompletedTask };
         var parts = new StoreParts(consensus, state, watches, new MetricRegistry());
         var server = new StoreServer(options, parts, NullLoggerFactory.Instance, time);
-        var store = new LocalStore(server, state, consensus, options.ListenClientUrls[0]);
+        var store = new LocalStore(server, state, consensus, options.ListenClientUrls[0]) { Watches = watches };
         while (!server.Urls.Any() && !store._running.IsCompleted) await Task.Yield();
         if (store._running.IsFaulted) await store._running;
         return store;

@@ -58,18 +58,13 @@ internal static class LocalWatch
         }
     }
 
-    /// <summary>Creates the watch, and then stays open until the reader stops.</summary>
     private sealed class OneRequest(WatchCreateRequest create) : IAsyncStreamReader<WatchRequest>
     {
-        private bool _asked;
+        private int _calls;
 
         public WatchRequest Current { get; } = new() { CreateRequest = create };
 
-        public async Task<bool> MoveNext(CancellationToken cancellationToken)
-        {
-            if (_asked) await Task.Delay(Timeout.Infinite, cancellationToken);
-            return _asked = true;
-        }
+        public Task<bool> MoveNext(CancellationToken cancellationToken) => Task.FromResult(_calls++ == 0);
     }
 
     private sealed class Writer(ChannelWriter<WatchResponse> responses) : IServerStreamWriter<WatchResponse>

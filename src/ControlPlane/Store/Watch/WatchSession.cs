@@ -42,7 +42,7 @@ internal sealed partial class WatchSession
         _refusal = refusal;
     }
 
-    /// <summary>Serves the stream until the client ends it or the token is cancelled.</summary>
+    /// <summary>Serves the stream until it fails or the token is cancelled. As in etcd, watches outlast the last request.</summary>
     public async Task RunAsync(IAsyncStreamReader<WatchRequest> requests, CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -51,6 +51,7 @@ internal sealed partial class WatchSession
         try
         {
             await await Task.WhenAny(serving, receiving);
+            await serving;
         }
         finally
         {

@@ -11,6 +11,7 @@ internal sealed class WatchStream : IAsyncStreamReader<WatchRequest>, IServerStr
     private readonly Queue<WatchRequest> _requests = new();
     private readonly StoreWorld _world;
     private readonly Action<WatchStream, WatchResponse> _received;
+    private readonly SimCall _call;
     private TaskCompletionSource<bool>? _waiting;
     private bool _ended;
     private long _busyUntil;
@@ -22,7 +23,8 @@ internal sealed class WatchStream : IAsyncStreamReader<WatchRequest>, IServerStr
         Member = member;
         Process = process;
         _received = received;
-        process.Later(world.Network.Delay(), () => _ = ServeAsync(front, token));
+        _call = new SimCall(token);
+        process.Later(world.Network.Delay(), () => _ = ServeAsync(front));
     }
 
     public SimMember Member { get; }
@@ -44,6 +46,7 @@ internal sealed class WatchStream : IAsyncStreamReader<WatchRequest>, IServerStr
     {
         _ended = true;
         Answer();
+        _call.GiveUp();
     });
 
     public Task<bool> MoveNext(CancellationToken cancellationToken)
@@ -72,11 +75,15 @@ internal sealed class WatchStream : IAsyncStreamReader<WatchRequest>, IServerStr
         waiting.SetResult(next is not null);
     }
 
-    private async Task ServeAsync(Front front, string? token)
+    private async Task ServeAsync(Front front)
     {
         try
         {
-            await front.Watches.Watch(this, this, new SimCall(token));
+            await front.Watches.Watch(this, this, _call);
+        }
+        catch (OperationCanceledException) when (_ended)
+        {
+            // The client has left.
         }
         catch (Exception fault) when (fault is not PowerCutException)
         {
