@@ -6,18 +6,19 @@ namespace MiniKube.ControlPlane.Store.Mvcc;
 /// <summary>Evaluates the compares of a transaction against a view.</summary>
 internal static class TxnCompare
 {
-    /// <summary>Whether all compares are true.</summary>
-    public static bool All(MvccView view, IEnumerable<Compare> compares)
+    /// <summary>Whether all compares are true; null if a compaction has removed a value from the view.</summary>
+    public static bool? All(MvccView view, IEnumerable<Compare> compares)
     {
         foreach (var compare in compares)
         {
-            if (!Holds(view, compare)) return false;
+            var holds = Holds(view, compare);
+            if (holds != true) return holds;
         }
 
         return true;
     }
 
-    private static bool Holds(MvccView view, Compare compare)
+    private static bool? Holds(MvccView view, Compare compare)
     {
         var range = KeyRange.Of(compare.Key, compare.RangeEnd);
         if (range.IsSingle)
@@ -33,7 +34,8 @@ internal static class TxnCompare
         {
             if (!cursor.Current.TryVisibleAt(view.Revision, out var version)) continue;
             any = true;
-            if (!Holds(view, compare, cursor.Current, version)) return false;
+            var holds = Holds(view, compare, cursor.Current, version);
+            if (holds != true) return holds;
         }
 
         return any || HoldsForMissingKey(compare);
@@ -43,17 +45,17 @@ internal static class TxnCompare
     private static bool HoldsForMissingKey(Compare compare) =>
         compare.Target != CompareTarget.Value && Decide(0L.CompareTo(Wanted(compare)), compare.Result);
 
-    private static bool Holds(MvccView view, Compare compare, KeyHistory history, in KeyVersion version)
+    private static bool? Holds(MvccView view, Compare compare, KeyHistory history, in KeyVersion version)
     {
-        var order = compare.Target switch
+        int? order = compare.Target switch
         {
             CompareTarget.Version => version.Version.CompareTo(compare.Version),
             CompareTarget.Create => version.CreateRevision.CompareTo(compare.CreateRevision),
             CompareTarget.Mod => version.Main.CompareTo(compare.ModRevision),
             CompareTarget.Lease => version.Lease.CompareTo(compare.Lease),
-            _ => view.Load(history, version, withValue: true)!.Value.Span.SequenceCompareTo(compare.Value.Span),
+            _ => view.Load(history, version, withValue: true)?.Value.Span.SequenceCompareTo(compare.Value.Span),
         };
-        return Decide(order, compare.Result);
+        return order is { } known ? Decide(known, compare.Result) : null;
     }
 
     private static long Wanted(Compare compare) => compare.Target switch

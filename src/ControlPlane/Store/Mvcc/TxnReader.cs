@@ -9,8 +9,10 @@ internal static class TxnReader
     /// <summary>Returns null and the response, or the error; see <see cref="RangeReader.Read"/>.</summary>
     public static StoreError? Read(MvccView view, TxnRequest request, out TxnResponse response, out bool valueLost)
     {
-        response = new TxnResponse { Succeeded = TxnCompare.All(view, request.Compare) };
-        valueLost = false;
+        var holds = TxnCompare.All(view, request.Compare);
+        response = new TxnResponse { Succeeded = holds == true };
+        valueLost = holds is null;
+        if (valueLost) return null;
         foreach (var op in response.Succeeded ? request.Success : request.Failure)
         {
             StoreError? refusal;

@@ -23,7 +23,7 @@ internal sealed class TxnApplier(KvApplier kv)
 
     private static void Decide(MvccView view, TxnRequest request, Queue<bool> path)
     {
-        var holds = TxnCompare.All(view, request.Compare);
+        var holds = TxnCompare.All(view, request.Compare) ?? throw new InvalidDataException("a value is missing");
         path.Enqueue(holds);
         foreach (var op in holds ? request.Success : request.Failure)
         {
