@@ -124,8 +124,9 @@ internal sealed class SnapshotTaker(
         {
             // The member stops; the entries are in the log.
         }
-        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or InvalidDataException)
         {
+            // Values can be missing if a snapshot from the leader was installed meanwhile.
             ConsensusLog.SnapshotFailed(log, point.Index, failure);
         }
     }

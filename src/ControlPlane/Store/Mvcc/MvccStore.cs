@@ -102,6 +102,7 @@ internal sealed class MvccStore : IDisposable
     {
         _tree.Clear();
         _candidates.Clear();
+        _pins.Clear();
         _values.Clear();
         Size = 0;
         Revision = revision;

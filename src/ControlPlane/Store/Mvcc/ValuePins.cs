@@ -33,6 +33,9 @@ internal sealed class ValuePins(IValueTier values)
         _waiting.Clear();
     }
 
+    /// <summary>Forgets the pending removals, because the values start again. Called by the applier.</summary>
+    public void Clear() => _waiting.Clear();
+
     public void Unpin()
     {
         lock (_gate) _pins--;

@@ -21,8 +21,8 @@ internal sealed class ListMachine : IStateMachine, IHashedState
     /// <summary>The size that the machine claims to have.</summary>
     public long Size { get; set; }
 
-    /// <summary>Writing a snapshot fails as on a full disk.</summary>
-    public bool SnapshotsFail { get; set; }
+    /// <summary>What writing a snapshot throws; null if it succeeds.</summary>
+    public Exception? SnapshotFailure { get; set; }
 
     public void Apply(in CommittedEntry entry, IApplyContext context)
     {
@@ -50,7 +50,7 @@ internal sealed class ListMachine : IStateMachine, IHashedState
 
     public ISnapshotSource CaptureSnapshot()
     {
-        lock (_items) return new Source([.. _items], SnapshotsFail);
+        lock (_items) return new Source([.. _items], SnapshotFailure);
     }
 
     public async Task RestoreAsync(Stream source, ulong appliedIndex, CancellationToken cancellationToken)
@@ -72,11 +72,11 @@ internal sealed class ListMachine : IStateMachine, IHashedState
         }
     }
 
-    private sealed class Source(List<byte[]> items, bool fails) : ISnapshotSource
+    private sealed class Source(List<byte[]> items, Exception? failure) : ISnapshotSource
     {
         public async Task WriteToAsync(Stream target, CancellationToken cancellationToken)
         {
-            if (fails) throw new IOException("No space left on device");
+            if (failure is not null) throw failure;
             var length = new byte[4];
             foreach (byte[] item in items)
             {

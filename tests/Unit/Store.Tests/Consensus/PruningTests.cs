@@ -28,10 +28,13 @@ public sealed class PruningTests : IAsyncLifetime
 
     public Task DisposeAsync() => _cluster.DisposeAsync().AsTask();
 
-    [Fact]
-    public async Task A_defragmentation_whose_snapshot_fails_keeps_the_marked_one()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_defragmentation_whose_snapshot_fails_keeps_the_marked_one(bool isDiskFull)
     {
-        _cluster.Machines[1].SnapshotsFail = true;
+        _cluster.Machines[1].SnapshotFailure =
+            isDiskFull ? new IOException("No space left on device") : new InvalidDataException("a value is missing");
         await Host.FreeSpaceAsync(default);
         await _cluster.StopAsync(1);
         await AssertCompleteAsync();

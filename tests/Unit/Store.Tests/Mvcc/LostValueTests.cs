@@ -35,6 +35,22 @@ public sealed class LostValueTests : IDisposable
         Assert.True(valueLost);
     }
 
+    [Fact]
+    public void Removals_that_waited_for_a_reader_do_not_affect_restored_values()
+    {
+        var first = Put();
+        Put();
+        using (_keys.Pin())
+        {
+            _keys.Compact(_keys.Revision);
+            _keys.Reset(_keys.Revision, compactRevision: -1);
+            _keys.RestoreValue(first, Key.Span);
+        }
+
+        _keys.Publish();
+        Assert.Equal(Key, _keys.View.Values.Read(first.ValueId));
+    }
+
     private KeyVersion Put()
     {
         var txn = _keys.Begin();
