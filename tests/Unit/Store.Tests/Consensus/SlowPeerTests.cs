@@ -40,6 +40,22 @@ public sealed class SlowPeerTests
         await Task.Run(peers.Flush).WaitAsync(TimeSpan.FromMinutes(5));
     }
 
+    [Fact]
+    public async Task A_snapshot_that_is_queued_when_its_link_is_closed_is_reported_as_lost()
+    {
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        var reports = new Reports();
+        await using (var peers = new GrpcPeers(new PeerOptions { ListenUrls = [$"http://127.0.0.1:{FreePort.Take()}"] }))
+        {
+            await peers.StartAsync(reports, CancellationToken.None);
+            peers.SetMembers(new MemberList([new Member { Id = 2, PeerUrls = [$"http://{listener.LocalEndpoint}"] }], []));
+            peers.Send(new Message { Type = MessageType.Snapshot, From = 1, To = 2, Term = 1 });
+        }
+
+        Assert.False(reports.WasSnapshotSent);
+    }
+
     private static byte[] Hello()
     {
         byte[] hello = new PeerHello { LowestProtocol = 1, HighestProtocol = 2 }.ToByteArray();
@@ -57,15 +73,15 @@ public sealed class SlowPeerTests
 
         public MemberList Members => MemberList.Empty;
 
+        public bool? WasSnapshotSent { get; private set; }
+
         public ValueTask ReceiveAsync(Message message, bool more, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
         public void Unreachable(ulong memberId)
         {
         }
 
-        public void SnapshotSent(ulong memberId, bool success)
-        {
-        }
+        public void SnapshotSent(ulong memberId, bool success) => WasSnapshotSent = success;
 
         public Stream? OpenSnapshot(ulong index) => null;
 

@@ -97,6 +97,7 @@ internal sealed partial class PeerLink : IAsyncDisposable
     {
         await _stop.CancelAsync();
         await _running;
+        DropQueue(); // the core sends nothing more to the member until it learns what became of a queued snapshot
         _channel?.Dispose();
         _connectNow.Dispose();
         _stop.Dispose();
