@@ -28,7 +28,7 @@ public sealed record RaftConfig
     /// <summary>Ticks between heartbeats.</summary>
     public int HeartbeatTicks { get; init; } = 1;
 
-    /// <summary>Maximum payload of one append message. A single larger entry is allowed.</summary>
+    /// <summary>Maximum payload of one message. A single larger entry is allowed.</summary>
     public long MaxMessageBytes { get; init; } = 1 << 20;
 
     /// <summary>Maximum number of unacknowledged append messages to one follower.</summary>

@@ -82,8 +82,15 @@ public sealed partial class RaftNode
     {
         if (!HasForwards) return;
         _forwards++;
-        if (Leader != 0)
-            Send(new Message { Type = MessageType.Propose, From = Id, To = Leader, LogTerm = Term, Entries = _forwarded.ToArray() });
+        for (int from = 0, to; Leader != 0 && from < _forwarded.Count; from = to)
+        {
+            long bytes = _forwarded[from].Size;
+            for (to = from + 1; to < _forwarded.Count && bytes + _forwarded[to].Size <= _config.MaxMessageBytes; to++)
+                bytes += _forwarded[to].Size;
+            Entry[] entries = [.. _forwarded[from..to]];
+            Send(new Message { Type = MessageType.Propose, From = Id, To = Leader, LogTerm = Term, Entries = entries });
+        }
+
         _forwarded.Clear();
     }
 }
