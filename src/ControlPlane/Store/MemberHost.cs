@@ -29,8 +29,10 @@ internal static class MemberHost
     {
         _ = new StoreTls(options); // a wrong certificate must stop the start before a new cluster is written to the folder
         using var folder = DataFolderLock.Take(options.DataFolder);
-        await RecoverCommands.PrepareAsync(options, logs.CreateLogger("Store"), cancellationToken);
+        var log = logs.CreateLogger("Store");
+        await RecoverCommands.PrepareAsync(options, log, cancellationToken);
         var identity = await StoreIdentity.ResolveAsync(options, cancellationToken);
+        if (identity.HasData && options.InitialCluster.Length > 0) StoreLog.InitialClusterIgnored(log, options.DataFolder);
         var metrics = new MetricRegistry();
         var watches = new WatchHub();
         var values = Values(options, metrics);
@@ -38,7 +40,7 @@ internal static class MemberHost
         await using var consensus = await ConsensusHost.StartAsync(
             Settings(options, identity, logs, time, metrics), state, Peers(options, logs, time, metrics), cancellationToken);
         if (options.ChecksAtStart)
-            await new InitialCorruptCheck(consensus, consensus, state, time, logs.CreateLogger("Store")).RunAsync(cancellationToken);
+            await new InitialCorruptCheck(consensus, consensus, state, time, log).RunAsync(cancellationToken);
         await using var server = new StoreServer(options, new StoreParts(consensus, state, watches, metrics), logs, time);
         await new LoopGroup(time)
             .Add("consensus", stop => consensus.Completion.WaitAsync(stop))

@@ -21,6 +21,9 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether the identity is from the folder.</summary>
+    public bool HasData { get; private init; }
+
     /// <exception cref="ConfigurationException">The flags contradict each other, or no member of the existing cluster answers or knows
     /// this one.</exception>
     public static async Task<StoreIdentity> ResolveAsync(StoreOptions options, CancellationToken cancellationToken)
@@ -33,7 +36,7 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
             ClientUrls = [.. options.ClientUrls],
         };
         if (Recovery.ReadOwner(options.DataFolder) is { } owner)
-            return new StoreIdentity(owner.ClusterId, self with { Id = owner.MemberId }, []);
+            return new StoreIdentity(owner.ClusterId, self with { Id = owner.MemberId }, []) { HasData = true };
         var members = ParseCluster(options);
         if (!members.TryGetValue(options.Name, out var urls))
             throw new ConfigurationException($"couldn't find local name \"{options.Name}\" in the initial cluster configuration");

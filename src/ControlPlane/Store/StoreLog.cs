@@ -38,6 +38,10 @@ internal static partial class StoreLog
         "This member is now the only member of the new cluster {Cluster}, at revision {Revision}; its previous data is in {SetAside}")]
     public static partial void ForcedNewCluster(ILogger log, string cluster, long revision, string setAside);
 
+    [LoggerMessage(109, LogLevel.Information,
+        "Ignoring --initial-cluster: {Folder} already has data, which includes the members. Use 'member add' to add one")]
+    public static partial void InitialClusterIgnored(ILogger log, string folder);
+
     [LoggerMessage(106, LogLevel.Warning, "{Member} is {State}")]
     public static partial void Leadership(ILogger log, string member, string state);
 }

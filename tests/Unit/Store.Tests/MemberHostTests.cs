@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.Store;
+using MiniKube.Store.Tests.Consensus;
+
+namespace MiniKube.Store.Tests;
+
+public sealed class MemberHostTests : IDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("mk-member-");
+
+    public void Dispose() => _folder.Delete(recursive: true);
+
+    [Fact]
+    public async Task A_member_with_data_logs_that_it_ignores_the_initial_cluster()
+    {
+        Assert.DoesNotContain("Ignoring --initial-cluster", await RunAsync(), StringComparison.Ordinal);
+        Assert.Contains("Ignoring --initial-cluster", await RunAsync(), StringComparison.Ordinal);
+    }
+
+    /// <summary>Starts and stops the member, and returns its log.</summary>
+    private async Task<string> RunAsync()
+    {
+        var peer = $"http://127.0.0.1:{FreePort.Take()}";
+        var options = new StoreOptions
+        {
+            DataDir = _folder.FullName,
+            Name = "a",
+            InitialCluster = $"a={peer}",
+            InitialAdvertisePeerUrls = [peer],
+            ListenPeerUrls = [peer],
+            ListenClientUrls = [$"http://127.0.0.1:{FreePort.Take()}"],
+        };
+        using var log = new ListLog();
+        using var stop = new CancellationTokenSource();
+        var running = MemberHost.RunAsync(options, log, TimeProvider.System, stop.Token);
+        await TestCluster.EventuallyAsync(() => running.IsCompleted || log.Text.Contains("Serving clients", StringComparison.Ordinal));
+        await stop.CancelAsync();
+        Assert.True(await Record.ExceptionAsync(() => running) is null or OperationCanceledException, $"{running.Exception}");
+        return log.Text;
+    }
+
+    private sealed class ListLog : ILoggerFactory, ILogger
+    {
+        private readonly ConcurrentQueue<string> _lines = new();
+
+        public string Text => string.Join('\n', _lines);
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public bool IsEnabled(LogLevel logLevel) => true;
+
+        public void Log<TState>(
+            LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+            _lines.Enqueue(formatter(state, exception));
+
+        public void Dispose() => _lines.Clear();
+    }
+}
