@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
@@ -67,7 +68,7 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
                 return false; // there may be objects
             try
             {
-                await DeleteAllAsync(resource, cancellationToken);
+                await DeleteAllAsync(definition, resource, cancellationToken);
             }
             catch (StatusException e)
             {
@@ -87,17 +88,23 @@ internal sealed class DefinitionCleanup(DefinitionServing serving, IObjectReader
         return left == 0;
     }
 
-    private async Task DeleteAllAsync(ResourceDescriptor resource, CancellationToken cancellationToken)
+    private async Task DeleteAllAsync(KnownDefinition definition, ResourceDescriptor resource, CancellationToken cancellationToken)
     {
         ObjectSnapshot objects = await reader.FreshSnapshotAsync(resource, cancellationToken);
+        // Another server may have released the definition. The objects of the next one with that name have the same keys.
+        ApiObject? now = await reader.GetFreshAsync(CustomResourceDefinitionResource.Descriptor, "", definition.Name, cancellationToken);
+        if (now?.Metadata.Uid != definition.Object.Metadata!.Uid)
+            return;
         var options = new ParallelOptions { MaxDegreeOfParallelism = Parallel, CancellationToken = cancellationToken };
         await System.Threading.Tasks.Parallel.ForEachAsync(objects.Items.Range(), options, async (obj, stop) =>
         {
-            if (obj.ToObject().Metadata.IsBeingDeleted)
+            ObjectMetadata metadata = obj.ToObject().Metadata;
+            if (metadata.IsBeingDeleted)
                 return;
             try
             {
-                await writer.DeleteAsync(null, resource, obj.Namespace, obj.Name, null, stop);
+                await writer.DeleteAsync(null, resource, obj.Namespace, obj.Name,
+                    new DeleteOptions { Preconditions = new() { Uid = metadata.Uid } }, stop);
             }
             catch (StatusException e) when (e.IsNotFound || e.IsConflict)
             {

@@ -89,6 +89,26 @@ public sealed class DefinitionDeletionTests : IDisposable
         timeout.SetResult();
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_late_cleanup_does_not_delete_the_objects_of_a_new_definition_with_the_same_name(bool hasListed)
+    {
+        ResourceDescriptor peers = await ServeAsync("peers", 1, "alive");
+        _objects.With(peers, """{"metadata":{"name":"x","uid":"old"}}""");
+        ObjectSnapshot stale = await SnapshotAsync();
+        if (!hasListed) Recreate();
+        var writer = new FailingDeletes(_objects, "other", Task.CompletedTask) { BeforeDelete = Recreate };
+
+        await new DefinitionCleanup(_serving, _objects, writer, TimeProvider.System) { MaxWait = Timeout.InfiniteTimeSpan }
+            .RunAsync(stale, default);
+
+        Assert.NotNull(await _objects.FindAsync(peers, "", "x", default));
+
+        void Recreate() => _objects.With(Group, Definitions, """{"metadata":{"name":"peers.example.com","uid":"new"}}""")
+            .With(peers, """{"metadata":{"name":"x","uid":"new"}}""");
+    }
+
     /// <summary>Another server may have seen only the first one.</summary>
     [Fact]
     public async Task A_kind_belongs_to_the_definition_that_was_stored_first()
@@ -127,6 +147,8 @@ public sealed class DefinitionDeletionTests : IDisposable
 
     private sealed class FailingDeletes(InMemoryObjects objects, string plural, Task timeout) : IObjectWriter
     {
+        public Action? BeforeDelete { get; init; }
+
         public ValueTask<ApiObject> CreateAsync(RequestContext? cause, ResourceDescriptor resource, ApiObject obj,
             CancellationToken cancellationToken) => objects.CreateAsync(cause, resource, obj, cancellationToken);
 
@@ -140,6 +162,7 @@ public sealed class DefinitionDeletionTests : IDisposable
         public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name,
             DeleteOptions? options, CancellationToken cancellationToken)
         {
+            BeforeDelete?.Invoke();
             if (resource.Resource == plural)
             {
                 await timeout;

@@ -89,7 +89,10 @@ internal sealed class InMemoryObjects : IObjectReader, IObjectWriter
     public async ValueTask DeleteAsync(RequestContext? cause, ResourceDescriptor resource, string ns, string name, DeleteOptions? options,
         CancellationToken cancellationToken)
     {
-        LastDeleted = await GetFreshAsync(resource, ns, name, cancellationToken);
+        ApiObject? found = await GetFreshAsync(resource, ns, name, cancellationToken);
+        if (options?.Preconditions?.Uid is { } uid && found is not null && found.Metadata.Uid != uid)
+            throw ApiErrors.Conflict(new GroupResource(resource.Group, resource.Resource), name, "another uid");
+        LastDeleted = found;
         Remove(resource, ns, name);
     }
 
