@@ -41,13 +41,21 @@ public sealed class CustomResourceStrategy(
         return null;
     }
 
-    public override async ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken)
+    public override async ValueTask<CreationParent?> ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken)
     {
-        StoredObject? found =
-            await c.Objects.FindAsync(CustomResourceDefinitionResource.Descriptor, "", definition.Name!, cancellationToken);
-        if (found is null || KnownDefinition.Of(found)?.Object.Metadata is not { DeletionTimestamp: null } now || now.Uid != definition.Uid)
-            throw ApiErrors.Forbidden(new GroupResource(type.Group, type.Plural), c.Name,
-                "create not allowed while custom resource definition is terminating");
+        ResourceDescriptor definitions = CustomResourceDefinitionResource.Descriptor;
+        StoredObject? found = await c.Objects.FindAsync(definitions, "", definition.Name!, cancellationToken);
+        ObjectMeta? cached = found is null ? null : KnownDefinition.Of(found)?.Object.Metadata;
+        Confirm(cached is { DeletionTimestamp: null } && cached.Uid == definition.Uid);
+        return new CreationParent(definitions, definition.Name!, found!.ResourceVersion,
+            now => Confirm(now is { Metadata.IsBeingDeleted: false } && now.Metadata.Uid == definition.Uid));
+
+        void Confirm(bool isActive)
+        {
+            if (!isActive)
+                throw ApiErrors.Forbidden(new GroupResource(type.Group, type.Plural), c.Name,
+                    "create not allowed while custom resource definition is terminating");
+        }
     }
 
     public override void PrepareForCreate(RequestContext c, ApiObject obj)

@@ -122,7 +122,8 @@ public class ResourceStrategy
         default;
 
     /// <summary>Performs a final check before a new object is stored, after all webhooks have responded.</summary>
-    public virtual ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) => default;
+    /// <returns>The object that the result depends on, if any.</returns>
+    public virtual ValueTask<CreationParent?> ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) => default;
 
     public virtual ValueTask<IAllocation?> BeginUpdateAsync(RequestContext c, ApiObject obj, ApiObject old,
         CancellationToken cancellationToken) =>
@@ -157,3 +158,8 @@ public readonly record struct DeletePlan(long? GracePeriodSeconds)
 
     public static DeletePlan After(long seconds) => new(seconds);
 }
+
+/// <summary>A cluster-scoped object that must still permit a creation at the moment when it is stored.</summary>
+/// <param name="Revision">The revision at which it was checked.</param>
+/// <param name="Confirm">Checks a later state (null if it is gone), and throws to refuse the creation.</param>
+public sealed record CreationParent(ResourceDescriptor Resource, string Name, long Revision, Action<ApiObject?> Confirm);

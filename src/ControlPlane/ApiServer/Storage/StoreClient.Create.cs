@@ -23,10 +23,10 @@ public sealed partial class StoreClient
     private long _fenceRevision;
 
     /// <param name="lease">0 for none.</param>
-    /// <param name="parent">Another key that must still have its mod revision.</param>
+    /// <param name="parents">Other keys that must still have their mod revisions. Their values can be large, and are not read.</param>
     /// <param name="findAsync">Called if a response is lost. Returns the revision at which this value was written, or 0 if that has not
     /// happened up to the given revision.</param>
-    public async Task<WriteResult> CreateAsync(string key, byte[] value, long lease, (string Key, long Revision)? parent,
+    public async Task<WriteResult> CreateAsync(string key, byte[] value, long lease, (string Key, long Revision)[] parents,
         Func<long, Task<long>> findAsync)
     {
         var id = ByteString.CopyFromUtf8(key);
@@ -35,15 +35,14 @@ public sealed partial class StoreClient
             long fence = Volatile.Read(ref _fenceRevision);
             TxnRequest creation = Guarded(Put(id, value, lease), _fence, fence);
             Guard(creation, id, 0);
-            if (parent is { } other)
-                Guard(creation, ByteString.CopyFromUtf8(other.Key), other.Revision);
+            creation.Compare.AddRange(parents.Select(p => HasRevision(ByteString.CopyFromUtf8(p.Key), p.Revision)));
             int calls = 0;
             var (response, mayHaveArrived) = await connection.CallAsync(
                 (m, o) => m.Kv.TxnAsync(++calls == 1 ? creation : Guarded(Put(_fence, [], 0), _fence, fence), o), options.WriteBudget,
                 CancellationToken.None, isWrite: true);
             long fenceNow = response.Succeeded ? response.Header.Revision : Current(response, 0)?.ModRevision ?? 0;
             if (calls == 1 && (response.Succeeded || fenceNow == fence))
-                return new WriteResult(response.Succeeded, response.Header.Revision, Current(response, 1), Current(response, 2));
+                return new WriteResult(response.Succeeded, response.Header.Revision, Current(response, 1));
             Volatile.Write(ref _fenceRevision, fenceNow);
             if (calls > 1)
                 failed++;

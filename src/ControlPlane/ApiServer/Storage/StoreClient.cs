@@ -148,15 +148,12 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
     /// <summary>Makes a transaction depend on the mod revision of a key, and read that key if it fails.</summary>
     private static void Guard(TxnRequest request, ByteString key, long expected)
     {
-        request.Compare.Add(new Compare
-        {
-            Key = key,
-            Target = Compare.Types.CompareTarget.Mod,
-            Result = Compare.Types.CompareResult.Equal,
-            ModRevision = expected,
-        });
+        request.Compare.Add(HasRevision(key, expected));
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
     }
+
+    private static Compare HasRevision(ByteString key, long revision) =>
+        new() { Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = revision };
 
     private async Task<WriteResult> WriteAsync(ByteString key, long expected, RequestOp operation, CancellationToken cancellationToken)
     {
@@ -203,8 +200,7 @@ public sealed partial class StoreClient(StoreConnection connection, StoreOptions
 
 /// <summary>The result of a guarded write. If it was refused, <c>Current</c> is the present value, or null if there is none.</summary>
 /// <param name="Revision">The store's revision after the write.</param>
-/// <param name="Parent">As <c>Current</c>, for the other key that the write depended on.</param>
-public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current, KeyValue? Parent = null)
+public readonly record struct WriteResult(bool Written, long Revision, KeyValue? Current)
 {
     /// <summary>The response to a deletion was lost, and the history does not show which client deleted the key.</summary>
     public bool IsUnconfirmed { get; init; }

@@ -66,6 +66,6 @@ public sealed partial class StaleCacheTests
     {
         var options = Patient(servers);
         using var connection = new StoreConnection(options, TimeProvider.System);
-        return await new StoreClient(connection, options).CreateAsync("/new", [1], 0, null, findAsync);
+        return await new StoreClient(connection, options).CreateAsync("/new", [1], 0, [], findAsync);
     }
 }

@@ -112,7 +112,7 @@ public sealed partial class StaleCacheTests
 
     private sealed class Removed : ResourceStrategy
     {
-        public override ValueTask ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) =>
+        public override ValueTask<CreationParent?> ConfirmCreateAsync(RequestContext c, CancellationToken cancellationToken) =>
             throw ApiErrors.MethodNotAllowed();
     }
 

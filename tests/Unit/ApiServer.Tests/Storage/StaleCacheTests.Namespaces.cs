@@ -1,11 +1,15 @@
+using System.Text.Json;
 using Grpc.Core;
 using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.CustomResources;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Storage;
@@ -50,6 +54,31 @@ public sealed partial class StaleCacheTests
 
         var refusal = (StatusException?)await Record.ExceptionAsync(
             () => _storage.Registry.CreateAsync(context, obj, new AdmissionGate([new NamespaceLifecycle()], []), default));
+
+        Assert.Equal(code, refusal?.Code);
+        Assert.Equal(code is null, await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "new", default) is not null);
+    }
+
+    [Theory]
+    [InlineData("""{"metadata":{"uid":"a"}}""", null)]
+    [InlineData("""{"metadata":{"uid":"a","deletionTimestamp":"2020-01-01T00:00:00Z"}}""", 403)]
+    [InlineData("""{"metadata":{"uid":"b"}}""", 403)]
+    [InlineData(null, 403)]
+    public async Task An_object_is_created_only_while_the_store_has_its_definition(string? stored, int? code)
+    {
+        const string Name = "things.example.com";
+        ResourceDescriptor definitions = CustomResourceDefinitionResource.Descriptor;
+        _app.Services.GetRequiredService<SilentStore>().Set(_storage.Keys.Key(definitions, "", Name), stored);
+        var strategy = new CustomResourceStrategy(new() { Name = Name, Uid = "a" }, StoredObjects.ConfigMaps.Type,
+            new Dictionary<string, Func<JsonElement, string>>());
+        RequestContext context = Context(StoredObjects.ConfigMaps with { Strategy = strategy });
+        ((InMemoryObjects)context.Objects).With(definitions, """
+            {"metadata":{"name":"things.example.com","uid":"a"},
+             "spec":{"group":"example.com","names":{"plural":"things","kind":"Thing"},"versions":[{"name":"v1","storage":true}]}}
+            """);
+
+        var refusal = (StatusException?)await Record.ExceptionAsync(
+            () => _storage.Registry.CreateAsync(context, Named("new"), NoAdmission.Instance, default));
 
         Assert.Equal(code, refusal?.Code);
         Assert.Equal(code is null, await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "new", default) is not null);

@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage.Registry;
 
 public sealed partial class ObjectRegistry
 {
-    private const int NamespaceAttempts = 8;
+    private const int ParentAttempts = 8;
 
     /// <param name="obj">Decoded against the schema. It becomes the object as stored, and is returned.</param>
     /// <param name="managesFields">The object already has its managedFields (apply).</param>
@@ -121,27 +121,33 @@ public sealed partial class ObjectRegistry
         }
     }
 
-    /// <summary>Creates a key in a transaction that also compares the revision of the namespace. Otherwise a slow request could store its
-    /// object after the namespace has been emptied, and the next namespace of that name would contain it.</summary>
-    private async Task<WriteResult> PutNewAsync(RequestContext c, string key, byte[] value, long lease, Func<long, Task<long>> findAsync)
+    /// <summary>Creates a key in a transaction that also compares the revisions of the namespace and the definition. Otherwise a slow
+    /// request could store its object after one of them has been emptied, and the next one of that name would contain it.</summary>
+    private async Task<WriteResult> PutNewAsync(RequestContext c, string key, byte[] value, long lease, CreationParent? definition,
+        Func<long, Task<long>> findAsync)
     {
-        if (c.AdmittedNamespace is null)
-            return await client.CreateAsync(key, value, lease, null, findAsync);
-        ResourceDescriptor namespaces = NamespaceResource.Descriptor;
-        string parent = keys.Key(namespaces, "", c.Namespace);
-        long revision = long.Parse(c.AdmittedNamespace.Metadata!.ResourceVersion!, CultureInfo.InvariantCulture);
-        for (int attempt = 0; attempt < NamespaceAttempts; attempt++)
+        CreationParent[] parents = [.. new[] { NamespaceOf(c), definition }.OfType<CreationParent>()];
+        for (int attempt = 0; attempt < ParentAttempts; attempt++)
         {
-            WriteResult result = await client.CreateAsync(key, value, lease, (parent, revision), findAsync);
+            WriteResult result = await client.CreateAsync(key, value, lease,
+                [.. parents.Select(p => (keys.Key(p.Resource, "", p.Name), p.Revision))], findAsync);
             if (result.Written || result.Current is not null)
                 return result;
-            revision = result.Parent?.ModRevision ?? 0;
-            NamespaceLifecycle.Confirm(c, result.Parent is { } stored
-                ? ObjectCodec.Read(namespaces, (await DecryptAsync(namespaces, stored)).Value.Span, revision).As<Namespace>()
-                : null);
+            for (int i = 0; i < parents.Length; i++)
+            {
+                ApiObject? now = await GetAsync(parents[i].Resource, "", parents[i].Name, CancellationToken.None);
+                parents[i].Confirm(now);
+                parents[i] = parents[i] with { Revision = now!.Metadata.Revision };
+            }
         }
-        throw ApiErrors.TooManyRequests($"namespace {c.Namespace} keeps changing, please try again later", 1);
+        throw ApiErrors.TooManyRequests($"{string.Join(" or ", parents.Select(p => $"{p.Resource.Type.Singular} {p.Name}"))} "
+            + "keeps changing, please try again later", 1);
     }
+
+    private static CreationParent? NamespaceOf(RequestContext c) => c.AdmittedNamespace?.Metadata is { } admitted
+        ? new(NamespaceResource.Descriptor, c.Namespace, long.Parse(admitted.ResourceVersion!, CultureInfo.InvariantCulture),
+            now => NamespaceLifecycle.Confirm(c, now?.As<Namespace>()))
+        : null;
 
     /// <summary>Returns the function that looks for a creation whose response is lost. Call it before the write is sent.</summary>
     private Func<long, Task<long>> CreationFinder(ResourceDescriptor resource, string tail, string uid)

@@ -86,8 +86,7 @@ public sealed partial class ObjectRegistry(
         var (ns, name, uid) = (obj.Metadata.Namespace, obj.Metadata.Name, obj.Metadata.Uid);
         string key = keys.Key(resource, ns, name);
         byte[] bytes = ObjectCodec.Encode(resource, await resource.ToStoredAsync(obj.Document, time, cancellationToken, c.Hold));
-        if (expected == 0)
-            await resource.Strategy.ConfirmCreateAsync(c, cancellationToken);
+        CreationParent? parent = expected == 0 ? await resource.Strategy.ConfirmCreateAsync(c, cancellationToken) : null;
         space.Take(c.User, bytes.Length);
         if (resource.StoredAs is null)
             obj.Set(bytes); // frees the document while the store is writing; the result brings the resourceVersion
@@ -98,7 +97,7 @@ public sealed partial class ObjectRegistry(
         {
             long lease = resource.TimeToLive is { } ttl ? await TakeLeaseAsync(ttl, value.Length, cancellationToken) : 0;
             WriteResult result = expected == 0
-                ? await PutNewAsync(c, key, value, lease, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
+                ? await PutNewAsync(c, key, value, lease, parent, CreationFinder(resource, StoredObject.KeyOf(ns, name), uid))
                 : await client.PutAsync(key, expected, value, lease, CancellationToken.None);
             if (result.Written && resource.StoredAs?.Converter is null)
                 obj.Set(ObjectCodec.ReadEncoded(resource, bytes, result.Revision));
