@@ -31,6 +31,8 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             EndpointSliceResource.Descriptor], time);
     private volatile bool _isStarted;
 
+    public bool IsStarted => _isStarted;
+
     /// <summary>A server that does not know the APIServices yet would say that their resources do not exist.</summary>
     public void AddChecks(HealthChecks health) => health.Add("apiservice-discovery-controller", HealthEndpoints.Readyz,
         () => _isStarted ? null : "the APIServices have not been read yet");

@@ -42,7 +42,9 @@ public static class ApiServerHost
         var custom = new CustomResourceLoops(storage.Served, storage.Caches, storage.Reader, services.GetRequiredService<IObjectWriter>(),
             services.GetRequiredService<WebhookClients>(), time, log);
         custom.AddChecks(health);
-        services.GetRequiredService<AggregationLoop>().AddChecks(health);
+        AggregationLoop aggregation = services.GetRequiredService<AggregationLoop>();
+        aggregation.AddChecks(health);
+        storage.Served.IsComplete = () => custom.IsStarted && aggregation.IsStarted;
         var repair = new ServiceRepair(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
         var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, repair)], health,
             time, log);
@@ -63,7 +65,7 @@ public static class ApiServerHost
         await new LoopGroup(time) { StopTimeout = options.ShutdownDelay + StopTime }
             .Add("caches", storage.Caches.RunAsync)
             .Add("custom resources", custom.RunAsync)
-            .Add("aggregated APIs", services.GetRequiredService<AggregationLoop>().RunAsync)
+            .Add("aggregated APIs", aggregation.RunAsync)
             .Add("space of the store", storage.Space.RunAsync)
             .Add("slow readers", readers.RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)

@@ -28,6 +28,8 @@ public sealed class CustomResourceLoops
         served.CatchUpAsync = CatchUpAsync;
     }
 
+    public bool IsStarted => _serving.IsStarted;
+
     public void AddChecks(HealthChecks health) => health.Add("crd-informer-synced", HealthEndpoints.Readyz,
         () => _serving.IsStarted ? null : "the custom resource definitions have not been read yet");
 

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Resources;
 
@@ -6,6 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.Resources;
 /// map before goes on with that one.</summary>
 public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescriptor> builtIn)
 {
+    private const string NotInstalled = "the request has been made before all known HTTP paths have been installed, please try again";
+
     private readonly Lock _changes = new();
     private volatile ResourceMap _current = new(builtIn);
 
@@ -14,6 +17,13 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
     /// <summary>Brings the map up to date with what other servers have added. To be called before a resource is reported as
     /// unknown.</summary>
     public Func<CancellationToken, ValueTask> CatchUpAsync { get; set; } = static _ => ValueTask.CompletedTask;
+
+    /// <summary>Whether the definitions and the APIServices have been read since the server started.</summary>
+    public Func<bool> IsComplete { get; set; } = static () => true;
+
+    /// <summary>The error for requests that would find less than exists while <see cref="IsComplete"/> is false.</summary>
+    internal static StatusException Incomplete() =>
+        new(ApiErrors.ServiceUnavailable(NotInstalled).Status with { Details = new() { RetryAfterSeconds = 1 } });
 
     /// <summary>
     /// Replaces some resources by others, in one step. To change a resource, remove its old descriptor and add the new one. Watches on what

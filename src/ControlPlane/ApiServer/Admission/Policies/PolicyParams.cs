@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -20,7 +21,7 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
         ParamKind? kind, ParamRef? reference, AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (kind is null) return [null];
-        var resource = ResourceOf(kind, served())
+        var resource = ResourceOf(kind, served()) ?? await FindAddedAsync(kind, a.Context, cancellationToken)
             ?? throw new PolicyConfigurationException($"paramKind kind `{kind.ApiVersion}, Kind={kind.Kind}` not known");
         if (reference is null) return [null];
         var space = NamespaceOf(resource, reference, a.ObjectNamespace);
@@ -47,6 +48,13 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
 
         JsonObject Parse(StoredObject stored) =>
             ExpensiveExpressions.Run(a.Context, stored.Json.Length, () => ParseAndHold(a.Context, stored));
+    }
+
+    /// <summary>This server may not have read the definition yet, and a policy that ignores failures would be skipped.</summary>
+    private async ValueTask<ResourceDescriptor?> FindAddedAsync(ParamKind kind, RequestContext c, CancellationToken cancellationToken)
+    {
+        if (c.Services.GetService<ServedResources>() is { } resources) await resources.CatchUpAsync(cancellationToken);
+        return ResourceOf(kind, served());
     }
 
     /// <summary>Each request has its own copy while its expressions wait for their turns, and users may own the parameters.</summary>

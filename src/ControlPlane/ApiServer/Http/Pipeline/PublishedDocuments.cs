@@ -16,6 +16,8 @@ public sealed class PublishedDocuments(ServedResources served, AggregatedApis ag
     public async ValueTask<bool> TryHandleAsync(HttpContext http)
     {
         var path = http.Request.Path.Value ?? "";
+        // Controllers would conclude that the missing resources have no objects.
+        if (!served.IsComplete() && path.Split('/') is [_, "apis" or "openapi", ..]) throw ServedResources.Incomplete();
         var documents = Current();
         var isDiscovery = documents.Discovery.Knows(path);
         if (!isDiscovery && !documents.OpenApi.Knows(path)) return false;

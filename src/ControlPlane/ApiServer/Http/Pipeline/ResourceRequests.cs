@@ -30,7 +30,7 @@ public sealed class ResourceRequests(
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
     {
         string verb = RequestVerbs.Of(http.Request, info);
-        if (aggregated.Find(info) is { } api)
+        if (FindAggregated(info) is { } api)
         {
             await ForwardAsync(http, info, user, verb, api, trace);
             return;
@@ -69,6 +69,12 @@ public sealed class ResourceRequests(
             : DispatchAsync(request, query);
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }
+
+    /// <exception cref="StatusException">503: the server has just started, and does not know yet who serves the resource.</exception>
+    private AggregatedApi? FindAggregated(RequestInfo info) =>
+        resources.IsComplete() || resources.Current.Find(info.Group, info.Version, info.ResourceName) is not null
+            ? aggregated.Find(info)
+            : throw ServedResources.Incomplete();
 
     private async Task WriteAsync(ApiRequest request, WriteQuery? query)
     {

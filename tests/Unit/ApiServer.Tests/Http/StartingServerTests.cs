@@ -1,0 +1,70 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Admission;
+using MiniKube.ControlPlane.ApiServer.Admission.Policies;
+using MiniKube.ControlPlane.ApiServer.Aggregation;
+using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Errors;
+
+namespace MiniKube.ApiServer.Tests.Http;
+
+/// <summary>A server that has not read the definitions and APIServices yet must not say that their resources do not exist.</summary>
+public sealed class StartingServerTests
+{
+    private readonly InMemoryObjects _objects = new();
+    private readonly ServedResources _served = new(null!, ResourceTable.All) { IsComplete = () => false };
+
+    [Theory]
+    [InlineData("/apis", 503)]
+    [InlineData("/apis/example.com/v1", 503)]
+    [InlineData("/openapi/v3", 503)]
+    [InlineData("/api", null)]
+    [InlineData("/metrics", null)]
+    public async Task Incomplete_documents_are_not_published(string path, int? code)
+    {
+        var documents = new PublishedDocuments(_served, new AggregatedApis(), "10.0.0.1:6443", "v1.36.0");
+
+        var refusal = (StatusException?)await Record.ExceptionAsync(() => documents.TryHandleAsync(Get(path)).AsTask());
+
+        Assert.Equal(code, refusal?.Code);
+    }
+
+    [Fact]
+    public async Task A_request_for_an_unknown_resource_is_to_be_repeated()
+    {
+        const string Target = "/apis/example.com/v1/things";
+        Assert.True(RequestInfo.TryParse(Target, out RequestInfo info));
+        var requests = new ResourceRequests(_served, new AggregatedRequests(new(), null!, null!, _ => false, TimeProvider.System),
+            new RbacAuthorizer(_objects), null!, null!, null!, null!, new ServerReach(TimeProvider.System, _objects, _objects, null!));
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => requests.HandleAsync(Get(Target), info, Requests.User("alice", "system:masters"), null!));
+
+        Assert.Equal((503, TimeSpan.FromSeconds(1)), (refusal.Code, refusal.RetryAfter));
+    }
+
+    [Fact]
+    public async Task The_definitions_are_read_before_the_parameters_of_a_policy_count_as_unknown()
+    {
+        var map = new ResourceMap([]);
+        _served.CatchUpAsync = _ =>
+        {
+            map = _served.Current;
+            return default;
+        };
+        var write = new AdmissionAttributes
+        {
+            Context = Requests.Context(_objects, "", "pods", services: s => s.AddSingleton(_served)),
+            Operation = AdmissionOperation.Create,
+        };
+
+        Assert.Single(
+            await new PolicyParams(_objects, () => map).FindAsync(new() { ApiVersion = "v1", Kind = "ConfigMap" }, null, write, default));
+    }
+
+    private static DefaultHttpContext Get(string path) => new() { Request = { Method = "GET", Path = path } };
+}
