@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
 /// <summary>An OpenAPI v2 document in the protobuf form that kubectl reads (gnostic's <c>openapi.v2.Document</c>): version, title and all
 /// definitions with their vendor extensions. Paths and bounds of values are left to the JSON form: only kubectl before 1.27 reads paths
-/// from this one.</summary>
+/// from this one. So are defaults: clients reject the whole document if their YAML parser refuses one, such as an escaped emoji.</summary>
 public static class OpenApiProtobuf
 {
     public const string MediaType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
@@ -13,7 +13,7 @@ public static class OpenApiProtobuf
     // Field numbers of the messages Document, Info, Schema, NamedSchema and Any.
     private const int DocumentSwagger = 1, DocumentInfo = 2, DocumentPaths = 8, DocumentDefinitions = 9;
     private const int InfoTitle = 1, InfoVersion = 2;
-    private const int SchemaReference = 1, SchemaFormat = 2, SchemaDescription = 4, SchemaDefault = 5, SchemaRequired = 19, SchemaEnum = 20;
+    private const int SchemaReference = 1, SchemaFormat = 2, SchemaDescription = 4, SchemaRequired = 19, SchemaEnum = 20;
     private const int SchemaAdditional = 21, SchemaType = 22, SchemaItems = 23, SchemaAllOf = 24, SchemaProperties = 25, SchemaExtension =
         31;
     private const int First = 1, NamedValue = 2, AnyYaml = 2;
@@ -55,7 +55,6 @@ public static class OpenApiProtobuf
                 case "$ref": Text(output, SchemaReference, (string)value!); break;
                 case "format": Text(output, SchemaFormat, (string)value!); break;
                 case "description": Text(output, SchemaDescription, (string)value!); break;
-                case "default": Nested(output, SchemaDefault, any => Text(any, AnyYaml, Yaml(value))); break;
                 case "required": foreach (var name in value!.AsArray()) Text(output, SchemaRequired, (string)name!); break;
                 case "enum": foreach (var one in value!.AsArray()) Nested(output, SchemaEnum, any => Text(any, AnyYaml, Yaml(one))); break;
                 case "additionalProperties" when value is JsonObject of:
@@ -77,7 +76,7 @@ public static class OpenApiProtobuf
         Nested(extension, NamedValue, any => Text(any, AnyYaml, Yaml(value)));
     });
 
-    /// <summary>JSON is YAML.</summary>
+    /// <summary>Nearly all JSON is YAML. Clients skip an extension that is not.</summary>
     private static string Yaml(JsonNode? value) => (value?.ToJsonString() ?? "null") + "\n";
 
     private static void Text(CodedOutputStream output, int field, string text)

@@ -113,6 +113,11 @@ public sealed class PublishedApiTests
     }
 
     [Fact]
+    public void The_protobuf_form_has_no_defaults() => Assert.Equal(
+        OpenApiProtobuf.Definitions(new() { ["icon"] = new JsonObject() }),
+        OpenApiProtobuf.Definitions(new() { ["icon"] = new JsonObject { ["default"] = "\U0001F680" } }));
+
+    [Fact]
     public async Task Unchanged_document_is_not_sent_again()
     {
         var http = Context("/api/v1", "application/json");
