@@ -67,11 +67,8 @@ public sealed partial class CacheSet
         lock (_changes)
         {
             List<KindCache> over = [.. _table.All.Where(c => c.RetiredAt is { } since && _time.GetElapsedTime(since) >= RetirementTime)];
-            if (over.Count == 0)
-                return;
-            _table = new Table([.. _table.All.Except(over)]);
-            foreach (KindCache cache in over)
-                cache.EndWatchers();
+            if (over.Count > 0)
+                _table = new Table([.. _table.All.Except(over)]);
         }
     }
 

@@ -2,7 +2,7 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>The watches on a kind.</summary>
+/// <summary>The watches on a kind. None can start on a retired cache, which prunes objects by an old schema.</summary>
 public sealed partial class KindCache
 {
     public int WatcherCount
@@ -25,7 +25,7 @@ public sealed partial class KindCache
         CachedEvent[] changes;
         lock (_gate)
         {
-            if (_contents is null)
+            if (_contents is null || RetiredAt is not null)
                 throw Refilling();
             _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
             if (since < _window.Start)
@@ -44,7 +44,7 @@ public sealed partial class KindCache
         var watcher = new CacheWatcher(this, filter, bookmarks);
         lock (_gate)
         {
-            if (_contents is null)
+            if (_contents is null || RetiredAt is not null)
                 throw Refilling();
             _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
             snapshot = Snapshot();

@@ -61,7 +61,7 @@ public sealed partial class KindCache
     public async ValueTask<bool> IsLeftOutAsync(string ns, string name, CancellationToken cancellationToken) =>
         DecodeErrors > 0 && (await _client.GetAsync(_folder + StoredObject.KeyOf(ns, name), 0, cancellationToken)).Value is not null;
 
-    /// <summary>When the resource was removed; null while it is served. Guarded by the <see cref="CacheSet"/>.</summary>
+    /// <summary>When the resource was removed; null while it is served. Set before the watches are ended.</summary>
     internal long? RetiredAt { get; set; }
 
     internal string Folder => _folder;

@@ -4,12 +4,27 @@ using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Selectors;
 using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 
 public sealed partial class StaleCacheTests
 {
+    private static ObjectFilter AllConfigMaps => new(StoredObjects.ConfigMaps, "", Selector.Everything, FieldSelector.Everything);
+
+    [Fact]
+    public void No_watch_starts_on_a_resource_that_has_been_replaced()
+    {
+        long revision = Cache.Snapshot().Revision;
+        _storage.Served.Change([StoredObjects.ConfigMaps], [StoredObjects.ConfigMaps with { Warning = "new" }]);
+
+        Assert.Equal(503, Assert.Throws<StatusException>(() => Cache.Watch(revision, AllConfigMaps, false, out _)).Code);
+        Assert.Equal(503, Assert.Throws<StatusException>(() => Cache.WatchFromNow(AllConfigMaps, false, out _)).Code);
+    }
+
     [Fact]
     public void A_resource_that_is_replaced_again_and_again_keeps_one_retired_copy()
     {
