@@ -124,6 +124,20 @@ public sealed class DefinitionDeletionTests : IDisposable
         Assert.Equal(["", "Thing"], KnownDefinition.All(await SnapshotAsync()).Select(d => d.Object.Status!.AcceptedNames!.Kind));
     }
 
+    [Fact]
+    public async Task A_definition_whose_plural_is_taken_keeps_its_kind()
+    {
+        foreach (var (plural, kind, shortName) in new[] { ("as", "A", "bs"), ("bs", "Thing", "b"), ("cs", "Thing", "c") })
+            _objects.With(Group, Definitions, $$$"""
+                {"metadata":{"name":"{{{plural}}}.example.com"},"spec":{"group":"example.com","versions":[{"name":"v1","storage":true}],
+                 "names":{"plural":"{{{plural}}}","kind":"{{{kind}}}","shortNames":["{{{shortName}}}"]} } }
+                """);
+
+        await new DefinitionAcceptance(_objects, TimeProvider.System).RunAsync(await SnapshotAsync(), default);
+
+        Assert.Equal(["A", "Thing", ""], KnownDefinition.All(await SnapshotAsync()).Select(d => d.Object.Status!.AcceptedNames!.Kind));
+    }
+
     /// <returns>The resource of the definition.</returns>
     private async Task<ResourceDescriptor> ServeAsync(string plural, int generation, string host, bool isDeleted = true)
     {

@@ -26,13 +26,14 @@ internal sealed class UsedNames
     /// <param name="definition">Its accepted names are in use from now on, except those that belong to another.</param>
     public void Add(CustomResourceDefinition definition)
     {
-        if (definition.Status?.AcceptedNames is not { Plural.Length: > 0 } names)
+        if (definition.Status?.AcceptedNames is not { } names)
             return;
         var (group, owner) = (definition.Spec!.Group, definition.Metadata!.Name!);
-        foreach (string name in (names.ShortNames ?? []).Append(names.Plural).Append(names.Singular ?? ""))
-            _resources.TryAdd((group, name), owner);
-        _kinds.TryAdd((group, names.Kind), owner);
-        _kinds.TryAdd((group, names.ListKind ?? ""), owner);
+        string?[] resources = [names.Plural, names.Singular, .. names.ShortNames ?? []];
+        foreach (string? name in resources.Where(n => !string.IsNullOrEmpty(n)))
+            _resources.TryAdd((group, name!), owner);
+        foreach (string? kind in new[] { names.Kind, names.ListKind }.Where(n => !string.IsNullOrEmpty(n)))
+            _kinds.TryAdd((group, kind!), owner);
     }
 
     /// <summary>The definition with its names accepted or refused, and its conditions; the same reference if nothing changes.</summary>
