@@ -15,7 +15,7 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwarder, ServerLifetime lifetime,
     Func<System.Security.Cryptography.X509Certificates.X509Certificate2, bool> isOwnCertificate, TimeProvider time)
 {
-    /// <summary>The longest time for a request that is not a stream.</summary>
+    /// <summary>The longest time for a request that is not a stream, unless the server upgrades its connection.</summary>
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
 
     public AggregatedApi? Find(RequestInfo info) => apis.Find(info.Group, info.Version);
@@ -32,7 +32,10 @@ public sealed class AggregatedRequests(AggregatedApis apis, IHttpForwarder forwa
             body.MaxRequestBodySize = ApiLimits.BodyBytes;
         using var timeout = new CancellationTokenSource(isStream ? Timeout.InfiniteTimeSpan : RequestTimeout, time);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, lifetime.Draining, http.RequestAborted);
-        var transformer = new AggregatedTransformer(AggregatedPath.Of(http), user, isStream);
+        var transformer = new AggregatedTransformer(AggregatedPath.Of(http), user, isStream)
+        {
+            OnUpgrade = () => timeout.CancelAfter(Timeout.InfiniteTimeSpan),
+        };
         try
         {
             await ReverseProxy.SendAsync(forwarder, http, api.Server.Url, api.Server.Invoker, transformer, stop.Token);

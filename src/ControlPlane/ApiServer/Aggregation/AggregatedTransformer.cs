@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
@@ -14,6 +15,9 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
 
     private static readonly string[] OwnHeaders =
         ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", Auditor.IdHeader];
+
+    /// <summary>Called when the server agrees to switch protocols.</summary>
+    public Action? OnUpgrade { get; init; }
 
     public override async ValueTask TransformRequestAsync(HttpContext httpContext, HttpRequestMessage proxyRequest,
         string destinationPrefix, CancellationToken cancellationToken)
@@ -36,6 +40,8 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
             return await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         if (IsRedirect(proxyResponse))
             throw RedirectRefused();
+        if (proxyResponse.StatusCode == HttpStatusCode.SwitchingProtocols)
+            OnUpgrade?.Invoke();
         foreach (string name in proxyResponse.Headers.Select(h => h.Key).Where(IsOwn).ToList())
             proxyResponse.Headers.Remove(name);
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);

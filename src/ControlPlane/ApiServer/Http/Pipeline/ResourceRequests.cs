@@ -123,10 +123,10 @@ public sealed class ResourceRequests(
         if (api.Offers(info.ResourceName, info.Subresource))
             trace.Describe(verb, info);
         await AuthorizeAsync(http, info, user, verb);
-        bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource) || http.Request.Headers.Upgrade.Count > 0;
+        bool isStream = RequestVerbs.IsLongRunning(verb, info.Subresource);
         using RequestShares.Share share = shares.Open(user, "aggregated");
         share.EnterForwarded();
-        if (isStream)
+        if (isStream || http.Request.Headers.Upgrade.Count > 0)
             share.EnterStream();
         using AdmittedRequest? admitted = isStream ? null : await flows.EnterAsync(http, Flow(info, user, verb), seats: 1);
         Task forwarded = aggregated.HandleAsync(http, api, user, isStream);
