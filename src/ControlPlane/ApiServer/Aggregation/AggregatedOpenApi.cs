@@ -6,7 +6,8 @@ using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
-/// <summary>The OpenAPI documents of an aggregated API server. They are read again when its endpoints or resources change.</summary>
+/// <summary>The OpenAPI documents of an aggregated API server. They are read again when its endpoints or resources change, and after a
+/// failure.</summary>
 /// <param name="V3">The document of the group version; null if the server has none.</param>
 /// <param name="Paths">Of version 2, below the group version.</param>
 /// <param name="Definitions">Of version 2.</param>
@@ -19,6 +20,11 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
 
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
     public string? Problem { get; init; }
+
+    /// <summary>Whether the last request for version 2 has failed, so that this is the earlier document.</summary>
+    private bool HasV2Failed { get; init; }
+
+    private bool HasV3Failed { get; init; }
 
     public bool IsEmpty => V3 is null && Paths.Count == 0 && Definitions.Count == 0;
 
@@ -33,13 +39,25 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         return copy;
     }
 
-    /// <summary>What cannot be read is left out: clients need these documents only to explain and check objects.</summary>
-    internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, CancellationToken cancellationToken)
+    /// <summary>An invalid document is left out: clients need these documents only to explain and check objects.</summary>
+    /// <param name="all">If false, only the requests that have failed are repeated.</param>
+    internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, bool all, CancellationToken cancellationToken)
     {
         string root = $"/apis/{api.Group}/{api.Version}";
-        byte[]? v3 = await GetAsync(api, $"/openapi/v3{root}", cancellationToken);
-        byte[]? v2 = await GetAsync(api, "/openapi/v2", cancellationToken);
-        return ReadV2(v2, root) with { V3 = Parse(v3)?["openapi"] is null ? null : v3 };
+        AggregatedOpenApi known = api.OpenApi;
+        if (all || known.HasV3Failed)
+        {
+            known = await GetAsync(api, $"/openapi/v3{root}", cancellationToken) is (true, var v3)
+                ? known with { V3 = Parse(v3)?["openapi"] is null ? null : v3, HasV3Failed = false }
+                : known with { HasV3Failed = true };
+        }
+        if (all || known.HasV2Failed)
+        {
+            known = await GetAsync(api, "/openapi/v2", cancellationToken) is (true, var v2)
+                ? ReadV2(v2, root) with { V3 = known.V3, HasV3Failed = known.HasV3Failed }
+                : known with { HasV2Failed = true };
+        }
+        return known;
     }
 
     /// <summary>Pure. The result can be encoded in all forms.</summary>
@@ -92,7 +110,9 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         }
     }
 
-    private static async Task<byte[]?> GetAsync(AggregatedApi api, string path, CancellationToken cancellationToken)
+    /// <returns>The answer is final if the server has no such document, or one that is too large.</returns>
+    private static async Task<(bool IsFinal, byte[]? Document)> GetAsync(AggregatedApi api, string path,
+        CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, api.Server.Url + path);
         request.Headers.TryAddWithoutValidation("Accept", "application/json");
@@ -101,13 +121,13 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         {
             using HttpResponseMessage response = await api.Server.Invoker.SendAsync(request, cancellationToken);
             if (response.StatusCode != HttpStatusCode.OK)
-                return null;
+                return (response.StatusCode == HttpStatusCode.NotFound, null);
             await response.Content.LoadIntoBufferAsync(MaxBytes, cancellationToken);
-            return await response.Content.ReadAsByteArrayAsync(cancellationToken);
+            return (true, await response.Content.ReadAsByteArrayAsync(cancellationToken));
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
-            return null;
+            return (e is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }, null);
         }
     }
 }

@@ -24,8 +24,8 @@ internal sealed class AvailabilityCheck(TimeProvider time)
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
             byte[] hash = SHA256.HashData(answer);
             bool isSame = hash.AsSpan().SequenceEqual(api.ResourceListHash);
-            if (readsOpenApi || !isSame || api.OpenApi.IsEmpty)
-                api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, either.Token) };
+            bool readsAll = readsOpenApi || !isSame || api.OpenApi.IsEmpty;
+            api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, readsAll, either.Token) };
             return isSame
                 ? api with { Availability = Availability.Passed }
                 : api with

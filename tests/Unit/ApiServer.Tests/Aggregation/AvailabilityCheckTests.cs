@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
@@ -104,6 +105,33 @@ public sealed class AvailabilityCheckTests : IDisposable
         Assert.Equal((Availability.Passed, null), (api.Availability, api.OpenApi.V3));
         openApi = """{"openapi":"3.0.0"}""";
         Assert.NotNull((await CheckAsync(api)).OpenApi.V3);
+    }
+
+    [Theory]
+    [InlineData("/openapi/v2")]
+    [InlineData("/openapi/v3")]
+    public async Task An_OpenAPI_document_is_kept_after_a_failure_and_requested_again(string path)
+    {
+        var (name, fails) = ("old", false);
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+        {
+            http.Response.StatusCode = fails && http.Request.Path.StartsWithSegments(path) ? 503 : 200;
+            return http.Response.WriteAsync(
+                http.Request.Path.StartsWithSegments("/apis") ? Resources : $$"""{"openapi":"3","definitions":{"{{name}}":{} } }""");
+        }, _certificate);
+        AggregatedApi api = await CheckAsync(Api(backend));
+
+        (name, fails) = ("newer", true);
+        api = await new AvailabilityCheck(_time).RunAsync(api, readsOpenApi: true, default);
+        Assert.Equal("old", Published());
+
+        fails = false;
+        api = await CheckAsync(api);
+        Assert.Equal("newer", Published());
+        Assert.Equal(api, await CheckAsync(api));
+
+        string? Published() => (path == "/openapi/v2" ? api.OpenApi.Definitions : JsonNode.Parse(api.OpenApi.V3)!["definitions"]!)
+            .AsObject().SingleOrDefault().Key;
     }
 
     private Task<AggregatedApi> CheckAsync(AggregatedApi api) => new AvailabilityCheck(_time).RunAsync(api, readsOpenApi: false, default);
