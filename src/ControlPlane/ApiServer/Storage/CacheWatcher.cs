@@ -91,7 +91,9 @@ public sealed class CacheWatcher : IDisposable
     }
 
     /// <returns>False if the watch has ended.</returns>
-    internal bool Offer(CachedEvent change) => Translate(change, _filter) is not { } item || Push(item);
+    internal bool Offer(IReadOnlyList<CachedEvent> changes) => changes.Count == 1
+        ? Translate(changes[0], _filter) is not { } item || Push(item)
+        : MakeResumable([.. Translate(changes)]).TrueForAll(Push);
 
     internal bool Push(WatchItem item)
     {
@@ -109,7 +111,7 @@ public sealed class CacheWatcher : IDisposable
     {
         List<WatchItem> missed = [];
         long bytes = 0;
-        foreach (WatchItem item in changes.Select(change => Translate(change, _filter)).OfType<WatchItem>())
+        foreach (WatchItem item in Translate(changes))
         {
             if (bytes >= MaxBytes && item.Revision > missed[^1].Revision)
             {
@@ -121,7 +123,20 @@ public sealed class CacheWatcher : IDisposable
             bytes += SizeOf(item);
             missed.Add(item);
         }
-        return missed;
+        return MakeResumable(missed);
+    }
+
+    private IEnumerable<WatchItem> Translate(IEnumerable<CachedEvent> changes) =>
+        changes.Select(change => Translate(change, _filter)).OfType<WatchItem>();
+
+    /// <summary>Objects that expire together are deleted in one revision. All of these events but the last get the revision before it, so
+    /// that a client whose watch ends among them receives some again instead of missing the rest.</summary>
+    private static List<WatchItem> MakeResumable(List<WatchItem> items)
+    {
+        for (int i = 0; i < items.Count - 1; i++)
+            if (items[i].Type == WatchItemType.Deleted && items[i].Revision == items[i + 1].Revision)
+                items[i] = items[i] with { Revision = items[i].Revision - 1 };
+        return items;
     }
 
     private void Abandon()

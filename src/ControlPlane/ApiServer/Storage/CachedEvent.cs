@@ -35,6 +35,7 @@ public sealed class CachedEvent(ChangeType type, StoredObject obj, StoredObject?
 }
 
 /// <summary>An event for one watcher. A bookmark has no object.</summary>
+/// <param name="Revision">Where the client can resume. For a deletion, it can be before the revision of the object.</param>
 /// <param name="Change">Of a modification, for filters that need to convert both states.</param>
 public readonly record struct WatchItem(WatchItemType Type, StoredObject? Object, long Revision, CachedEvent? Change = null);
 

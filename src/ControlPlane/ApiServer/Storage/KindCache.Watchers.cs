@@ -88,11 +88,11 @@ public sealed partial class KindCache
             _watchers.Remove(watcher);
     }
 
-    private void Tell(CachedEvent change)
+    private void Tell(List<CachedEvent> changes)
     {
         for (int i = _watchers.Count - 1; i >= 0; i--)
         {
-            if (_watchers[i].Offer(change))
+            if (_watchers[i].Offer(changes))
                 continue;
             StorageLog.SlowWatcher(_log, Resource.QualifiedResource);
             _watchers.RemoveAt(i);

@@ -125,8 +125,7 @@ public sealed partial class KindCache
             }
             var applied = new List<CachedEvent>(changes.Count);
             _contents = Apply(before, changes, applied);
-            foreach (CachedEvent change in applied)
-                Tell(change);
+            Tell(applied);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
+using System.Text;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Http;
@@ -23,6 +24,28 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(503, Assert.Throws<StatusException>(() => Cache.Watch(revision, AllConfigMaps, false, out _)).Code);
         Assert.Equal(503, Assert.Throws<StatusException>(() => Cache.WatchFromNow(AllConfigMaps, false, out _)).Code);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_client_resumes_before_a_revision_until_it_has_all_of_its_deletions(bool isResumed)
+    {
+        Cache.Receive([Change(Event.Types.EventType.Put, "x", 90, """{"metadata":{"namespace":"default","name":"x"} }""")]);
+        using CacheWatcher live = Cache.WatchFromNow(AllConfigMaps, false, out _);
+        Cache.Receive([Change(Event.Types.EventType.Delete, "cached", 100, ""), Change(Event.Types.EventType.Delete, "x", 100, "")]);
+        using CacheWatcher resumed = Cache.Watch(99, AllConfigMaps, false, out IReadOnlyList<WatchItem> missed);
+        using var sent = new MemoryStream();
+        var request = new ApiRequest(new DefaultHttpContext { Response = { Body = sent } }, default,
+            Requests.Context(new InMemoryObjects(), "", "configmaps", "watch"), []);
+        var output = new WatchStream(request, request.Format(forms: true));
+
+        foreach (WatchItem item in isResumed ? missed : [])
+            await output.WriteAsync(item);
+        await (isResumed ? output.FlushAsync().AsTask() : output.SendQueuedAsync(live, () => false));
+
+        string[] lines = Encoding.UTF8.GetString(sent.ToArray()).TrimEnd().Split('\n');
+        Assert.Equal(["99", "100"], lines.Select(line => Version(Requests.Json(line)["object"]!.AsObject())));
     }
 
     [Fact]

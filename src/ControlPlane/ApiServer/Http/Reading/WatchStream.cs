@@ -57,6 +57,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             WriteBookmark(item.Revision, initialEventsEnd: false);
             return;
         }
+        if (item.Type == WatchItemType.Deleted && item.Revision < item.Object!.ResourceVersion)
+            item = item with { Object = ObjectCodec.AtRevision(item.Object, item.Revision) };
         if (filter is { NeedsConversion: true })
         {
             if (await SelectAsync(item, filter) is not { } selected)
