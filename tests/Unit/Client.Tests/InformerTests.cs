@@ -94,6 +94,17 @@ public sealed class InformerTests
     }
 
     [Fact]
+    public async Task The_first_list_can_be_required_to_be_current()
+    {
+        await using var api = await FakeApi.StartAsync();
+        var open = Channel.CreateUnbounded<string>();
+        api.Handler = (http, _) => IsWatch(http) ? FakeApi.StreamAsync(http, open.Reader) : List(http, 10);
+        await using var run = new Running(api, Track);
+        await run.Informers.For<Pod>("a", startsCurrent: true).WaitForSyncAsync(CancellationToken.None);
+        Assert.Equal("/api/v1/namespaces/a/pods?limit=500", api.Requests.First(r => r.Path.Contains("/namespaces/a/")).Path);
+    }
+
+    [Fact]
     public async Task A_new_list_keeps_no_second_copy_of_unchanged_objects()
     {
         await using var api = await FakeApi.StartAsync();

@@ -21,9 +21,11 @@ public sealed class InformerFactory(KubeClient client, ILoggerFactory logs, Time
 
     /// <summary>The informer of a kind. It is created when it is first asked for.</summary>
     /// <param name="ns">Null for all namespaces.</param>
-    public SharedInformer<T> For<T>(string? ns = null, string? fieldSelector = null, string? labelSelector = null)
+    /// <param name="startsCurrent">See <see cref="ReflectorScope.StartsCurrent"/>.</param>
+    public SharedInformer<T> For<T>(string? ns = null, string? fieldSelector = null, string? labelSelector = null,
+        bool startsCurrent = false)
         where T : class, IKubeObject =>
-            For(new ReflectorScope(ns, fieldSelector, labelSelector), () => client.Resource<T>(_reader));
+            For(new ReflectorScope(ns, fieldSelector, labelSelector) { StartsCurrent = startsCurrent }, () => client.Resource<T>(_reader));
 
     /// <summary>An informer that keeps another form of each object, for programs that need little of very many objects.</summary>
     /// <param name="convert">Called for each object that was read. It must keep the <c>Identity</c>.</param>

@@ -30,6 +30,10 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
     /// <inheritdoc cref="ListOptions.Projection"/>
     public string? Projection { get; init; }
 
+    /// <summary>Whether the first list must be current. Otherwise it can come from the cache of a server that is cut off from the store.
+    /// </summary>
+    public bool StartsCurrent { get; init; }
+
     internal ListOptions Options => new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection };
 }
 
@@ -51,7 +55,7 @@ public sealed class Reflector<T>
     private readonly ILogger _log;
 
     // "0" accepts any version from the server's cache. Empty asks for the latest, after a version turned out to be too old.
-    private string _version = "0";
+    private string _version;
     private bool _listed;
     private long _listedAt;
     private TimeSpan _pause = FirstPause;
@@ -62,8 +66,11 @@ public sealed class Reflector<T>
     }
 
     internal Reflector(ResourceClient<T> client, ReflectorScope scope, IReflectorSink<T> sink, ServerPresence presence, TimeProvider time,
-        ILogger log) =>
-            (_client, _scope, _sink, _presence, _time, _log) = (client, scope, sink, presence, time, log);
+        ILogger log)
+    {
+        (_client, _scope, _sink, _presence, _time, _log) = (client, scope, sink, presence, time, log);
+        _version = scope.StartsCurrent ? "" : "0";
+    }
 
     private string Kind => _client.Type.Kind;
 
