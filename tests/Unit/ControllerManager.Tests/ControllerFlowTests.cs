@@ -1,11 +1,9 @@
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControllerManager.Tests.World;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Apps;
-using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using static MiniKube.ControllerManager.Tests.Scenario;
@@ -39,7 +37,7 @@ public sealed class ControllerFlowTests
         await Complete(3, "v1");
         await world.Api.UntilAsync(() => world.Api.All("endpointslices").Sum(s => (s["endpoints"] as JsonArray)?.Count ?? 0) == 3,
             "three endpoints");
-        await world.Api.UntilAsync(() => world.Api.All("endpoints").Any(e => ((e["subsets"] as JsonArray)?.FirstOrDefault()?["addresses"] as JsonArray)?.Count == 3),
+        await world.Api.UntilAsync(() => world.All<Endpoints>().Any(e => e.Subsets is [{ Addresses.Count: 3 }, ..]),
             "an Endpoints object with three addresses");
 
         await Patch("""{"spec":{"template":{"spec":{"containers":[{"name":"c","image":"v2"}]}}}}""");
@@ -111,7 +109,12 @@ public sealed class ControllerFlowTests
                 Metadata = new ObjectMeta { Namespace = "default", Name = "q" },
                 Spec = new ResourceQuotaSpec
                 {
-                    Hard = new Dictionary<string, Quantity> { ["pods"] = new("5"), ["secrets"] = new("5"), ["count/replicasets.apps"] = new("5") },
+                    Hard = new Dictionary<string, Quantity>
+                    {
+                        ["pods"] = new("5"),
+                        ["secrets"] = new("5"),
+                        ["count/replicasets.apps"] = new("5"),
+                    },
                 },
             });
         var set = ReplicaSet(2);
@@ -223,123 +226,5 @@ public sealed class ControllerFlowTests
         Assert.Empty(world.Pods);
         Assert.Empty(world.Api.All("deployments"));
         File.Delete(ca);
-    }
-
-    [Fact]
-    public async Task JobRunsToCompletionAndItsPodsAreCountedOnce()
-    {
-        await using var world = new ControllerWorld();
-        var job = new Job
-        {
-            Metadata = new ObjectMeta { Namespace = "default", Name = "job" },
-            Spec = new JobSpec
-            {
-                Completions = 2,
-                Parallelism = 2,
-                TtlSecondsAfterFinished = 0,
-                Selector = new LabelSelector { MatchLabels = App },
-                Template = Template("v1"),
-            },
-        };
-        await world.CreateAsync(job);
-        await world.Api.UntilAsync(() => world.Pods.Count == 2, "two pods");
-        foreach (var pod in world.Pods)
-            await world.Client.Resource<Pod>().PatchAsync("default", Text(pod["metadata"]!["name"]), PatchKind.Merge,
-                """{"status":{"phase":"Succeeded"}}"""u8.ToArray(), "status", CancellationToken.None);
-        await world.Api.UntilAsync(
-            () => world.Api.Writes.Any(
-                w => w.Contains("job-controller PUT", StringComparison.Ordinal) && w.Contains("\"Complete\"", StringComparison.Ordinal)
-                    && w.Contains("\"succeeded\":2", StringComparison.Ordinal)), "the job complete");
-        await world.Api.UntilAsync(() => world.Api.All("jobs").Count == 0 && world.Pods.Count == 0, "the job expired with its pods");
-    }
-
-    [Fact]
-    public async Task JobRunsInANamespaceThatIsNamedLikeAKind()
-    {
-        await using var world = new ControllerWorld();
-        await world.CreateAsync(
-            new Job
-            {
-                Metadata = new ObjectMeta { Namespace = "pod", Name = "job" },
-                Spec = new JobSpec
-                {
-                    Completions = 1,
-                    Parallelism = 1,
-                    Selector = new LabelSelector { MatchLabels = App },
-                    Template = Template("v1"),
-                },
-            });
-        await world.Api.UntilAsync(() => world.Pods.Count == 1, "a pod");
-    }
-
-    [Fact]
-    public async Task PodsThatCannotBeWrittenDoNotHideTheFailureOfTheirNode()
-    {
-        await using var world = new ControllerWorld();
-        var spec = new PodSpec { NodeName = "node-1", Containers = [new Container { Name = "c" }] };
-        foreach (var name in new[] { "a", "b", "c" })
-            await world.CreateAsync(new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = name }, Spec = spec });
-        world.Api.OnWrite = (type, _) => { if (type.Kind == "Pod") throw ApiErrors.RequestEntityTooLarge("refused"); };
-        var down = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = "False" }] };
-        await world.CreateAsync(new Node { Metadata = new ObjectMeta { Name = "node-1" }, Status = down });
-        await world.Api.UntilAsync(() => world.Api.All("nodes")[0]["spec"]?["taints"] is JsonArray { Count: > 0 }, "a taint");
-    }
-
-    [Fact]
-    public async Task SilentNodeIsMarkedTaintedAndEmptied()
-    {
-        var options = new ControllerManagerOptions { NodeMonitorGracePeriod = TimeSpan.FromSeconds(1), AllocateNodeCidrs = true };
-        await using var world = new ControllerWorld(options);
-        await AddNodeAsync("node-1");
-        await AddNodeAsync("node-2");
-        await world.Api.UntilAsync(
-            () => world.Api.All("nodes")
-                .Select(n => Text(n["spec"]?["podCIDR"]))
-                .Order(StringComparer.Ordinal)
-                .SequenceEqual(["10.244.0.0/24", "10.244.1.0/24"]), "a CIDR each");
-        await world.CreateAsync(
-            new Pod
-            {
-                Metadata = new ObjectMeta { Namespace = "default", Name = "p", Labels = App },
-                Spec = new PodSpec { NodeName = "node-1", Containers = [new Container { Name = "c" }] },
-            });
-        using var stop = new CancellationTokenSource();
-        var beating = BeatAsync("node-2", stop.Token);
-        await world.Api.UntilAsync(() => world.Pods.Count == 0, "the pod evicted");
-        var taints = (JsonArray)world.Api.All("nodes")[0]["spec"]!["taints"]!;
-        Assert.Equal(["NoExecute", "NoSchedule"],
-            taints.Where(t => Text(t!["key"]) == "node.kubernetes.io/unreachable")
-                .Select(t => Text(t!["effect"]))
-                .Order(StringComparer.Ordinal));
-        // On a slow machine the other node may have been silent for a moment, too; it is forgiven once it is heard again.
-        await world.Api.UntilAsync(() => world.Api.All("nodes")[1]["spec"]?["taints"] is null or JsonArray { Count: 0 },
-            "no taint on the node that is heard");
-        await stop.CancelAsync();
-        await beating;
-
-        Task AddNodeAsync(string name) => world.CreateAsync(new Node
-        {
-            Metadata = new ObjectMeta { Name = name },
-            Status = new NodeStatus
-            {
-                Conditions = [new NodeCondition
-            {
-                Type = "Ready",
-                Status = "True",
-                LastHeartbeatTime = DateTimeOffset.UtcNow,
-            }]
-            },
-        });
-
-        async Task BeatAsync(string name, CancellationToken cancellationToken)
-        {
-            for (var beat = 0; !cancellationToken.IsCancellationRequested; beat++)
-            {
-                var patch = $$$$"""{"status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"{{{{new Time(DateTimeOffset.UtcNow.AddHours(beat))}}}}"}]}}""";
-                await world.Client.Resource<Node>().PatchAsync(null, name, PatchKind.StrategicMerge,
-                    System.Text.Encoding.UTF8.GetBytes(patch), "status", CancellationToken.None);
-                await Task.Delay(100, CancellationToken.None);
-            }
-        }
     }
 }

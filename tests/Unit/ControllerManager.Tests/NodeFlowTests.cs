@@ -1,0 +1,79 @@
+using System.Text.Json.Nodes;
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Rest;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests;
+
+public sealed class NodeFlowTests
+{
+    [Fact]
+    public async Task PodsThatCannotBeWrittenDoNotHideTheFailureOfTheirNode()
+    {
+        await using var world = new ControllerWorld();
+        var spec = new PodSpec { NodeName = "node-1", Containers = [new Container { Name = "c" }] };
+        foreach (var name in new[] { "a", "b", "c" })
+            await world.CreateAsync(new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = name }, Spec = spec });
+        world.Api.OnWrite = (type, _) => { if (type.Kind == "Pod") throw ApiErrors.RequestEntityTooLarge("refused"); };
+        var down = new NodeStatus { Conditions = [new NodeCondition { Type = "Ready", Status = "False" }] };
+        await world.CreateAsync(new Node { Metadata = new ObjectMeta { Name = "node-1" }, Status = down });
+        await world.Api.UntilAsync(() => world.Api.All("nodes")[0]["spec"]?["taints"] is JsonArray { Count: > 0 }, "a taint");
+    }
+
+    [Fact]
+    public async Task SilentNodeIsMarkedTaintedAndEmptied()
+    {
+        var options = new ControllerManagerOptions { NodeMonitorGracePeriod = TimeSpan.FromSeconds(1), AllocateNodeCidrs = true };
+        await using var world = new ControllerWorld(options);
+        await AddNodeAsync("node-1");
+        await AddNodeAsync("node-2");
+        await world.Api.UntilAsync(
+            () => world.Api.All("nodes")
+                .Select(n => Text(n["spec"]?["podCIDR"]))
+                .Order(StringComparer.Ordinal)
+                .SequenceEqual(["10.244.0.0/24", "10.244.1.0/24"]), "a CIDR each");
+        await world.CreateAsync(
+            new Pod
+            {
+                Metadata = new ObjectMeta { Namespace = "default", Name = "p", Labels = App },
+                Spec = new PodSpec { NodeName = "node-1", Containers = [new Container { Name = "c" }] },
+            });
+        using var stop = new CancellationTokenSource();
+        var beating = BeatAsync("node-2", stop.Token);
+        await world.Api.UntilAsync(() => world.Pods.Count == 0, "the pod evicted");
+        var taints = (JsonArray)world.Api.All("nodes")[0]["spec"]!["taints"]!;
+        Assert.Equal(["NoExecute", "NoSchedule"],
+            taints.Where(t => Text(t!["key"]) == "node.kubernetes.io/unreachable")
+                .Select(t => Text(t!["effect"]))
+                .Order(StringComparer.Ordinal));
+        // On a slow machine the other node may have been silent for a moment, too; it is forgiven once it is heard again.
+        await world.Api.UntilAsync(() => world.Api.All("nodes")[1]["spec"]?["taints"] is null or JsonArray { Count: 0 },
+            "no taint on the node that is heard");
+        await stop.CancelAsync();
+        await beating;
+
+        Task AddNodeAsync(string name) => world.CreateAsync(new Node
+        {
+            Metadata = new ObjectMeta { Name = name },
+            Status = new() { Conditions = [new() { Type = "Ready", Status = "True", LastHeartbeatTime = DateTimeOffset.UtcNow }] },
+        });
+
+        async Task BeatAsync(string name, CancellationToken cancellationToken)
+        {
+            for (var beat = 0; !cancellationToken.IsCancellationRequested; beat++)
+            {
+                var time = new Time(DateTimeOffset.UtcNow.AddHours(beat));
+                var patch = $$$"""{"status":{"conditions":[{"type":"Ready","status":"True","lastHeartbeatTime":"{{{time}}}"}]}}""";
+                await world.Client.Resource<Node>().PatchAsync(null, name, PatchKind.StrategicMerge,
+                    System.Text.Encoding.UTF8.GetBytes(patch), "status", CancellationToken.None);
+                await Task.Delay(100, CancellationToken.None);
+            }
+        }
+    }
+
+    private static string Text(JsonNode? node) => node?.GetValue<string>() ?? "";
+}
