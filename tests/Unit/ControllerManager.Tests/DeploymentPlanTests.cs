@@ -73,6 +73,24 @@ public sealed class DeploymentPlanTests
     }
 
     [Fact]
+    public void PodsThatAreBeingScaledAwayDoNotCountAsAvailable()
+    {
+        var world = new DeploymentWorld(Deployment(10, "v1"));
+        world.Settle();
+        world.Broken.Add("v2");
+        world.SetImage("v2");
+        world.Settle();
+        var (old, current) = (world.SetOf("v1"), world.SetOf("v2"));
+        old = old with { Spec = old.Spec! with { Replicas = 7 }, Status = old.Status! with { AvailableReplicas = 8 } };
+        current = current with { Spec = current.Spec! with { Replicas = 6 }, Status = current.Status! with { AvailableReplicas = 2 } };
+
+        var actions = DeploymentPlan.For(world.Deployment, [old, current], new Dictionary<string, int>(), Now);
+
+        var update = Assert.Single(actions.Update);
+        Assert.Equal((old.Name, 6), (update.Set.Name, update.After));
+    }
+
+    [Fact]
     public void UndoReusesTheOldSetUnderANewRevisionAndRemembersTheOldOne()
     {
         var world = new DeploymentWorld(Deployment(3, "v1"));

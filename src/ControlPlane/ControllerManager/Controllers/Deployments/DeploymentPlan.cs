@@ -85,13 +85,13 @@ public static class DeploymentPlan
         if (budget <= 0) return;
         foreach (var set in rollout.Old)
         {
-            var unhealthy = Rollout.SizeOf(set) - Math.Min(Rollout.AvailableOf(set), Rollout.SizeOf(set));
+            var unhealthy = Rollout.SizeOf(set) - StayingAvailable(set);
             var drop = Math.Min(unhealthy, budget);
             if (drop <= 0) continue;
             rollout.Resize(set, Rollout.SizeOf(set) - drop);
             budget -= drop;
         }
-        var spare = rollout.All.Sum(Rollout.AvailableOf) - rollout.Bounds.MinAvailable;
+        var spare = rollout.All.Sum(StayingAvailable) - rollout.Bounds.MinAvailable;
         foreach (var set in rollout.Old)
         {
             var drop = Math.Min(Rollout.SizeOf(set), spare);
@@ -100,6 +100,9 @@ public static class DeploymentPlan
             spare -= drop;
         }
     }
+
+    /// <summary>The status of a ReplicaSet that was just scaled down still counts the pods that are being deleted.</summary>
+    private static int StayingAvailable(ReplicaSet set) => Math.Min(Rollout.AvailableOf(set), Rollout.SizeOf(set));
 
     private static void Recreate(Rollout rollout, IReadOnlyDictionary<string, int> podsPerSet)
     {
