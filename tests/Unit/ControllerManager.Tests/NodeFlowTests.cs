@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using static MiniKube.ControllerManager.Tests.Scenario;
@@ -11,6 +13,9 @@ namespace MiniKube.ControllerManager.Tests;
 
 public sealed class NodeFlowTests
 {
+    /// <summary>The clock must move, because the names of events are made from the time.</summary>
+    private readonly FakeTimeProvider _time = new(Now) { AutoAdvanceAmount = TimeSpan.FromTicks(1) };
+
     [Fact]
     public async Task PodsThatCannotBeWrittenDoNotHideTheFailureOfTheirNode()
     {
@@ -74,6 +79,28 @@ public sealed class NodeFlowTests
             }
         }
     }
+
+    [Fact]
+    public async Task A_pod_that_its_kubelet_reports_as_ready_is_marked_again_only_when_the_node_changes()
+    {
+        await using var world = new ControllerWorld(time: _time);
+        var node = await world.CreateAsync(NodeWith("False"));
+        var pod = await world.CreateAsync(WholePod("a"));
+        await UntilMarkedAsync("a");
+
+        await world.PatchAsync(pod, """{"status":{"conditions":[{"type":"Ready","status":"True"}]}}""", "status");
+        await world.CreateAsync(WholePod("b"));
+        await UntilMarkedAsync("b");
+        Assert.True(world.All<Pod>()[0].IsReady);
+
+        await world.PatchAsync(node, """{"status":{"conditions":[{"type":"Ready","status":"Unknown"}]}}""", "status");
+        await UntilMarkedAsync("a");
+
+        Task UntilMarkedAsync(string name) => world.Api.UntilAsync(() => !world.All<Pod>().Single(p => p.Name == name).IsReady, "a mark");
+    }
+
+    private static Node NodeWith(string ready, string name = "node-1") =>
+        new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
 
     private static string Text(JsonNode? node) => node?.GetValue<string>() ?? "";
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -19,6 +20,7 @@ public sealed class NodeLifecycleController : KeyedController
     private readonly ILister<Pod> _pods;
     private readonly NodeHealth _health;
     private readonly NodeWriter _writer;
+    private readonly ConcurrentDictionary<string, MarkedPods> _marked = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private DateTimeOffset _nextEviction = DateTimeOffset.MinValue;
 
@@ -49,6 +51,7 @@ public sealed class NodeLifecycleController : KeyedController
         if (_nodes.Get(null, key) is not { } node)
         {
             _health.Forget(key);
+            _marked.TryRemove(key, out _);
             return;
         }
         var deadline = _health.LastHeard(key) + NodeConditionPlan.GraceOf(node, Grace, _options.NodeStartupGracePeriod);
@@ -65,6 +68,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAt(key, deadline);
         }
+        if (node.IsReady) _marked.TryRemove(key, out _);
         var marking = node.IsReady ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
         await Task.WhenAll(marking, TaintAsync(node, cancellationToken));
     }
@@ -101,13 +105,21 @@ public sealed class NodeLifecycleController : KeyedController
         }
     }
 
-    /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them.</summary>
-    private Task MarkPodsAsync(Node node, CancellationToken cancellationToken) =>
-        ForEachAsync(_pods.OnNode(node.Name).Where(p => p.IsReady), async pod =>
+    /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them. A pod is marked once for each
+    /// change of the node's condition, because a kubelet that is still running reverts the mark at once.</summary>
+    private Task MarkPodsAsync(Node node, CancellationToken cancellationToken)
+    {
+        var ready = node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready");
+        var failure = (ready?.Status, ready?.LastTransitionTime?.Value);
+        if (!_marked.TryGetValue(node.Name, out var marked) || marked.Failure != failure) _marked[node.Name] = marked = new(failure, []);
+        var pods = _pods.OnNode(node.Name);
+        marked.Uids.IntersectWith(pods.Select(p => p.Uid));
+        return ForEachAsync(pods.Where(p => p.IsReady && !marked.Uids.Contains(p.Uid)), async pod =>
         {
             try
             {
                 await _writer.MarkNotReadyAsync(pod, Now, cancellationToken);
+                marked.Uids.Add(pod.Uid);
                 Events.Event(pod, "Warning", "NodeNotReady", "Node is not ready");
             }
             catch (StatusException e) when (e.IsNotFound || e.IsConflict)
@@ -115,6 +127,7 @@ public sealed class NodeLifecycleController : KeyedController
                 // The pod was deleted or changed. Its event enqueues the node again.
             }
         });
+    }
 
     private void NodeAdded(Node node)
     {
@@ -143,4 +156,6 @@ public sealed class NodeLifecycleController : KeyedController
         if (pod.Spec?.NodeName is { Length: > 0 } name && _nodes.Get(null, name) is { } node && !node.IsReady)
             Queue.Add(name);
     }
+
+    private sealed record MarkedPods((string? Status, DateTimeOffset? Since) Failure, HashSet<string> Uids);
 }
