@@ -91,6 +91,26 @@ public sealed class DeploymentPlanTests
     }
 
     [Fact]
+    public void ARolloutEndsAlthoughAdmissionRemovesAnAnnotationFromItsSets()
+    {
+        var deployment = Deployment(4, "v1");
+        var annotations = new Dictionary<string, string> { ["author"] = "ann" };
+        var world = new DeploymentWorld(deployment with { Metadata = deployment.Metadata! with { Annotations = annotations } });
+        world.Settle();
+        world.SetImage("v2");
+
+        for (var step = 0; step < 20; step++)
+        {
+            world.Step();
+            var set = world.Sets[^1];
+            var admitted = set.Annotations.Where(a => a.Key != "author").ToDictionary();
+            world.Sets[^1] = set with { Metadata = set.Metadata! with { Annotations = admitted } };
+        }
+
+        Assert.Equal((0, 4), (world.SetOf("v1").Spec!.Replicas, world.SetOf("v2").Spec!.Replicas));
+    }
+
+    [Fact]
     public void UndoReusesTheOldSetUnderANewRevisionAndRemembersTheOldOne()
     {
         var world = new DeploymentWorld(Deployment(3, "v1"));

@@ -106,7 +106,7 @@ public static class DeploymentPlan
 
     private static void Recreate(Rollout rollout, IReadOnlyDictionary<string, int> podsPerSet)
     {
-        if (RefreshCurrent(rollout, create: false)) return;
+        RefreshCurrent(rollout, create: false);
         var stopped = false;
         foreach (var set in rollout.Old.Where(s => Rollout.SizeOf(s) > 0)) stopped |= rollout.Resize(set, 0);
         if (stopped || podsPerSet.Any(p => p.Key != (rollout.Current?.Uid ?? "") && p.Value > 0)) return;
@@ -114,7 +114,8 @@ public static class DeploymentPlan
         rollout.Resize(rollout.Current!, rollout.Bounds.Replicas);
     }
 
-    /// <summary>Creates or updates the ReplicaSet of the current template. True if the step consists of that alone.</summary>
+    /// <summary>Creates or updates the ReplicaSet of the current template. True if it was created. An update does not end the step,
+    /// because admission may undo it every time.</summary>
     private static bool RefreshCurrent(Rollout rollout, bool create)
     {
         var revision = rollout.Old.Select(RevisionAnnotations.RevisionOf).DefaultIfEmpty(0).Max() + 1;
@@ -133,7 +134,7 @@ public static class DeploymentPlan
                 Metadata = current.Metadata! with { Annotations = annotations },
                 Spec = current.Spec! with { MinReadySeconds = rollout.Deployment.Spec?.MinReadySeconds },
             });
-        return true;
+        return false;
     }
 
     private static bool SizeChanged(Deployment deployment, Rollout rollout) => rollout.All
