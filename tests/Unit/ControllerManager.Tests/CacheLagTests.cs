@@ -94,6 +94,26 @@ public sealed class CacheLagTests
     }
 
     [Fact]
+    public async Task An_orphaned_claim_does_not_get_its_owner_back()
+    {
+        await using var world = new ControllerWorld();
+        await world.CreateAsync(Database());
+        await world.UntilCachedAsync<StatefulSet>(s => s.Status?.Replicas == 1);
+        await world.LagAsync("statefulsets");
+        await world.Client.Resource<StatefulSet>().DeleteAsync("default", "db", new() { PropagationPolicy = "Orphan" }, default);
+        var requests = RequestsForSet();
+
+        await world.PatchAsync(Claim(), """{"metadata":{"ownerReferences":null}}""");
+
+        await world.Api.UntilAsync(() => RequestsForSet() > requests + 2 || Claim().ControllerRef is not null, "several reconciles");
+        Assert.Null(Claim().ControllerRef);
+
+        PersistentVolumeClaim Claim() => world.All<PersistentVolumeClaim>().Single();
+
+        int RequestsForSet() => world.Api.Reads.Count(p => p == "/apis/apps/v1/namespaces/default/statefulsets/db");
+    }
+
+    [Fact]
     public async Task A_pod_that_was_created_for_a_deleted_claim_gets_a_new_one()
     {
         await using var world = new ControllerWorld(paused: true);

@@ -117,12 +117,23 @@ public sealed class StatefulSetController : KeyedController
                     ? await claims.FindAsync(claim.Namespace, claim.Name, cancellationToken)
                     : _claims.Get(claim.Key);
                 if (known is not null && ClaimRetention.Correct(set, ordinal, pod, known) is { } corrected)
+                {
+                    await RequireUnchangedAsync(set, cancellationToken);
                     await claims.UpdateAsync(corrected, cancellationToken);
+                }
                 // The pod may have been created while the cache still showed a deleted claim.
                 if (known is null && pod is { Phase: "Pending", IsBeingDeleted: false } && StatefulPods.IsWanted(set, ordinal))
                     await ClaimAsync(set, pod, claim, cancellationToken);
             }
         }
+    }
+
+    /// <summary>A claim that was just orphaned must not get its owner back, or it would be deleted with the set.</summary>
+    private async Task RequireUnchangedAsync(StatefulSet set, CancellationToken cancellationToken)
+    {
+        var latest = await Client.Resource<StatefulSet>().FindAsync(set.Namespace, set.Name, cancellationToken);
+        if (latest is not { IsBeingDeleted: false } || latest.Uid != set.Uid || latest.Metadata?.Generation != set.Metadata?.Generation)
+            throw ApiErrors.Conflict(new GroupResource("apps", "statefulsets"), set.Name);
     }
 
     private async Task ClaimAsync(StatefulSet set, Pod pod, PersistentVolumeClaim claim, CancellationToken cancellationToken)
