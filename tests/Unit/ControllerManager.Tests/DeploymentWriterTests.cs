@@ -16,7 +16,8 @@ public sealed class DeploymentWriterTests
         await using var client = new InMemoryApi().Client("test");
         var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
         var stale = await deployments.CreateAsync(Deployment(3, "v1"), default);
-        await writer.ApplyAsync(stale, new() { Create = ReplicaSet(3), Revision = "1", Status = new() { Replicas = 3 } }, default);
+        var set = DeploymentPlan.NewReplicaSet(stale, 3, 1);
+        await writer.ApplyAsync(stale, new() { Create = set, Revision = "1", Status = new() { Replicas = 3 } }, default);
 
         var refusal = await Assert.ThrowsAsync<StatusException>(
             () => writer.ApplyAsync(stale, new() { Revision = "1", Status = new() { Replicas = 1 } }, default));
@@ -38,6 +39,24 @@ public sealed class DeploymentWriterTests
             () => writer.ApplyAsync(deployment, new() { Delete = [ReplicaSet(0)], Status = new() { Replicas = 3 } }, default));
 
         Assert.Equal(3, (await deployments.GetAsync("default", "web", default)).Status?.Replicas);
+    }
+
+    [Fact]
+    public async Task A_ReplicaSet_that_the_selector_would_not_match_is_not_created()
+    {
+        var api = new InMemoryApi();
+        await using var client = api.Client("test");
+        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var selector = new LabelSelector { MatchLabels = new Dictionary<string, string>(App) { ["pod-template-hash"] = "abc" } };
+        var web = Deployment(3, "v1");
+        web = await deployments.CreateAsync(web with { Spec = web.Spec! with { Selector = selector } }, default);
+
+        await Assert.ThrowsAsync<StatusException>(
+            () => writer.ApplyAsync(web, DeploymentPlan.For(web, [], new Dictionary<string, int>(), Now), default));
+
+        Assert.Empty(api.All("replicasets"));
+        Assert.Contains((await deployments.GetAsync("default", "web", default)).Status!.Conditions!,
+            c => c.Reason == "ReplicaSetCreateError");
     }
 
     private sealed class NoEvents : IEventRecorder

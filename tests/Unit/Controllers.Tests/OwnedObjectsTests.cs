@@ -179,6 +179,17 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task An_object_that_its_owner_would_release_is_not_created()
+    {
+        var selector = new LabelSelector { MatchLabels = GuestbookController.LabelsOf("owner") };
+        var (owned, owner) = (PodsOfSecrets(new Expectations(TimeProvider.System), selector), await CreateSecretAsync());
+
+        Assert.NotNull(await owned.CreateAsync(owner, [PodFromTemplate.Create(null, owner)], default));
+
+        Assert.Empty(_api.All("pods"));
+    }
+
     private OwnedObjects<Secret, Pod> PodsOfSecrets(
         Expectations expectations, LabelSelector? selector = null, WorkQueue<string>? queue = null) =>
         new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => selector, finalizer: null,

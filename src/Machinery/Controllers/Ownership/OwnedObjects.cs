@@ -101,6 +101,7 @@ public sealed class OwnedObjects<TOwner, T>
     {
         try
         {
+            OwnerSelector.RequireMatch(_selectorOf(owner), o);
             var created = await _client.CreateAsync(o, cancellationToken);
             _events.Event(owner, "Normal", "SuccessfulCreate", $"Created {_kind}: {created.Name}");
             return null;

@@ -29,6 +29,7 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
     {
         try
         {
+            OwnerSelector.RequireMatch(deployment.Spec?.Selector, set);
             await _sets.CreateAsync(set, cancellationToken);
         }
         catch (StatusException e) when (e.IsAlreadyExists)
