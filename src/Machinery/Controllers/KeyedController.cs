@@ -85,6 +85,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected void EnqueueOnChange<T>(SharedInformer<T> informer)
         where T : class, IKubeObject
     {
+        informer.AddHandler(deleted: o => Queue.CancelDelay(o.Key));
         informer.AddHandler(Enqueue, (_, now) => Enqueue(now), Enqueue);
         Resync(informer, Enqueue);
 
@@ -107,7 +108,8 @@ public abstract class KeyedController(ControllerContext context, string name, in
             if (o.Name.LastIndexOf('-') is > 0 and var end) Queue.Add($"{o.Namespace}/{o.Name[..end]}");
         });
 
-    /// <summary>Enqueues the key again at this time; null does nothing.</summary>
+    /// <summary>Enqueues the key again at this time; null does nothing. Without <see cref="EnqueueOnChange{T}"/>, the controller must
+    /// cancel a distant time itself when the object is deleted.</summary>
     protected void EnqueueAt(string key, DateTimeOffset? time)
     {
         if (time is not { } at) return;

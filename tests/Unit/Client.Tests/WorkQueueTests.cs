@@ -85,6 +85,24 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public async Task Cancelling_covers_the_delay_of_the_current_worker_but_not_a_later_one()
+    {
+        var time = new FakeTimeProvider();
+        var queue = new WorkQueue<string>(time);
+        queue.Add("a");
+        await queue.GetAsync(None);
+        queue.CancelDelay("a");
+        queue.AddAfter("a", TimeSpan.FromSeconds(1));
+        queue.Done("a");
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(0, queue.Count);
+
+        queue.AddAfter("a", TimeSpan.FromSeconds(1));
+        time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(1, queue.Count);
+    }
+
+    [Fact]
     public void Retries_wait_twice_as_long_each_time_until_forgotten()
     {
         var time = new FakeTimeProvider();

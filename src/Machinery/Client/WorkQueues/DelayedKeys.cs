@@ -14,11 +14,12 @@ internal sealed class DelayedKeys<TKey>
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(1);
 
     private readonly Lock _gate = new();
-    private readonly PriorityQueue<TKey, long> _order = new();
-    private readonly Dictionary<TKey, long> _due = [];
+    private readonly SortedSet<Entry> _order = new(Comparer<Entry>.Create((a, b) => (a.Due, a.Number).CompareTo((b.Due, b.Number))));
+    private readonly Dictionary<TKey, Entry> _entries = [];
     private readonly TimeProvider _time;
     private readonly Action<TKey> _release;
     private readonly ITimer _timer;
+    private long _added;
 
     public DelayedKeys(TimeProvider time, Action<TKey> release)
     {
@@ -32,10 +33,18 @@ internal sealed class DelayedKeys<TKey>
         {
             if (delay > Longest) delay = Longest;
             var due = _time.GetTimestamp() + (long)(delay.TotalSeconds * _time.TimestampFrequency);
-            if (_due.TryGetValue(key, out var known) && known <= due) return;
-            _due[key] = due;
-            _order.Enqueue(key, due);
+            if (_entries.TryGetValue(key, out var known) && known.Due <= due) return;
+            Remove(key);
+            _order.Add(_entries[key] = new Entry(key, due, _added++));
             SetTimer();
+        }
+    }
+
+    public void Remove(TKey key)
+    {
+        lock (_gate)
+        {
+            if (_entries.Remove(key, out var entry)) _order.Remove(entry);
         }
     }
 
@@ -45,16 +54,10 @@ internal sealed class DelayedKeys<TKey>
         lock (_gate)
         {
             var now = _time.GetTimestamp();
-            while (_order.TryPeek(out var key, out var due) && due <= now)
+            while (_order.Min is { } first && first.Due <= now)
             {
-                _order.Dequeue();
-
-                // An entry is stale if the key was added again with an earlier time.
-                if (_due.TryGetValue(key, out var known) && known == due)
-                {
-                    _due.Remove(key);
-                    released.Add(key);
-                }
+                Remove(first.Key);
+                released.Add(first.Key);
             }
 
             SetTimer();
@@ -65,9 +68,12 @@ internal sealed class DelayedKeys<TKey>
 
     private void SetTimer()
     {
-        if (!_order.TryPeek(out _, out var due)) return;
+        if (_order.Min is not { Due: var due }) return;
         var wait = _time.GetElapsedTime(_time.GetTimestamp(), due);
         if (wait > LongestTimer) wait = LongestTimer;
         _timer.Change(wait > TimeSpan.Zero ? wait + TimeSpan.FromMilliseconds(1) : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
+
+    /// <param name="Number">Orders entries that are due at the same time.</param>
+    private sealed record Entry(TKey Key, long Due, long Number);
 }

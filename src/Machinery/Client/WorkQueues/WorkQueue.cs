@@ -19,6 +19,9 @@ public sealed class WorkQueue<TKey>
     // The keys that workers have, with their groups.
     private readonly Dictionary<TKey, string> _working = [];
 
+    // The keys whose delay was cancelled while a worker had them.
+    private readonly HashSet<TKey> _cancelled = [];
+
     // Wakes one worker. If it finds a key, it wakes the next.
     private readonly Channel<bool> _wake =
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
@@ -53,6 +56,17 @@ public sealed class WorkQueue<TKey>
     {
         if (delay <= TimeSpan.Zero) Add(key);
         else _delayed.Add(key, delay);
+    }
+
+    /// <summary>Cancels the delayed addition of the key, including one that its current worker still requests. Call it when an object is
+    /// deleted, because its key could otherwise be kept for years.</summary>
+    public void CancelDelay(TKey key)
+    {
+        lock (_gate)
+        {
+            _delayed.Remove(key);
+            if (_working.ContainsKey(key)) _cancelled.Add(key);
+        }
     }
 
     /// <summary>Adds the key after a delay that doubles with each call until <see cref="Forget"/>.</summary>
@@ -106,6 +120,7 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             _working.Remove(key);
+            if (_cancelled.Remove(key)) _delayed.Remove(key);
             if (_waiting.Contains(key)) MakeReady(key);
             else if (_count > 0) _wake.Writer.TryWrite(true);
         }

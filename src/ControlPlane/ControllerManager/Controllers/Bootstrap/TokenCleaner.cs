@@ -17,7 +17,7 @@ public sealed class TokenCleaner : KeyedController
     {
         var secrets = Watch(Tokens(context));
         _secrets = secrets.Lister;
-        secrets.AddHandler(s => Queue.Add(s.Key), (_, s) => Queue.Add(s.Key));
+        secrets.AddHandler(s => Queue.Add(s.Key), (_, s) => Queue.Add(s.Key), s => Queue.CancelDelay(s.Key));
     }
 
     internal static SharedInformer<Secret> Tokens(ControllerContext context) =>

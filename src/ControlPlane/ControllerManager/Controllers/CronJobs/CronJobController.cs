@@ -19,7 +19,7 @@ public sealed class CronJobController : KeyedController
         var crons = Watch<CronJob>();
         var jobs = Watch<Job>();
         (_crons, _jobs) = (crons.Lister, jobs.Lister);
-        crons.AddHandler(c => Queue.Add(c.Key), Changed);
+        crons.AddHandler(c => Queue.Add(c.Key), Changed, c => Queue.CancelDelay(c.Key));
         Resync(crons, c => Queue.Add(c.Key));
         jobs.AddHandler(EnqueueOwner, (_, j) => EnqueueOwner(j), EnqueueOwner);
     }

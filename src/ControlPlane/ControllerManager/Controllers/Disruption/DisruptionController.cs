@@ -37,7 +37,7 @@ public sealed partial class DisruptionController : KeyedController
         _scales = new ScaleClient(Client, context.Time);
         EnqueueOnChange(budgets);
         pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
-        pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod));
+        pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod), pod => Queue.CancelDelay(PodPrefix + pod.Key));
     }
 
     protected override Task ReconcileAsync(string key, CancellationToken cancellationToken) =>

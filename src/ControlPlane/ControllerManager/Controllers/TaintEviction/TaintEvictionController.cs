@@ -104,6 +104,7 @@ public sealed class TaintEvictionController : KeyedController
     private void PodDeleted(Pod pod)
     {
         _boundAt.TryRemove(pod.Uid, out _);
+        Queue.CancelDelay(pod.Key);
         if (_failures.ContainsKey(pod.Key)) Queue.Add(pod.Key);
     }
 

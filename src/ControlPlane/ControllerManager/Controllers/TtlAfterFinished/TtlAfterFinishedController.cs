@@ -17,7 +17,7 @@ public sealed class TtlAfterFinishedController : KeyedController
     {
         var jobs = Watch<Job>();
         _jobs = jobs.Lister;
-        jobs.AddHandler(Enqueue, (_, j) => Enqueue(j));
+        jobs.AddHandler(Enqueue, (_, j) => Enqueue(j), j => Queue.CancelDelay(j.Key));
     }
 
     /// <summary>When the Job can be deleted. Null if it is not finished or has no limit.</summary>
