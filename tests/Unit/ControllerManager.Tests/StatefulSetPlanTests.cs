@@ -64,6 +64,16 @@ public sealed class StatefulSetPlanTests
     public void HugeSetsGrowInSteps() =>
         Assert.Equal(500, StatefulSetPlan.For(Set(int.MaxValue, "Parallel"), [], "r1", "r1", Now).Create.Count);
 
+    [Theory]
+    [InlineData(1, int.MaxValue, "")]
+    [InlineData(int.MaxValue, 0, "+2:r2")]
+    public void OrdinalsDoNotOverflow(int replicas, int partition, string expected)
+    {
+        var set = Set(replicas, partition: partition);
+        set = set with { Spec = set.Spec! with { Ordinals = new() { Start = 1 } } };
+        Assert.Equal(expected, Text(StatefulSetPlan.For(set, [Member(1)], "r1", "r2", Now)));
+    }
+
     [Fact]
     public void APodWithALeadingZeroIsNotAMember() =>
         Assert.Equal("", Text(StatefulSetPlan.For(Set(2), [Member(0), Member(1), Pod("db-01")], "r1", "r1", Now)));

@@ -25,9 +25,10 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
         var ordered = set.Spec?.PodManagementPolicy != "Parallel";
         var byOrdinal =
             pods.Where(p => StatefulPods.OrdinalOf(set, p) is not null).ToDictionary(p => StatefulPods.OrdinalOf(set, p)!.Value);
-        var partition = first + (set.Spec?.UpdateStrategy?.RollingUpdate?.Partition ?? 0);
+        var partition = int.CreateSaturating((long)first + (set.Spec?.UpdateStrategy?.RollingUpdate?.Partition ?? 0));
+        var end = int.CreateSaturating((long)first + count);
         var (create, delete) = (new List<(int, string)>(), new List<Pod>());
-        for (var ordinal = first; ordinal < first + count; ordinal++)
+        for (var ordinal = first; ordinal < end; ordinal++)
         {
             var pod = byOrdinal.GetValueOrDefault(ordinal);
             if (pod is null) create.Add((ordinal, ordinal < partition && set.Spec?.UpdateStrategy?.Type != "OnDelete" ? current : update));
@@ -36,13 +37,13 @@ public sealed record StatefulSetPlan(IReadOnlyList<(int Ordinal, string Revision
             if (ordered || create.Count == Burst) return new StatefulSetPlan(create, delete);
         }
         if (create.Count > 0 || delete.Count > 0) return new StatefulSetPlan(create, delete);
-        var surplus = byOrdinal.Where(p => p.Key < first || p.Key >= first + count)
+        var surplus = byOrdinal.Where(p => !StatefulPods.IsWanted(set, p.Key))
             .OrderByDescending(p => p.Key)
             .Select(p => p.Value)
             .ToList();
         if (surplus.Count > 0) return ScaleDown(set, surplus, byOrdinal, ordered, now);
         if (set.Spec?.UpdateStrategy?.Type == "OnDelete") return Wait;
-        var next = Update(set, byOrdinal, partition, first + count, update, now);
+        var next = Update(set, byOrdinal, partition, end, update, now);
         if (set.Spec?.UpdateStrategy?.RollingUpdate?.MaxUnavailable?.Resolve(count, roundUp: false) is not (> 1 and var most)) return next;
         var room = most - byOrdinal.Values.Count(p => !IsAvailable(set, p, now));
         // Without room, the next pod is still replaced if it is not ready. A broken update could otherwise not be undone.
