@@ -59,6 +59,20 @@ public sealed class DeploymentWriterTests
             c => c.Reason == "ReplicaSetCreateError");
     }
 
+    [Fact]
+    public async Task An_old_ReplicaSet_that_was_scaled_up_again_is_not_deleted()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var (sets, writer) = (client.Resource<ReplicaSet>(), new DeploymentWriter(client, new NoEvents()));
+        var deployment = await client.Resource<Deployment>().CreateAsync(Deployment(3, "v1"), default);
+        var stale = await sets.CreateAsync(ReplicaSet(0), default);
+        await sets.UpdateAsync(stale with { Spec = stale.Spec! with { Replicas = 3 } }, default);
+
+        await Assert.ThrowsAsync<StatusException>(() => writer.ApplyAsync(deployment, new() { Delete = [stale], Status = new() }, default));
+
+        Assert.NotNull(await sets.FindAsync("default", "web", default));
+    }
+
     private sealed class NoEvents : IEventRecorder
     {
         public void Event(IKubeObject about, string type, string reason, string message)

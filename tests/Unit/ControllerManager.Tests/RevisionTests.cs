@@ -1,4 +1,6 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using static MiniKube.ControllerManager.Tests.Scenario;
@@ -17,6 +19,19 @@ public sealed class RevisionTests
     [Fact]
     public Task A_DaemonSet_adopts_orphaned_revisions() =>
         AdoptsAsync(new DaemonSet { Metadata = Name, Spec = new() { Selector = Web, Template = Template("v1") } });
+
+    [Fact]
+    public async Task An_old_revision_that_is_in_use_again_is_not_deleted()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var revisions = client.Resource<ControllerRevision>();
+        var stale = await revisions.CreateAsync(new ControllerRevision { Metadata = Name, Revision = 1 }, default);
+        var current = await revisions.UpdateAsync(stale with { Revision = 3 }, default);
+
+        await new RevisionWriter(client).ApplyAsync(new RevisionPlan(current, null, null, [stale]), default);
+
+        Assert.NotNull(await revisions.FindAsync("default", "web", default));
+    }
 
     private static async Task AdoptsAsync<T>(T set)
         where T : class, IKubeObject

@@ -77,9 +77,10 @@ internal sealed class DeploymentWriter(KubeClient client, IEventRecorder events)
     {
         try
         {
+            // The ReplicaSet may have been scaled up again since it was cached.
+            var unchanged = new Preconditions { Uid = old.Uid, ResourceVersion = old.ResourceVersion };
             await _sets.DeleteAsync(old.Namespace, old.Name,
-                new DeleteOptions { Preconditions = new Preconditions { Uid = old.Uid }, PropagationPolicy = "Background" },
-                cancellationToken);
+                new DeleteOptions { Preconditions = unchanged, PropagationPolicy = "Background" }, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {

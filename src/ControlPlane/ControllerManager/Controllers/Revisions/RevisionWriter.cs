@@ -26,11 +26,12 @@ public sealed class RevisionWriter(KubeClient client)
         {
             try
             {
-                await _revisions.DeleteAsync(old.Namespace, old.Name, null, cancellationToken);
+                var unchanged = new Preconditions { Uid = old.Uid, ResourceVersion = old.ResourceVersion };
+                await _revisions.DeleteAsync(old.Namespace, old.Name, new DeleteOptions { Preconditions = unchanged }, cancellationToken);
             }
-            catch (StatusException e) when (e.IsNotFound)
+            catch (StatusException e) when (e.IsNotFound || e.IsConflict)
             {
-                // Already gone.
+                // It is gone, or may be in use again. Its event enqueues the owner.
             }
         }
     }
