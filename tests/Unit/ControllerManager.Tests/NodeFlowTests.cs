@@ -1,7 +1,9 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
+using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -97,6 +99,19 @@ public sealed class NodeFlowTests
         await UntilMarkedAsync("a");
 
         Task UntilMarkedAsync(string name) => world.Api.UntilAsync(() => !world.All<Pod>().Single(p => p.Name == name).IsReady, "a mark");
+    }
+
+    [Fact]
+    public async Task The_conditions_of_a_stale_node_do_not_revert_newer_ones()
+    {
+        await using var client = new InMemoryApi().Client("test");
+        var stale = await client.Resource<Node>().CreateAsync(NodeWith("False"), default);
+        await client.Resource<Node>().UpdateStatusAsync(stale with { Status = NodeWith("True").Status }, default);
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => new NodeWriter(client).WriteConditionsAsync(stale, NodeConditionPlan.WhenSilent(stale, Now)!, default));
+
+        Assert.True(refusal.IsConflict);
     }
 
     private static Node NodeWith(string ready, string name = "node-1") =>

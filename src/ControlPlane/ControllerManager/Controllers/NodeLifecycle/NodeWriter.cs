@@ -11,11 +11,12 @@ internal sealed class NodeWriter(KubeClient client)
 {
     private readonly ResourceClient<Node> _nodes = client.Resource<Node>();
 
+    /// <summary>Fails if the node changed since it was read, so that newer conditions are not reverted.</summary>
     public Task<Node> WriteConditionsAsync(Node node, IReadOnlyList<NodeCondition> conditions, CancellationToken cancellationToken)
     {
         var patch = new JsonObject
         {
-            ["metadata"] = new JsonObject { ["uid"] = node.Uid },
+            ["metadata"] = new JsonObject { ["uid"] = node.Uid, ["resourceVersion"] = node.ResourceVersion },
             ["status"] =
                 new JsonObject
                 {
