@@ -114,6 +114,37 @@ public sealed class NodeFlowTests
         Assert.True(refusal.IsConflict);
     }
 
+    [Fact]
+    public async Task The_quarantine_of_a_node_starts_again_with_each_deletion()
+    {
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["pod-garbage-collector-controller"] } };
+        await using var world = new ControllerWorld(options, time: _time);
+        await world.CreateAsync(WholePod("a"));
+        await CreateAndDeleteNodeAsync("first");
+        _time.Advance(TimeSpan.FromSeconds(1));
+        await world.CreateAsync(WholePod("marker", node: "absent"));
+        await world.UntilCachedAsync<Pod>(p => p.Name == "marker");
+        _time.Advance(TimeSpan.FromSeconds(38));
+
+        await CreateAndDeleteNodeAsync("second");
+        _time.Advance(TimeSpan.FromSeconds(3));
+
+        await world.Api.UntilAsync(() => world.All<Pod>().All(p => p.Name != "marker"), "the collection of the marker");
+        Assert.Equal("Running", Assert.Single(world.All<Pod>()).Phase);
+        var collected = world.Api.UntilAsync(() => world.Pods.Count == 0, "the collection of the pod");
+        for (; !collected.IsCompleted; await Task.Yield()) _time.Advance(TimeSpan.FromSeconds(1));
+        await collected;
+
+        async Task CreateAndDeleteNodeAsync(string marker)
+        {
+            var node = await world.CreateAsync(NodeWith("True"));
+            await world.UntilCachedAsync<Node>(n => n.Uid == node.Uid);
+            await world.DeleteAsync(node);
+            await world.CreateAsync(NodeWith("True", marker));
+            await world.UntilCachedAsync<Node>(n => n.Name == marker);
+        }
+    }
+
     private static Node NodeWith(string ready, string name = "node-1") =>
         new() { Metadata = new() { Name = name }, Status = new() { Conditions = [new() { Type = "Ready", Status = ready }] } };
 

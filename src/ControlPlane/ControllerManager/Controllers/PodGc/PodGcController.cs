@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -25,6 +26,7 @@ public sealed class PodGcController : KeyedController
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
     private readonly HashSet<string> _ended = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, DateTimeOffset> _quarantineEnds = new(StringComparer.Ordinal);
 
     /// <param name="threshold">The number of terminated pods that may exist; 0 or less does not limit them.</param>
     public PodGcController(ControllerContext context, int threshold)
@@ -35,8 +37,7 @@ public sealed class PodGcController : KeyedController
         var nodes = Watch<Node>();
         (_pods, _nodes) = (pods.Lister, nodes.Lister);
         pods.AddHandler(PodChanged, (_, now) => PodChanged(now), p => _ended.Remove(p.Uid));
-        nodes.AddHandler(deleted: n => Queue.AddAfter(MissingNode + n.Name, Quarantine));
-        nodes.AddHandler(NodeChanged, (_, now) => NodeChanged(now));
+        nodes.AddHandler(NodeChanged, (_, now) => NodeChanged(now), NodeDeleted);
         Resync(pods, EnqueueMissingNode);
     }
 
@@ -64,6 +65,12 @@ public sealed class PodGcController : KeyedController
         foreach (var pod in _pods.OnNode(node.Name).Where(p => PodGcPlan.IsAbandoned(p, node))) Queue.Add(pod.Key);
     }
 
+    private void NodeDeleted(Node node)
+    {
+        _quarantineEnds[node.Name] = Now + Quarantine;
+        Queue.AddAfter(MissingNode + node.Name, Quarantine);
+    }
+
     private void PodChanged(Pod pod)
     {
         if (IsAbandoned(pod)) Queue.Add(pod.Key);
@@ -79,6 +86,13 @@ public sealed class PodGcController : KeyedController
     /// <summary>Deletes the pods of a node that does not exist. The API server is asked, because the cache may not be up to date.</summary>
     private async Task CollectFromAsync(string node, CancellationToken cancellationToken)
     {
+        // The timer may have been set before the node's latest deletion.
+        if (_quarantineEnds.TryGetValue(node, out var end) && end > Now)
+        {
+            EnqueueAt(MissingNode + node, end);
+            return;
+        }
+        _quarantineEnds.TryRemove(KeyValuePair.Create(node, end));
         if ((_nodes.Get(null, node) ?? await Client.Resource<Node>().FindAsync(null, node, cancellationToken)) is not null) return;
         await ForEachAsync(_pods.OnNode(node),
             pod => EndAsync(pod, [DisruptionTarget.Patch(pod, "DeletionByPodGC", "PodGC: node no longer exists", Now)], cancellationToken));
