@@ -1,7 +1,9 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Ownership;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -51,5 +53,34 @@ public sealed class JobFlowTests
                 },
             });
         await world.Api.UntilAsync(() => world.Pods.Count == 1, "a pod");
+    }
+
+    [Fact]
+    public async Task A_succeeded_pod_is_not_replaced_while_the_cache_has_the_old_status()
+    {
+        await using var world = new ControllerWorld(paused: true);
+        var job = new Job
+        {
+            Metadata = new() { Namespace = "default", Name = "job" },
+            Spec = new() { Completions = 1, Selector = new() { MatchLabels = App }, Template = Template("v1") },
+        };
+        job = await world.CreateAsync(job with { Status = JobPlan.For(job, [], new PodEndTimes(), settled: true, Now).Status });
+        var tracked = new ObjectMeta { Namespace = "default", Name = "done", Finalizers = [JobPods.TrackingFinalizer] };
+        var pod = WholePod("done", ready: false, phase: "Succeeded");
+        await world.CreateAsync(pod with { Metadata = tracked with { Labels = App, OwnerReferences = [ControllerReference.To(job)] } });
+        await world.UntilCachedAsync<Job>(_ => true);
+        await world.UntilCachedAsync<Pod>(_ => true);
+        await world.LagAsync("jobs");
+
+        world.Resume();
+        await UntilReleasedAsync("done");
+        await world.CreateAsync(pod with { Metadata = tracked with { Name = "marker" } });
+        await UntilReleasedAsync("marker");
+        world.Api.Lagging = null;
+
+        await world.UntilCachedAsync<Job>(j => j.Status?.Succeeded == 1);
+        Assert.Equal(["done", "marker"], world.All<Pod>().Select(p => p.Name));
+
+        Task UntilReleasedAsync(string name) => world.UntilCachedAsync<Pod>(p => p.Name == name && !JobPods.HasTrackingFinalizer(p));
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -20,6 +21,9 @@ public sealed class JobController : KeyedController
     private readonly OwnedObjects<Job, Pod> _pods;
     private readonly PodEndTimes _ends = new();
 
+    /// <summary>By key, the version of a Job that the last write of its status replaced.</summary>
+    private readonly ConcurrentDictionary<string, string> _replaced = new(StringComparer.Ordinal);
+
     public JobController(ControllerContext context)
         : base(context, "job-controller")
     {
@@ -39,11 +43,18 @@ public sealed class JobController : KeyedController
             await ReleaseOrphanAsync(key[PodPrefix.Length..], cancellationToken);
             return;
         }
-        if (_jobs.Get(key) is not { } job || !IsManagedHere(job)) return;
+        var job = _jobs.Get(key);
+        // A replaced status does not count the pods that were released since, so their work would be done again.
+        if (_replaced.TryGetValue(key, out var version) && version == job?.ResourceVersion) return;
+        _replaced.TryRemove(key, out _);
+        if (job is null || !IsManagedHere(job)) return;
         var (pods, upToDate) = await _pods.ClaimAsync(job, cancellationToken);
         var plan = JobPlan.For(job, pods, _ends, upToDate, Now);
         if (!Statuses.Same(job.Status, plan.Status))
-            await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
+        {
+            var written = await Client.Resource<Job>().UpdateStatusAsync(job with { Status = plan.Status }, cancellationToken);
+            if (written.ResourceVersion != job.ResourceVersion) _replaced[key] = job.ResourceVersion;
+        }
         foreach (var (type, reason, message) in plan.Events) Events.Event(job, type, reason, message);
         await Task.WhenAll(plan.Release.Select(p => ReleaseAsync(p, cancellationToken)));
         var failure = plan.Delete.Count > 0
