@@ -40,7 +40,7 @@ public sealed class EncryptionTests
         await ExpectAsync("created");
         Assert.Equal(200, (await server.SendAsync(HttpMethod.Put, One, RunningApiServer.ConfigMap("a", "updated"))).Code);
         await ExpectAsync("updated");
-        JsonNode? patch = JsonNode.Parse("""{"data":{"k":"patched"}}""");
+        var patch = JsonNode.Parse("""{"data":{"k":"patched"}}""");
         Assert.Equal(200, (await server.SendAsync(HttpMethod.Patch, One, patch, "application/merge-patch+json")).Code);
         await ExpectAsync("patched");
         Assert.Equal(200, (await server.SendAsync(HttpMethod.Delete, One)).Code);
