@@ -135,7 +135,15 @@ public static class ObjectCodec
 
     private static byte[] WithResourceVersion(ReadOnlySpan<byte> value, Metadata found, long revision) => found.HasResourceVersion
         ? WithResourceVersion(Parse(value), revision)
-        : Splice(value.TrimEnd(NonceCharacters), found.Start, found.IsEmpty, revision);
+        : OnOneLine(Splice(value.TrimEnd(" \t\r\n"u8), found.Start, found.IsEmpty, revision));
+
+    /// <summary>A watch event is one line, but other writers may store line breaks. In JSON they can only be between tokens.</summary>
+    private static byte[] OnOneLine(byte[] json)
+    {
+        for (Span<byte> rest = json; rest.IndexOfAny((byte)'\n', (byte)'\r') is var at and >= 0; rest = rest[at..])
+            rest[at] = (byte)' ';
+        return json;
+    }
 
     private static byte[] WithResourceVersion(JsonObject obj, long revision)
     {

@@ -26,6 +26,22 @@ public sealed class ObjectCodecTests
         Assert.Equal("y", obj.Labels["x"]);
     }
 
+    [Theory]
+    [InlineData("{\"metadata\":{\"name\":\"a\"},\"data\":{\"k\":\"1\\n2\"}}\n")]
+    [InlineData("\n{\r\n \"metadata\": {\n\n\"name\":\"a\"},\r\"data\":{\"k\":\n\"1\\n2\"}\n}\r\n \t")]
+    [InlineData("{\"metadata\":{\"resourceVersion\":\"3\"},\n\"data\":{\n\"k\":\"1\\n2\"}}\n")]
+    public void StoredLineBreaksCannotSplitAWatchEvent(string stored)
+    {
+        byte[] value = Encoding.UTF8.GetBytes(stored);
+        ResourceDescriptor resource = StoredObjects.ConfigMaps;
+
+        Assert.All([ObjectCodec.Decode(resource, "ns/a", value, 7).Json, ObjectCodec.Read(resource, value, 7).Json], json =>
+        {
+            Assert.DoesNotContain(json, b => b is (byte)'\n' or (byte)'\r');
+            Assert.Equal("1\n2", (string?)JsonNode.Parse(json)!["data"]!["k"]);
+        });
+    }
+
     [Fact]
     public void EmptyMetadataTakesTheRevisionToo()
     {
