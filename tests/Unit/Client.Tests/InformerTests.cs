@@ -70,16 +70,17 @@ public sealed class InformerTests
     }
 
     [Theory]
-    [InlineData("Expired", 410)]
-    [InlineData("InternalError", 500)]
-    public async Task A_watch_that_cannot_continue_is_listed_again_and_only_differences_are_told(string reason, int code)
+    [InlineData("""{"type":"ERROR","object":{"kind":"Status","status":"Failure","reason":"Expired","code":410}}""")]
+    [InlineData("""{"type":"ERROR","object":{"kind":"Status","status":"Failure","reason":"InternalError","code":500}}""")]
+    [InlineData("""{"type":"ADDED","object":{"metadata":{"name":"d"}}""")]
+    [InlineData("""{"type":5}""")]
+    public async Task A_watch_that_cannot_continue_is_listed_again_and_only_differences_are_told(string line)
     {
         await using var api = await FakeApi.StartAsync();
         var watches = 0;
         var open = Channel.CreateUnbounded<string>();
         var expired = Channel.CreateUnbounded<string>();
-        expired.Writer.TryWrite(
-            $$$"""{"type":"ERROR","object":{"kind":"Status","apiVersion":"v1","status":"Failure","reason":"{{{reason}}}","code":{{{code}}} }}""");
+        expired.Writer.TryWrite(line);
         var lists = 0;
         api.Handler = (http, _) => IsWatch(http)
             ? FakeApi.StreamAsync(http, ++watches == 1 ? expired.Reader : open.Reader)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -38,7 +39,7 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
 }
 
 /// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. The resource is listed again only
-/// if the server no longer has that version, or reports an internal error.</summary>
+/// if the server no longer has that version, reports an internal error, or sends an event that cannot be parsed.</summary>
 public sealed class Reflector<T>
     where T : class, IKubeObject
 {
@@ -99,7 +100,7 @@ public sealed class Reflector<T>
             catch (Exception e)
             {
                 // The same event would fail again, for example if a webhook cannot convert an object that has been deleted since.
-                if (_listed && e is StatusException { Code: 500 }) (_listed, _version) = (false, "");
+                if (_listed && e is StatusException { Code: 500 } or JsonException) (_listed, _version) = (false, "");
                 _sink.Failed(e);
                 await PauseAsync(e, cancellationToken);
             }

@@ -76,7 +76,7 @@ internal static class WatchReader
             var isObject = reader.ValueTextEquals("object"u8);
             reader.Read();
             var start = (int)reader.TokenStartIndex;
-            if (isType) type = reader.GetString();
+            if (isType && reader.TokenType == JsonTokenType.String) type = reader.GetString();
             reader.Skip();
             if (isObject) body = line[start..(int)reader.BytesConsumed];
         }
