@@ -38,7 +38,8 @@ public sealed partial class KindCache
         {
             if (Resource.IsCustom) return new Decoded(DeferredObjects.Of(Resource, Tail(kv), kv, _encryption, _log), null, false);
             Plaintext plain = _encryption.Decrypt(Resource, kv);
-            return new Decoded(ObjectCodec.Decode(Resource, Tail(kv), plain.Value.Span, kv.ModRevision, plain.Key), null, false);
+            ReadOnlyMemory<byte> value = ForeignValues.ToOwnForm(Resource, plain.Value);
+            return new Decoded(ObjectCodec.Decode(Resource, Tail(kv), value.Span, kv.ModRevision, plain.Key), null, false);
         }
         catch (CryptographicException e)
         {

@@ -14,7 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 public static class ObjectCodec
 {
     /// <summary>The caches follow the store in order, so they must not wait behind the requests of a namespace.</summary>
-    private const string Caches = "/caches";
+    internal const string Caches = "/caches";
 
     private const int NonceLength = 32;
 

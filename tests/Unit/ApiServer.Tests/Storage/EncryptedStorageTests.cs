@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -203,6 +204,18 @@ public sealed class EncryptedStorageTests : IAsyncLifetime
         await encryption.FetchKeysAsync(ConfigMaps, [stored]);
 
         Assert.Equal("by-29001", ObjectCodec.Read(ConfigMaps, encryption.Decrypt(ConfigMaps, stored).Value.Span, 1).Metadata.Name);
+    }
+
+    [Fact]
+    public async Task Encrypted_protobuf_is_read_and_cached()
+    {
+        StorageParts server = Server($"{{aescbc: {{keys: [{EncryptionTests.Key1}]}}}}");
+        string key = server.Keys.Key(ConfigMaps, "default", "a");
+        byte[] plain = ProtobufForm.Of(ConfigMaps.Schema).Encode("""{"metadata":{"name":"a","uid":"u"}}"""u8).ToArray();
+        await server.Client.PutAsync(key, 0, await server.Encryption.EncryptAsync(ConfigMaps, key, plain, default), 0, default);
+
+        Assert.Equal("u", (await server.Registry.GetAsync(ConfigMaps, "default", "a", default))?.Metadata.Uid);
+        Assert.Equal("u", (await LoadedAsync(server)).Peek("default", "a")?.Uid);
     }
 
     private static async Task<int> CodeAsync(Task request) => (await Assert.ThrowsAsync<StatusException>(() => request)).Code;

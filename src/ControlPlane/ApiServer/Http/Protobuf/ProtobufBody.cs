@@ -14,16 +14,22 @@ public static class ProtobufBody
     private const int TypeMeta = 1;
     private const int Raw = 2;
 
+    public static bool HasPrefix(ReadOnlySpan<byte> body) => body.StartsWith("k8s\0"u8);
+
     /// <exception cref="StatusException">400: the body does not have this form, or does not match the schema.</exception>
-    public static JsonObject Decode(ReadOnlySpan<byte> body, SchemaNode schema)
+    public static JsonObject Decode(ReadOnlySpan<byte> body, SchemaNode schema) => Decode(body, (_, _) => schema);
+
+    /// <inheritdoc cref="Decode(ReadOnlySpan{byte}, SchemaNode)"/>
+    /// <param name="schemaOf">Gets the apiVersion and the kind that the body names.</param>
+    public static JsonObject Decode(ReadOnlySpan<byte> body, Func<string, string, SchemaNode> schemaOf)
     {
-        if (!body.StartsWith("k8s\0"u8))
+        if (!HasPrefix(body))
             throw ApiErrors.BadRequest(
                 "the object provided is unrecognized: the body does not begin with the protobuf prefix of Kubernetes");
         try
         {
             var (apiVersion, kind, raw) = Envelope(body[4..].ToArray());
-            JsonObject obj = ProtobufReader.Read(raw, schema);
+            JsonObject obj = ProtobufReader.Read(raw, schemaOf(apiVersion, kind));
             obj["apiVersion"] = apiVersion;
             obj["kind"] = kind;
             return obj;

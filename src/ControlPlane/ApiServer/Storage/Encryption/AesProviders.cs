@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage.Encryption;
 
@@ -51,9 +52,9 @@ internal sealed class AesCbcProvider(string name, byte[] key) : LocalProvider("a
         using Aes cipher = Cipher();
         byte[] plain = cipher.DecryptCbc(data[BlockSize..], data[..BlockSize]);
         // A wrong key results in valid padding once in 256 times. Updates end in whitespace: see ObjectCodec.WithNonce.
-        return plain.AsSpan().TrimEnd(" \t\r\n"u8) is [(byte)'{', .., (byte)'}']
+        return plain.AsSpan().TrimEnd(" \t\r\n"u8) is [(byte)'{', .., (byte)'}'] || ProtobufBody.HasPrefix(plain)
             ? plain
-            : throw new CryptographicException("the result is not JSON");
+            : throw new CryptographicException("the result is neither JSON nor protobuf");
     }
 
     private Aes Cipher()

@@ -66,7 +66,8 @@ public sealed partial class ObjectRegistry(
         try
         {
             await caches.Encryption.FetchKeysAsync(resource, [value]);
-            return caches.Encryption.Decrypt(resource, value);
+            Plaintext plain = caches.Encryption.Decrypt(resource, value);
+            return plain with { Value = ForeignValues.ToOwnForm(resource, plain.Value) };
         }
         catch (CryptographicException)
         {

@@ -1,0 +1,67 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Schema;
+
+namespace MiniKube.ControlPlane.ApiServer.Storage;
+
+/// <summary>Reads the forms that only kube-apiserver stores: protobuf, and beta versions.</summary>
+public static class ForeignValues
+{
+    /// <summary>A decrypted value as this server would have stored it. A value that already has this form is not copied.</summary>
+    /// <exception cref="JsonException">The value is damaged, or is protobuf of an unknown version.</exception>
+    public static ReadOnlyMemory<byte> ToOwnForm(ResourceDescriptor resource, ReadOnlyMemory<byte> value)
+    {
+        bool isProtobuf = ProtobufBody.HasPrefix(value.Span);
+        string? beta = BetaVersion(resource);
+        if (!isProtobuf && (beta is null || JsonMember.Text(value.Span, "apiVersion"u8) != beta))
+            return value;
+        JsonObject obj = isProtobuf ? FromProtobuf(resource, value.Span) : ObjectCodec.Parse(value.Span, ObjectCodec.Caches);
+        if ((string?)obj["apiVersion"] == beta)
+        {
+            obj["apiVersion"] = resource.GroupVersion;
+            if (beta == BetaDefinition.ApiVersion) BetaDefinition.MoveMembers(obj);
+        }
+        var own = new ApiObject(obj);
+        // Protobuf lacks some defaults, such as the kind of a claim template. An update would add them, and be refused as a change.
+        if (isProtobuf && (string?)obj["apiVersion"] == resource.GroupVersion)
+        {
+            resource.Strategy.Default(own);
+            own.Normalize(resource.Schema);
+        }
+        return own.Json;
+    }
+
+    /// <summary>The version in which Kubernetes 1.34 stores kinds of the group. Only definitions have another shape in it.</summary>
+    private static string? BetaVersion(ResourceDescriptor resource) => resource.IsCustom ? null : resource.Group switch
+    {
+        "apiextensions.k8s.io" => BetaDefinition.ApiVersion,
+        "resource.k8s.io" => "resource.k8s.io/v1beta2",
+        "storage.k8s.io" => "storage.k8s.io/v1beta1",
+        _ => null,
+    };
+
+    private static JsonObject FromProtobuf(ResourceDescriptor resource, ReadOnlySpan<byte> value)
+    {
+        try
+        {
+            JsonObject obj = ProtobufBody.Decode(value, SchemaOf);
+            ZeroValues.Normalize(obj, SchemaOf((string)obj["apiVersion"]!, (string)obj["kind"]!));
+            return obj;
+        }
+        catch (StatusException e)
+        {
+            throw new JsonException(e.Message, e); // not the client's error
+        }
+
+        // The value selects the schema, because field numbers differ between the versions of an event or an autoscaler.
+        SchemaNode SchemaOf(string apiVersion, string kind) =>
+            BuiltInResources.ForKind(apiVersion == BetaVersion(resource) ? resource.GroupVersion : apiVersion, kind)?.Schema
+            ?? throw new JsonException($"no kind \"{kind}\" is registered for version \"{apiVersion}\"");
+    }
+}
