@@ -138,6 +138,21 @@ public sealed class KubeletRequestTests : IAsyncLifetime
         await _sessionEnded.Task.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
+    [Fact]
+    public async Task The_kubelet_gets_the_ports_in_its_own_parameter()
+    {
+        _respond = http =>
+        {
+            http.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return http.Response.WriteAsync(http.Request.QueryString.ToString());
+        };
+        using var request = new HttpRequestMessage(HttpMethod.Get, "portforward?ports=80&ports=81");
+        request.Headers.Add("Connection", "Upgrade");
+        request.Headers.Add("Upgrade", "SPDY/3.1");
+        using HttpResponseMessage response = await _client.SendAsync(request);
+        Assert.Equal("400 ?port=80&port=81", await response.Content.ReadAsStringAsync());
+    }
+
     private async Task<Stream> OpenSessionAsync()
     {
         _respond = EchoOnceAsync;
@@ -177,7 +192,12 @@ public sealed class KubeletRequestTests : IAsyncLifetime
         string name = http.Request.Path.Value![1..];
         RequestContext context = Requests.Context(objects, "", "pods", name: "p", subresource: name, services: services => services
             .AddHttpForwarder().AddSingleton(typeof(ILogger<>), typeof(NullLogger<>)).AddSingleton(_kubelets).AddSingleton(_lifetime));
-        ISubresourceHandler handler = name == "log" ? new PodLogHandler() : PodSessionHandler.Exec;
+        ISubresourceHandler handler = name switch
+        {
+            "log" => new PodLogHandler(),
+            "portforward" => new PodPortForwardHandler(),
+            _ => PodSessionHandler.Exec,
+        };
         try
         {
             await handler.HandleAsync(new(context, context.Resource, context.Resource.Subresource(name)!, http, null), http.RequestAborted);

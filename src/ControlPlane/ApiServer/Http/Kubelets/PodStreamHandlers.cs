@@ -60,7 +60,7 @@ public sealed class PodPortForwardHandler : ISubresourceHandler
     {
         Pod pod = await PodTarget.PodAsync(request.Context, cancellationToken);
         PodTarget target = await PodTarget.FindAsync(request.Context, pod, cancellationToken);
-        string ports = string.Join('&', request.Http.Request.Query["ports"].Select(p => $"ports={Uri.EscapeDataString(p ?? "")}"));
+        string ports = string.Join('&', request.Http.Request.Query["ports"].Select(p => $"port={Uri.EscapeDataString(p ?? "")}"));
         await SessionRequest.RunAsync(request, target, target.Url("portForward", null, ports), cancellationToken);
         return SubresourceResult.Responded;
     }
