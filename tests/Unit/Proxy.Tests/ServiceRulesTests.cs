@@ -19,6 +19,11 @@ public sealed class ServiceRulesTests
     public void ChainNamesAreThoseOfKubeProxy() =>
         Assert.Equal("KUBE-SVC-NPX46M4PTMTKRN6Y", new ServicePortName("default", "kubernetes", "https", "tcp").ClusterChain);
 
+    [Theory]
+    [InlineData("filter", "-m conntrack --ctstate NEW -m comment --comment \"kubernetes service portals\" -j KUBE-SERVICES")]
+    [InlineData("nat", "-m comment --comment \"kubernetes service portals\" -j KUBE-SERVICES")]
+    public void JumpsAreThoseOfKubeProxy(string table, string rule) => Assert.Contains(new Jump(table, "OUTPUT", rule), Rules([]).Jumps);
+
     [Fact]
     public void ClusterIpSpreadsOverReadyEndpointsAndMasqueradesWhoIsNoPodAndHairpins()
     {

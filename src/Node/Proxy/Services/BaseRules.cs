@@ -67,7 +67,8 @@ public static class BaseRules
         Add("nat", "PREROUTING", "KUBE-SERVICES", "kubernetes service portals", null);
         Add("nat", "POSTROUTING", "KUBE-POSTROUTING", "kubernetes postrouting rules", null);
 
+        // kube-proxy writes the match before the comment. It would not recognize a jump in another order, and would add it again.
         void Add(string table, string from, string to, string comment, string? match) =>
-            jumps.Add(new Jump(table, from, new Rule { Comment = comment, Match = match, Target = to }.ToString()));
+            jumps.Add(new Jump(table, from, $"{match} {new Rule { Comment = comment, Target = to }}".TrimStart()));
     }
 }
