@@ -172,4 +172,25 @@ public class RbacTests
         Assert.Contains(rules, r => r.Resources?.Contains("pods/log") == true);
         Assert.Contains(rules, r => r.Resources?.Contains("deployments/scale") == true && r.Verbs.Contains("patch"));
     }
+
+    [Theory]
+    [InlineData("system:monitoring", "", true)]
+    [InlineData("system:serviceaccounts", "", false)]
+    [InlineData("system:serviceaccounts", "/openid/v1/jwks/", true)]
+    [InlineData("system:serviceaccounts", "/.well-known/openid-configuration/", true)]
+    public async Task Standard_groups_get_the_metrics_of_nodes_or_the_keys_of_tokens(string group, string path, bool allowed)
+    {
+        var objects = new InMemoryObjects();
+        await new RbacBootstrap(objects, objects).RunAsync(default);
+        var attributes = new AuthorizationAttributes
+        {
+            User = Requests.User("eve", group),
+            Verb = "get",
+            IsResourceRequest = path.Length == 0,
+            Resource = "nodes",
+            Subresource = "metrics",
+            Path = path,
+        };
+        Assert.Equal(allowed, (await new RbacAuthorizer(objects).AuthorizeAsync(attributes, default)).IsAllowed);
+    }
 }

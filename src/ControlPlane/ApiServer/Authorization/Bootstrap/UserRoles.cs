@@ -47,7 +47,10 @@ internal static class UserRoles
             "create | authentication.k8s.io | selfsubjectreviews")),
         new("system:discovery", Rules.Of("get | /api /api/* /apis /apis/* /healthz /livez /openapi /openapi/* /readyz /version /version/")),
         new("system:public-info-viewer", Rules.Of("get | /healthz /livez /readyz /version /version/")),
-        new("system:monitoring", Rules.Of("get | /healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*")),
-        new("system:service-account-issuer-discovery", Rules.Of("get | /.well-known/openid-configuration /openid/v1/jwks")),
+        new("system:monitoring", Rules.Of(
+            "get | /healthz /healthz/* /livez /livez/* /metrics /metrics/slis /readyz /readyz/*",
+            "get | core | nodes/metrics")),
+        new("system:service-account-issuer-discovery", Rules.Of(
+            "get | /.well-known/openid-configuration /.well-known/openid-configuration/ /openid/v1/jwks /openid/v1/jwks/")),
     ];
 }

@@ -38,8 +38,8 @@ public sealed class TokenKeysHandler : IPathHandler
     {
         (byte[] body, string type)? answer = http.Request.Path.Value switch
         {
-            KeysPath => (_keySet, "application/jwk-set+json"),
-            "/.well-known/openid-configuration" => (_configuration, "application/json"),
+            KeysPath or KeysPath + "/" => (_keySet, "application/jwk-set+json"),
+            "/.well-known/openid-configuration" or "/.well-known/openid-configuration/" => (_configuration, "application/json"),
             _ => null,
         };
         if (answer is not { } found)
