@@ -29,7 +29,10 @@ public sealed class FlowGate(FlowConfiguration configuration, SeatDispatcher dis
         }
         series.Dispatched.Increment();
         series.Executing.Increment();
-        return new AdmittedRequest(seat, series, seat is null ? 0 : seats) { IsSmall = seats <= 1 };
+        var admitted = new AdmittedRequest(seat, series, seat is null ? 0 : seats) { IsSmall = seats <= 1 };
+        if (seat is not null)
+            http.Features.Set(admitted);
+        return admitted;
     }
 
     private static CompiledSchema Find(IReadOnlyList<CompiledSchema> schemas, in FlowRequest request)
@@ -68,6 +71,7 @@ public sealed class AdmittedRequest : IDisposable
 
     private readonly Seat? _seat;
     private FlowSeries? _series;
+    private TimeSpan _patience = SeatsWhileWaiting;
 
     internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0)
     {
@@ -90,6 +94,24 @@ public sealed class AdmittedRequest : IDisposable
     {
         await work.WaitAsync(SeatsWhileWaiting, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
+        await work;
+    }
+
+    /// <summary>Waits for something that the client can delay, and parks the request once it has waited for a second in total.
+    /// Otherwise a few users that read slowly would occupy all seats of their levels for minutes.</summary>
+    public static Task WaitForClientAsync(HttpContext http, Task work, TimeProvider time) =>
+        !work.IsCompleted && http.Features.Get<AdmittedRequest>() is { _series: not null } admitted ? admitted.WaitAsync(work, time) : work;
+
+    private async Task WaitAsync(Task work, TimeProvider time)
+    {
+        if (_patience is { Ticks: > 0 } patience)
+        {
+            long begun = time.GetTimestamp();
+            await work.WaitAsync(patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _patience = work.IsCompleted ? patience - time.GetElapsedTime(begun) : TimeSpan.Zero;
+            if (_patience <= TimeSpan.Zero)
+                _seat?.Park();
+        }
         await work;
     }
 

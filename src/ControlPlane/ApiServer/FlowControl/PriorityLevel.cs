@@ -76,13 +76,18 @@ public sealed class PriorityLevel
     {
         Advance(now);
         Used -= request.Seats;
-        if ((_users[request.User] -= request.Seats) == 0)
-            _users.Remove(request.User);
         if (request.Queue is not { } queue)
             return;
         queue.Running--;
         queue.NextStart += request.Seats * (work - Estimate);
         RemoveIfEmpty(queue);
+    }
+
+    /// <summary>Stops counting the seats of a request towards its user.</summary>
+    internal void Forget(SeatRequest request)
+    {
+        if ((_users[request.User] -= request.Seats) == 0)
+            _users.Remove(request.User);
     }
 
     /// <summary>The request to be served next. Requests of users that are at their limit do not hold up those behind them.</summary>

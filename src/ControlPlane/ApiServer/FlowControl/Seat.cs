@@ -13,6 +13,9 @@ public sealed class Seat : IDisposable
     /// </summary>
     public TimeSpan ExtraWork { get; set; }
 
+    /// <summary>Makes the seats free for other users. They count towards the limit of their own user until this is disposed.</summary>
+    public void Park() => _dispatcher.Park(_request, ExtraWork);
+
     public void Dispose()
     {
         if (_ended)

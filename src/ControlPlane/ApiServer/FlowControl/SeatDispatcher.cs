@@ -4,7 +4,7 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>Gives the seats of the server to requests. Each priority level has its own seats. A level may borrow what others lend and do
 /// not use, but never so many that another level could not use those that it keeps. Within a level, flows are served fairly, and no user
-/// gets more than a part of the server's seats, since the seats of a client that reads slowly are in use for long.</summary>
+/// gets more than a part of the server's seats, including those of parked requests.</summary>
 public sealed class SeatDispatcher(TimeProvider time)
 {
     /// <summary>How long a request may wait.</summary>
@@ -134,6 +134,15 @@ public sealed class SeatDispatcher(TimeProvider time)
 
     private void End(SeatRequest request, TimeSpan extra)
     {
+        Release(request, extra);
+        request.Level.Forget(request);
+    }
+
+    private void Release(SeatRequest request, TimeSpan extra)
+    {
+        if (request.IsParked)
+            return;
+        request.IsParked = true;
         double work = (time.GetElapsedTime(request.Started) + extra).TotalSeconds;
         _reserved -= Reserved(request.Level);
         request.Level.End(request, work, Now());
@@ -162,6 +171,15 @@ public sealed class SeatDispatcher(TimeProvider time)
             Start(next, now);
             next.Level.Dequeue(next, now);
             next.Waiting!.SetResult();
+        }
+    }
+
+    internal void Park(SeatRequest request, TimeSpan extra)
+    {
+        lock (_gate)
+        {
+            Release(request, extra);
+            StartWaiting();
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed class SeatRequest(PriorityLevel level, string user, int seats)
     public LinkedListNode<SeatRequest>? Node { get; set; }
 
     public long Started { get; set; }
+
+    /// <summary>Whether its seats count only towards its user's limit, and no longer towards its level.</summary>
+    public bool IsParked { get; set; }
 }
 
 /// <summary>The requests of some flows, in order. It exists while it has requests.</summary>

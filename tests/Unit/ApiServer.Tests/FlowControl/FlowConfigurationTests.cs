@@ -1,8 +1,10 @@
+using System.IO.Pipelines;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -93,6 +95,29 @@ public sealed class FlowConfigurationTests
         Assert.DoesNotContain(waiting, w => w.IsCompleted);
         answer.SetResult();
         await Task.WhenAll(waiting);
+    }
+
+    [Fact]
+    public async Task Users_that_do_not_read_their_responses_free_their_seats_for_others()
+    {
+        var time = new FakeTimeProvider();
+        var seats = new SeatDispatcher(time);
+        var gate = new FlowGate(Configuration(seats), seats, time);
+        for (int user = 0; ; user++)
+        {
+            var unread = new Pipe(new PipeOptions(pauseWriterThreshold: 1, resumeWriterThreshold: 1));
+            var http = new DefaultHttpContext { Response = { Body = unread.Writer.AsStream() } };
+            http.Features.Set(new BodySender(time));
+            var request = new FlowRequest(Requests.User($"system:node:{user}", "system:nodes"), "get", "", "nodes", "", "");
+            Task<AdmittedRequest> entering = gate.EnterAsync(http, request, seats: 3).AsTask();
+            if (!entering.IsCompleted)
+            {
+                time.Advance(TimeSpan.FromSeconds(1));
+                Assert.Equal(3, (await entering.WaitAsync(TimeSpan.FromMinutes(1))).Seats);
+                return;
+            }
+            Assert.False(BodySender.SendAsync(http, new byte[10]).AsTask().IsCompleted);
+        }
     }
 
     [Fact]

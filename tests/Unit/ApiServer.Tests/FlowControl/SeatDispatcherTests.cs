@@ -39,6 +39,22 @@ public sealed class SeatDispatcherTests
     }
 
     [Fact]
+    public async Task A_parked_request_counts_only_towards_its_user()
+    {
+        Seat[] parked = await Task.WhenAll(Enter(_low, "mallory", 10));
+        Task<Seat> next = Enter(_low, "mallory", 1)[0];
+        foreach (Seat seat in parked)
+            seat.Park();
+        Assert.Equal((0, 1), (_low.Used, _low.Waiting));
+
+        parked[0].Dispose();
+        parked[0].Park();
+
+        Assert.Equal((1, 0), (_low.Used, _low.Waiting));
+        (await next).Dispose();
+    }
+
+    [Fact]
     public void A_component_that_floods_one_level_can_still_renew_its_lease_in_another()
     {
         Enter(_low, "manager", 30);

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.WebSockets;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Reading;
@@ -36,7 +37,9 @@ internal sealed class WatchSocket : IAsyncDisposable
     public static async Task<WatchSocket> AcceptAsync(HttpContext http, TimeProvider time)
     {
         string protocol = WebSocketUpgrade.Offers(http).FirstOrDefault(o => !BearerTokenAuthenticator.IsToken(o) && IsPrintable(o)) ?? "";
-        return new WatchSocket(http, await WebSocketUpgrade.AcceptAsync(http, protocol, ReceivePause), time);
+        Task<WebSocket> accepting = WebSocketUpgrade.AcceptAsync(http, protocol, ReceivePause);
+        await AdmittedRequest.WaitForClientAsync(http, accepting, time);
+        return new WatchSocket(http, await accepting, time);
 
         static bool IsPrintable(string text) => !text.AsSpan().ContainsAnyExceptInRange('!', '~');
     }

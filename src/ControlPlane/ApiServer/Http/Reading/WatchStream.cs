@@ -4,6 +4,7 @@ using System.Globalization;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -74,8 +75,9 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             await WriteAsync(item, served);
     }
 
-    private Task WriteInTurnAsync(RequestShares.Share share, WatchItem item, StoredObject served) =>
-        share.EncodeAsync(() => WriteAsync(item, served), request.Aborted);
+    /// <summary>The user's other watches keep their turns for as long as their clients do not read.</summary>
+    private Task WriteInTurnAsync(RequestShares.Share share, WatchItem item, StoredObject served) => AdmittedRequest.WaitForClientAsync(
+        request.Http, share.EncodeAsync(() => WriteAsync(item, served), request.Aborted), request.Context.Time);
 
     private async ValueTask WriteAsync(WatchItem item, StoredObject served)
     {

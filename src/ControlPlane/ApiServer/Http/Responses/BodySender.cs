@@ -2,6 +2,7 @@ using System.Buffers;
 using System.IO.Pipelines;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.Machinery.Api;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Responses;
@@ -63,7 +64,7 @@ public sealed class BodySender(TimeProvider time)
     {
         try
         {
-            await flush.WaitAsync(ApiLimits.AnswerGrace, time, CancellationToken.None);
+            await AdmittedRequest.WaitForClientAsync(http, flush.WaitAsync(ApiLimits.AnswerGrace, time, CancellationToken.None), time);
         }
         catch (TimeoutException e)
         {
