@@ -28,10 +28,13 @@ public sealed record CompiledSchema(FlowSchema Schema, PriorityLevel? Level, str
     }
 
     /// <summary>A hash of the schema and what tells its flows apart. Users are told apart as in <see cref="RequestShares"/>, so that
-    /// whoever has many service accounts does not have many flows, and one node's proxy does not fill the queues of all others.</summary>
+    /// whoever has many service accounts does not have many flows, and one node's proxy does not fill the queues of all others.
+    /// A component in a pod is one flow, because whoever has its node can choose any number of namespaces.</summary>
     public ulong FlowOf(in FlowRequest request) => _distinguisher switch
     {
         "ByUser" => Hash(_hash, RequestShares.KeyOf(request.User)),
+        "ByNamespace" when request.User.Extra.ContainsKey(UserInfo.NodeOfToken) && RequestShares.IsComponent(request.User) =>
+            Hash(_hash, RequestShares.KeyOf(request.User)),
         "ByNamespace" => Hash(_hash, request.Namespace),
         _ => _hash,
     };

@@ -50,6 +50,21 @@ public sealed class FlowConfigurationTests
     }
 
     [Fact]
+    public void An_add_on_has_one_flow_for_each_node()
+    {
+        CompiledSchema schema = Defaults().Single(s => s.Schema.Name == "kube-system-service-accounts");
+        Assert.Equal(schema.FlowOf(Of("n1", "a")), schema.FlowOf(Of("n1", "b")));
+        Assert.NotEqual(schema.FlowOf(Of("n1", "a")), schema.FlowOf(Of("n2", "a")));
+
+        static FlowRequest Of(string node, string ns)
+        {
+            UserInfo user = Requests.User("system:serviceaccount:kube-system:dns", "system:serviceaccounts:kube-system");
+            var extra = new Dictionary<string, IReadOnlyList<string>> { [UserInfo.NodeOfToken] = [node] };
+            return new FlowRequest(user with { Extra = extra }, "list", "", "services", ns, "");
+        }
+    }
+
+    [Fact]
     public void Levels_get_their_share_and_lend_a_part_of_it()
     {
         var limits = FlowConfiguration.Limits(DefaultLevels.All, 600).ToDictionary(l => l.Name);
