@@ -57,6 +57,7 @@ public static class WebServer
         limits.MaxRequestLineSize = 32 * 1024;
         limits.KeepAliveTimeout = TimeSpan.FromMinutes(5);
         limits.Http2.MaxStreamsPerConnection = StreamsPerConnection;
+        limits.Http2.InitialConnectionWindowSize = OpenRequests.ConnectionWindow;
         limits.Http2.KeepAlivePingDelay = TimeSpan.FromSeconds(30);
         limits.Http2.KeepAlivePingTimeout = TimeSpan.FromSeconds(15);
         Func<System.Security.Cryptography.X509Certificates.X509Certificate2> certificate = Certificate(options);

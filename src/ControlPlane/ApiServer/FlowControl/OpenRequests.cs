@@ -14,6 +14,9 @@ public sealed class OpenRequests(long mostBytes)
     /// <summary>What a request takes without its headers.</summary>
     internal const int RequestBytes = 8 * 1024;
 
+    /// <summary>How much of the bodies of a connection Kestrel buffers, whether or not they are read.</summary>
+    internal const int ConnectionWindow = 1024 * 1024;
+
     private const int UsualHeaderLength = 2 * 1024;
 
     /// <summary>Kestrel keeps these, although it does not list them.</summary>
@@ -22,13 +25,31 @@ public sealed class OpenRequests(long mostBytes)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Client> _clients = new(StringComparer.Ordinal);
 
+    /// <param name="Body">What its body can take of the connection's window.</param>
+    private readonly record struct Request(IConnectionLifetimeFeature Connection, long Bytes, long Body);
+
     private sealed class Client(string key)
     {
+        private Dictionary<IConnectionLifetimeFeature, long>? _bodies;
+
         public string Key => key;
 
-        public LinkedList<(IConnectionLifetimeFeature Connection, long Bytes)> Requests { get; } = [];
+        public LinkedList<Request> Requests { get; } = [];
 
-        public long Bytes { get; set; }
+        public long Bytes { get; private set; }
+
+        /// <param name="sign">1 to add the request, -1 to subtract it.</param>
+        public void Count(Request request, int sign)
+        {
+            Bytes += sign * request.Bytes;
+            if (request.Body == 0)
+                return;
+            (_bodies ??= []).Remove(request.Connection, out long before);
+            long after = before + (sign * request.Body);
+            if (after > 0)
+                _bodies[request.Connection] = after;
+            Bytes += Math.Min(after, ConnectionWindow) - Math.Min(before, ConnectionWindow);
+        }
     }
 
     /// <summary>Counts the request until it is complete. An HTTP/1.1 connection has one request at a time anyway.</summary>
@@ -38,8 +59,8 @@ public sealed class OpenRequests(long mostBytes)
         if (http.Features.Get<PacedInput>() is not { } input)
             return;
         long length = HeaderLength(http);
-        var request = new LinkedListNode<(IConnectionLifetimeFeature, long)>(
-            (http.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), RequestBytes + (sizeof(char) * length)));
+        var request = new LinkedListNode<Request>(new Request(
+            http.Features.GetRequiredFeature<IConnectionLifetimeFeature>(), RequestBytes + (sizeof(char) * length), BodyLength(http)));
         Client client = Enter(key, request, out List<IConnectionLifetimeFeature>? closing);
         int pending = 2; // the handler and the stream, which can end in either order
         input.Streams.WhenEnded(http.Features.GetRequiredFeature<IHttp2StreamIdFeature>().StreamId, End);
@@ -61,8 +82,7 @@ public sealed class OpenRequests(long mostBytes)
         }
     }
 
-    private Client Enter(string key, LinkedListNode<(IConnectionLifetimeFeature, long Bytes)> request,
-        out List<IConnectionLifetimeFeature>? closing)
+    private Client Enter(string key, LinkedListNode<Request> request, out List<IConnectionLifetimeFeature>? closing)
     {
         closing = null;
         lock (_gate)
@@ -70,7 +90,7 @@ public sealed class OpenRequests(long mostBytes)
             if (!_clients.TryGetValue(key, out Client? client))
                 _clients[key] = client = new Client(key);
             client.Requests.AddLast(request);
-            client.Bytes += request.Value.Bytes;
+            client.Count(request.Value, 1);
             while (client.Bytes > mostBytes && client.Requests.First is { } oldest)
             {
                 (closing ??= []).Add(oldest.Value.Connection);
@@ -80,12 +100,12 @@ public sealed class OpenRequests(long mostBytes)
         }
     }
 
-    private void Remove(Client client, LinkedListNode<(IConnectionLifetimeFeature, long Bytes)> request)
+    private void Remove(Client client, LinkedListNode<Request> request)
     {
         if (request.List is null)
             return;
         client.Requests.Remove(request);
-        client.Bytes -= request.Value.Bytes;
+        client.Count(request.Value, -1);
         if (client.Requests.Count == 0)
             _clients.Remove(client.Key);
     }
@@ -101,6 +121,10 @@ public sealed class OpenRequests(long mostBytes)
             request.Headers[name] = "-";
         request.Headers.Clear();
     }
+
+    private static long BodyLength(HttpContext http) => http.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true }
+        ? Math.Min(http.Request.ContentLength ?? ConnectionWindow, ConnectionWindow)
+        : 0;
 
     /// <summary>The target is kept three times: as it was sent, as path and query, and parsed.</summary>
     private static long HeaderLength(HttpContext http)

@@ -32,25 +32,51 @@ public sealed class OpenRequestsTests
         Assert.Empty(request.Http.Request.Headers);
     }
 
+    [Theory]
+    [InlineData(null, false, true)]
+    [InlineData(900_000L, false, true)]
+    [InlineData(1000L, false, false)]
+    [InlineData(null, true, false)]
+    public void Bodies_count_up_to_the_window_of_their_connection(long? length, bool shareConnection, bool isAborted)
+    {
+        var open = new OpenRequests(mostBytes: 2 * OpenRequests.ConnectionWindow);
+        var first = new Request();
+        for (int i = 0; i < 3; i++)
+        {
+            var request = new Request { CanHaveBody = true, Http = { Request = { ContentLength = length } } };
+            Add(open, "a", request, connection: i == 0 || shareConnection ? first : request);
+        }
+
+        Assert.Equal(isAborted, first.IsAborted);
+    }
+
     private Request Add(string client)
     {
         var request = new Request();
-        request.Http.Features.Set<IHttpResponseFeature>(request);
-        request.Http.Features.Set<IConnectionLifetimeFeature>(request);
-        request.Http.Features.Set<IHttp2StreamIdFeature>(request);
-        request.Http.Features.Set(new PacedInput(PipeReader.Create(Stream.Null), new ConnectionTurns()));
-        request.Http.Request.Headers["x"] = new string('y', 16_000);
-        _open.Add(request.Http, client);
+        Add(_open, client, request, connection: request);
         return request;
     }
 
-    private sealed class Request : HttpResponseFeature, IConnectionLifetimeFeature, IHttp2StreamIdFeature
+    private static void Add(OpenRequests open, string client, Request request, Request connection)
+    {
+        request.Http.Features.Set<IHttpRequestBodyDetectionFeature>(request);
+        request.Http.Features.Set<IHttpResponseFeature>(request);
+        request.Http.Features.Set<IConnectionLifetimeFeature>(connection);
+        request.Http.Features.Set<IHttp2StreamIdFeature>(request);
+        request.Http.Features.Set(new PacedInput(PipeReader.Create(Stream.Null), new ConnectionTurns()));
+        request.Http.Request.Headers["x"] = new string('y', 16_000);
+        open.Add(request.Http, client);
+    }
+
+    private sealed class Request : HttpResponseFeature, IConnectionLifetimeFeature, IHttp2StreamIdFeature, IHttpRequestBodyDetectionFeature
     {
         public DefaultHttpContext Http { get; } = new();
 
         public Func<Task> CompleteAsync { get; private set; } = null!;
 
         public int StreamId => 1;
+
+        public bool CanHaveBody { get; init; }
 
         public bool IsAborted { get; private set; }
 
