@@ -69,6 +69,19 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
         return AssertCutOffAsync(watch.WriteAsync(new WatchItem(WatchItemType.Added, Large, 1)).AsTask());
     }
 
+    [Fact]
+    public async Task A_watch_buffers_no_events_after_a_disconnect()
+    {
+        RequestContext context = Requests.Context(new InMemoryObjects(), "", "configmaps", "watch");
+        var watch = new WatchStream(new ApiRequest(_http, default, context, []), default);
+        var item = new WatchItem(WatchItemType.Added, Storage.StoredObjects.ConfigMap("default", "a"), 1);
+        RequestAborted = new CancellationToken(canceled: true);
+
+        await Assert.ThrowsAsync<OperationCanceledException>(() => watch.WriteAsync(item).AsTask());
+
+        Assert.Equal(0, Writer.UnflushedBytes);
+    }
+
     [Theory]
     [MemberData(nameof(Answers))]
     public async Task WhoReadsSlowlyGetsEverything(Func<HttpContext, Task> write)

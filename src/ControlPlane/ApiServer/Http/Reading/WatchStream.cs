@@ -53,6 +53,7 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
 
     public async ValueTask WriteAsync(WatchItem item)
     {
+        request.Aborted.ThrowIfCancellationRequested(); // nothing is flushed any more, so the events would pile up
         if (item.Type == WatchItemType.Bookmark)
         {
             WriteBookmark(item.Revision, initialEventsEnd: false);
