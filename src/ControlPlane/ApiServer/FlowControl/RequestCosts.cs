@@ -28,18 +28,18 @@ public sealed class RequestCosts(CacheSet caches)
             return MostSeats;
         if (c.Resource.Virtual is not null)
             return SeatsOfObject(body.Length);
-        bool lists = c.Verb is "list" or "deletecollection"
-            || (c.Verb == "watch" && ListQuery.Text(request.Query, "resourceVersion") is "" or "0");
-        if (!lists)
+        if (c.Verb == "deletecollection")
+            return MostSeats; // it works on several objects at a time
+        ListQuery? query = c.Verb is "list" or "watch" ? ListQuery.Read(request.Query) : null;
+        if (query is null || (c.Verb == "watch" && !query.ListsFirst))
         {
             StoredObject? stored = c.Name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, c.Name);
             return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, body), stored?.WeightedSize ?? 0));
         }
-        if (c.Verb == "deletecollection")
-            return MostSeats; // it works on several objects at a time
         int count = caches.For(c.Resource).Count;
-        if (int.TryParse(ListQuery.Text(request.Query, "limit"), out int limit) && limit > 0 && limit < count)
-            count = limit;
+        // With a selector, all objects may have to be searched to fill one page.
+        if (c.Verb == "list" && query is { PageSize: > 0, LabelSelector: "", FieldSelector: "" })
+            count = (int)Math.Min(count, query.PageSize);
         return Math.Clamp((count + ObjectsPerSeat - 1) / ObjectsPerSeat, 1, MostSeats);
     }
 

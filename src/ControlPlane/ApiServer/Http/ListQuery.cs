@@ -39,6 +39,9 @@ public sealed record ListQuery
     /// <summary>Whether the list must be of exactly that revision: if the client requests this, or requests a page.</summary>
     public bool IsExact => ResourceVersionMatch == "Exact" || (ResourceVersionMatch.Length == 0 && Limit > 0 && Revision > 0);
 
+    /// <summary>Whether a watch begins with an event for each existing object.</summary>
+    public bool ListsFirst => SendInitialEvents ?? (Revision is null or 0);
+
     /// <summary>The maximum number of objects in a page; 0 for no limit. A list at any revision is always returned completely.</summary>
     public long PageSize => ResourceVersion == "0" ? 0 : Limit;
 

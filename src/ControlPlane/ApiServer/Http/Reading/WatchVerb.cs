@@ -108,7 +108,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     private static CacheWatcher Start(KindCache cache, ObjectFilter filter, ListQuery query, long? since,
         out IReadOnlyList<WatchItem> first, out long listed)
     {
-        bool listFirst = query.SendInitialEvents ?? (since is null or 0);
+        bool listFirst = query.ListsFirst;
         first = [];
         listed = 0;
         if (!listFirst && since is > 0)
