@@ -6,6 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Discovery;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -59,6 +60,20 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
     [Theory]
     [MemberData(nameof(Answers))]
     public Task WhoDoesNotReadHoldsOnePieceAndIsCutOff(Func<HttpContext, Task> write) => AssertCutOffAsync(write(_http));
+
+    [Fact]
+    public Task Token_keys_that_are_not_read_are_cut_off()
+    {
+        _http.Request.Path = "/openid/v1/jwks";
+        return AssertCutOffAsync(new TokenKeysHandler(new(), "10.0.0.1:6443").TryHandleAsync(_http).AsTask());
+    }
+
+    [Fact]
+    public Task A_health_report_that_is_not_read_is_cut_off()
+    {
+        _http.Request.Path = "/healthz";
+        return AssertCutOffAsync(new PathRequests(new(), new(), [], null!, null!).TryOpenAsync(_http).AsTask());
+    }
 
     [Fact]
     public Task AWatchThatIsNotReadEndsToo()

@@ -3,6 +3,7 @@ using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -25,7 +26,7 @@ public sealed class PathRequests(
 
     /// <returns>False unless the request is for an open path.</returns>
     public async ValueTask<bool> TryOpenAsync(HttpContext http) =>
-        await HealthHandler.TryHandleAsync(http, health) || await version.TryHandleAsync(http);
+        await HealthHandler.TryHandleAsync(http, health, BodySender.SendAsync) || await version.TryHandleAsync(http);
 
     /// <exception cref="StatusException">403, 404 or 429.</exception>
     public async Task HandleAsync(HttpContext http, UserInfo user)

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -47,7 +48,7 @@ public sealed class TokenKeysHandler : IPathHandler
         http.Response.ContentType = found.type;
         http.Response.Headers.CacheControl = "public, max-age=3600";
         http.Response.ContentLength = found.body.Length;
-        await http.Response.BodyWriter.WriteAsync(found.body, http.RequestAborted);
+        await BodySender.SendAsync(http, found.body);
         return true;
     }
 }
