@@ -245,6 +245,18 @@ public sealed class TlsTests : IDisposable
         Assert.Equal("CN=second", reloading.Current.Subject);
     }
 
+    [Fact]
+    public void A_file_behind_a_symbolic_link_is_reloaded()
+    {
+        var time = new ManualClock();
+        using CertificateAuthority one = CertificateAuthority.Create("one"), second = CertificateAuthority.Create("the second one");
+        PemFiles.WritePublic(In("data/ca.crt"), one.Certificate.ExportCertificatePem());
+        var trust = new ReloadingTrust(File.CreateSymbolicLink(In("ca.crt"), "data/ca.crt").FullName, time);
+        PemFiles.WritePublic(In("data/ca.crt"), second.Certificate.ExportCertificatePem());
+        time.Now += TimeSpan.FromSeconds(2);
+        Assert.Equal("CN=the second one", Assert.Single(trust.Current).Subject);
+    }
+
     private string In(string name) => Path.Combine(_folder, name);
 
     private sealed class ManualClock : TimeProvider

@@ -59,8 +59,21 @@ public abstract class ReloadingFile<T>
         }
     }
 
-    private string Stamp() =>
-        string.Join('|', _paths.Select(p => $"{File.GetLastWriteTimeUtc(p).Ticks}/{(File.Exists(p) ? new FileInfo(p).Length : -1)}"));
+    private string Stamp() => string.Join('|', _paths.Select(StampOf));
+
+    /// <summary>Opens the file, because the time and length of a path are those of the symbolic link, if it is one.</summary>
+    private static string StampOf(string path)
+    {
+        try
+        {
+            using var file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            return $"{File.GetLastWriteTimeUtc(file).Ticks}/{RandomAccess.GetLength(file)}";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or NotSupportedException)
+        {
+            return "";
+        }
+    }
 }
 
 /// <summary>The certificate a process presents, re-read when its files change.</summary>
