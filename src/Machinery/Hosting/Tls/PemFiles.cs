@@ -16,12 +16,23 @@ public static class PemFiles
     {
         try
         {
-            return X509Certificate2.CreateFromPemFile(certPath, keyPath);
+            return ParseCertificate(File.ReadAllText(certPath), File.ReadAllText(keyPath));
         }
         catch (Exception e) when (e is CryptographicException or ArgumentException)
         {
             throw new CryptographicException($"{certPath} and {keyPath} are not a certificate and its key: {e.Message}", e);
         }
+    }
+
+    /// <summary>The first certificate with its private key. A server that presents it also sends the others.</summary>
+    /// <exception cref="CryptographicException">The texts are not a certificate and its key.</exception>
+    public static X509Certificate2 ParseCertificate(string certificatePem, string keyPem)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(certificatePem);
+        var certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
+        Intermediates.Keep(certificate, [.. all.Skip(1)]);
+        return certificate;
     }
 
     /// <summary>All certificates of a bundle.</summary>

@@ -20,7 +20,7 @@ internal sealed class ServedCertificate(Func<X509Certificate2> certificate)
             {
                 var now = certificate();
                 if (_context is not null && ReferenceEquals(now, _certificate)) return _context;
-                (_certificate, _context) = (now, SslStreamCertificateContext.Create(now, additionalCertificates: null, offline: true));
+                (_certificate, _context) = (now, SslStreamCertificateContext.Create(now, [.. Intermediates.Of(now)], offline: true));
                 return _context;
             }
         }

@@ -33,7 +33,7 @@ public sealed class CertificateFile
     /// <exception cref="CryptographicException">The key does not belong to the certificate.</exception>
     public void Save(string certificatePem, string keyPem)
     {
-        var certificate = X509Certificate2.CreateFromPem(certificatePem, keyPem);
+        var certificate = PemFiles.ParseCertificate(certificatePem, keyPem);
         PemFiles.WritePrivate(Path, $"{certificatePem.TrimEnd()}\n{keyPem.TrimEnd()}\n");
         _current = certificate;
     }
