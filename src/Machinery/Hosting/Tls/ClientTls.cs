@@ -72,8 +72,7 @@ public static class ClientTls
     {
         if (peer is not X509Certificate2 certificate || !HasName(certificate, host)) return false;
         var sent = chain is null ? null : new X509Certificate2Collection(chain.ChainElements.Select(e => e.Certificate).ToArray());
-        return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent)
-            || TrustAnchors.HaveSigned(trust, certificate, TimeProvider.System.GetUtcNow());
+        return TlsTrust.IsIssuedBy(certificate, trust, CertificateUsage.Server, sent);
     }
 
     /// <summary>The platform's own check also accepts the common name, which authorities and name constraints often do not restrict.

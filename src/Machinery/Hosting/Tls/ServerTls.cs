@@ -23,6 +23,9 @@ public enum ClientCertificates
 /// <summary>The server's side of a handshake.</summary>
 public static class ServerTls
 {
+    /// <summary>Of one client. Each is verified separately.</summary>
+    private const int MostIntermediates = 4;
+
     /// <summary>For a port that untrusted clients can reach. It limits their handshakes, too.</summary>
     /// <inheritdoc cref="Configure"/>
     public static void UseTls(this ListenOptions listen, Func<X509Certificate2> certificate, Func<X509Certificate2Collection>? trust,
@@ -55,12 +58,19 @@ public static class ServerTls
             ClientCertificates.Requested => ClientCertificateMode.AllowCertificate,
             _ => ClientCertificateMode.NoCertificate,
         };
-        if (clients == ClientCertificates.Requested)
-            https.ClientCertificateValidation = (peer, _, _) => CertificateSubject.Of(peer) is not null;
-        if (clients != ClientCertificates.Required) return;
-        ArgumentNullException.ThrowIfNull(trust);
-        https.ClientCertificateValidation = (peer, _, _) => TlsTrust.IsIssuedBy(peer, trust(), CertificateUsage.Client);
+        if (clients == ClientCertificates.Required) ArgumentNullException.ThrowIfNull(trust);
+        https.ClientCertificateValidation = (peer, chain, _) =>
+        {
+            // Copies, because the platform disposes the chain after the handshake.
+            if (chain is not null)
+                Intermediates.Keep(peer, [.. chain.ChainElements.Skip(1).Take(MostIntermediates).Select(Copy)]);
+            return clients == ClientCertificates.Required
+                ? TlsTrust.IsIssuedBy(peer, trust!(), CertificateUsage.Client)
+                : CertificateSubject.Of(peer) is not null;
+        };
     }
+
+    private static X509Certificate2 Copy(X509ChainElement link) => new(link.Certificate);
 
     private static void Prepare(SslServerAuthenticationOptions handshake, ServedCertificate served)
     {

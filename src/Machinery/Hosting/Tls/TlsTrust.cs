@@ -16,17 +16,37 @@ public static class TlsTrust
         "1.2.840.10045.4.3.2", "1.2.840.10045.4.3.3", "1.2.840.10045.4.3.4", "1.2.840.113549.1.1.10", "1.3.101.112",
     ];
 
-    /// <param name="sent">Further certificates the peer sent, as links between it and an authority.</param>
+    /// <param name="sent">Further certificates the peer sent, as links between it and an authority. Null stands for those that a
+    /// client sent with this certificate object.</param>
     /// <param name="now">The time at which it must be valid; null is the machine's clock.</param>
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
-        X509Certificate2Collection? sent = null, DateTimeOffset? now = null)
+        X509Certificate2Collection? sent = null, DateTimeOffset? now = null) =>
+        HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, now), now)
+        || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow());
+
+    /// <summary>Verifies from the top down, so that a chain of forged authorities with slow keys is not followed in every
+    /// request.</summary>
+    private static X509Certificate2Collection VerifiedIntermediates(X509Certificate2 certificate, X509Certificate2Collection authorities,
+        DateTimeOffset? now)
+    {
+        var verified = new X509Certificate2Collection();
+        foreach (var link in Enumerable.Reverse(Intermediates.Of(certificate)))
+        {
+            if (HasChain(link, authorities, CertificateUsage.Client, verified, now) && IsAuthority(link)) verified.Add(link);
+        }
+
+        return verified;
+    }
+
+    private static bool HasChain(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
+        X509Certificate2Collection sent, DateTimeOffset? now)
     {
         using var chain = new X509Chain();
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.CustomTrustStore.AddRange(authorities);
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;
-        if (sent is not null) chain.ChainPolicy.ExtraStore.AddRange(sent);
+        chain.ChainPolicy.ExtraStore.AddRange(sent);
         if (now is { } moment) chain.ChainPolicy.VerificationTime = moment.UtcDateTime;
         if (usage.HasFlag(CertificateUsage.Server)) chain.ChainPolicy.ApplicationPolicy.Add(ServerPurpose);
         if (usage.HasFlag(CertificateUsage.Client)) chain.ChainPolicy.ApplicationPolicy.Add(ClientPurpose);
@@ -40,6 +60,9 @@ public static class TlsTrust
     {
         using var rsa = issuer.GetRSAPublicKey();
         return Signatures.Contains(certificate.SignatureAlgorithm.Value) && rsa is null or { KeySize: >= 1024 }
-            && (issuer.Version < 3 || issuer.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority));
+            && (issuer.Version < 3 || IsAuthority(issuer));
     }
+
+    internal static bool IsAuthority(X509Certificate2 certificate) =>
+        certificate.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority);
 }

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace MiniKube.Machinery.Hosting.Tls;
 
 /// <summary>
-/// Verifies the certificates of servers that Kubernetes accepts and <see cref="X509Chain"/> does not. In Go, each certificate of a bundle
+/// Verifies the certificates that Kubernetes accepts and <see cref="X509Chain"/> does not. In Go, each certificate of a bundle
 /// is a trust anchor. OpenSSL requires a self-signed one, and takes any certificate with the name of its issuer for self-signed.
 /// Only certificates that an anchor has signed directly are accepted here, and only without constraints that are not checked here.
 /// </summary>
@@ -14,19 +14,19 @@ internal static class TrustAnchors
     private const string AlternativeNames = "2.5.29.17";
     private const string NameConstraints = "2.5.29.30";
 
-    public static bool HaveSigned(X509Certificate2Collection anchors, X509Certificate2 server, DateTimeOffset now) =>
-        anchors.Any(anchor => (!IsNamedAsIssuer(anchor, anchor) || IsNamedAsIssuer(server, server)) && IsNamedAsIssuer(anchor, server)
-            && HasSigned(anchor, server, now));
+    public static bool HaveSigned(X509Certificate2Collection anchors, X509Certificate2 peer, CertificateUsage usage, DateTimeOffset now) =>
+        anchors.Any(anchor => (!IsNamedAsIssuer(anchor, anchor) || IsNamedAsIssuer(peer, peer)) && IsNamedAsIssuer(anchor, peer)
+            && HasSigned(anchor, peer, usage, now));
 
     private static bool IsNamedAsIssuer(X509Certificate2 issuer, X509Certificate2 certificate) =>
         issuer.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
 
-    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 server, DateTimeOffset now)
+    private static bool HasSigned(X509Certificate2 anchor, X509Certificate2 peer, CertificateUsage usage, DateTimeOffset now)
     {
         try
         {
-            return MaySign(anchor) && IsValidForServers(anchor, now) && IsValidForServers(server, now)
-                && TlsTrust.IsSound(server, anchor) && HasSignatureOf(server, anchor);
+            return MaySign(anchor) && IsValid(anchor, usage, now) && IsValid(peer, usage, now)
+                && TlsTrust.IsSound(peer, anchor) && HasSignatureOf(peer, anchor);
         }
         catch (Exception e) when (e is CryptographicException or AsnContentException)
         {
@@ -35,16 +35,21 @@ internal static class TrustAnchors
     }
 
     private static bool MaySign(X509Certificate2 anchor) =>
-        anchor.Extensions.OfType<X509BasicConstraintsExtension>().Any(e => e.CertificateAuthority)
+        TlsTrust.IsAuthority(anchor)
         && anchor.Extensions.OfType<X509KeyUsageExtension>().All(e => e.KeyUsages.HasFlag(X509KeyUsageFlags.KeyCertSign));
 
-    private static bool IsValidForServers(X509Certificate2 certificate, DateTimeOffset now) =>
+    private static bool IsValid(X509Certificate2 certificate, CertificateUsage usage, DateTimeOffset now) =>
         certificate.NotBefore <= now && now <= certificate.NotAfter && certificate.Extensions.All(extension => extension switch
         {
-            X509EnhancedKeyUsageExtension usage => usage.EnhancedKeyUsages.Cast<Oid>().Any(u => u.Value == TlsTrust.ServerPurpose.Value),
+            X509EnhancedKeyUsageExtension purposes =>
+                (!usage.HasFlag(CertificateUsage.Server) || Names(purposes, TlsTrust.ServerPurpose))
+                && (!usage.HasFlag(CertificateUsage.Client) || Names(purposes, TlsTrust.ClientPurpose)),
             X509BasicConstraintsExtension or X509KeyUsageExtension or { Oid.Value: AlternativeNames } => true,
             _ => !extension.Critical && extension.Oid?.Value != NameConstraints,
         });
+
+    private static bool Names(X509EnhancedKeyUsageExtension purposes, Oid purpose) =>
+        purposes.EnhancedKeyUsages.Cast<Oid>().Any(p => p.Value == purpose.Value);
 
     private static bool HasSignatureOf(X509Certificate2 certificate, X509Certificate2 signer)
     {
