@@ -7,7 +7,9 @@ using MiniKube.ApiServer.Tests.Storage;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Http.Responses;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.Core;
 
@@ -67,6 +69,16 @@ public class ListResponseTests
         Assert.Equal(("ConfigMapList", "5"), ((string?)list["kind"], (string?)list["metadata"]!["resourceVersion"]));
         Assert.Equal(Enumerable.Range(0, Items).Select(i => $"c{i}"),
             list["items"]!.AsArray().Select(i => (string)i!["metadata"]!["name"]!));
+    }
+
+    [Fact]
+    public async Task An_error_does_not_keep_the_encoding_of_the_list()
+    {
+        var http = new DefaultHttpContext { Response = { Headers = { ContentEncoding = "gzip" } } };
+
+        await ObjectResponse.WriteErrorAsync(http, ApiErrors.Timeout("too slow"));
+
+        Assert.Equal(0, http.Response.Headers.ContentEncoding.Count);
     }
 
     private static async Task AnswerAsync(Pieces sent, int items, string accept, string query, string encoding)

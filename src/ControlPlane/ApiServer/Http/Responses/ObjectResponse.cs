@@ -33,6 +33,7 @@ public static class ObjectResponse
     /// <summary>Writes the error as a Status, with its HTTP status code.</summary>
     public static ValueTask WriteErrorAsync(HttpContext http, StatusException error)
     {
+        http.Response.Headers.Remove("Content-Encoding"); // of a list that has failed before its first piece
         if (error.RetryAfter is { } wait)
             http.Response.Headers.RetryAfter = ((long)wait.TotalSeconds).ToString(System.Globalization.CultureInfo.InvariantCulture);
         ResponseFormat format = AcceptHeader.Negotiate(http.Request.Headers.Accept, false, forms: false, protobuf: true) ?? default;
