@@ -1,5 +1,10 @@
 using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer;
+using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.ControlPlane.ApiServer.Http;
 using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;
@@ -21,5 +26,24 @@ public sealed partial class StaleCacheTests
         var http = new DefaultHttpContext { Request = { QueryString = new QueryString(query) } };
 
         Assert.Equal(seats, new RequestCosts(_storage.Caches).SeatsOf(http.Request, Context(verb, "", dryRun: false), []));
+    }
+
+    [Fact]
+    public async Task A_watch_in_the_path_is_validated_as_a_watch() =>
+        Assert.Equal(422, await StatusAsync(new(), "/api/v1/watch/configmaps",
+            "?resourceVersion=0&resourceVersionMatch=NotOlderThan&timeoutSeconds=1", token: "admin"));
+
+    private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null)
+    {
+        using var files = new TestFiles();
+        string tokens = files.Write("tokens.csv", "admin,admin,1,system:masters\nann,ann,2\n");
+        options = options with { Authentication = options.Authentication with { TokenAuthFile = tokens } };
+        var services = ServerServices.Build(options, _storage, new ServerLifetime(), TimeProvider.System, NullLoggerFactory.Instance);
+        var http = new DefaultHttpContext { Request = { Method = "GET", Path = path, QueryString = new QueryString(query) } };
+        if (token is not null)
+            http.Request.Headers.Authorization = $"Bearer {token}";
+        await RequestParts.Pipeline(options, _storage, services, new(), new(), new(TimeProvider.System), NullLoggerFactory.Instance)
+            .InvokeAsync(http);
+        return http.Response.StatusCode;
     }
 }

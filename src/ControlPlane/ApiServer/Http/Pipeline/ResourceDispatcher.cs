@@ -64,7 +64,7 @@ public sealed class ResourceDispatcher
             "list" when request.Resource.Virtual is not null => VirtualReads.ListAsync(request),
             "get" => Get.HandleAsync(request),
             "list" => List.HandleAsync(request, ListQuery.Read(request.Http.Request.Query)),
-            "watch" => Watch.HandleAsync(request, ListQuery.Read(request.Http.Request.Query)),
+            "watch" => Watch.HandleAsync(request, ListQuery.Read(request.Http.Request.Query) with { Watch = true }),
             "create" => Create.HandleAsync(request, write!.Value),
             "update" => Update.HandleAsync(request, write!.Value),
             "patch" => Patch.HandleAsync(request, write!.Value),
