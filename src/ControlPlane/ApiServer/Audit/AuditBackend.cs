@@ -1,6 +1,8 @@
 using System.Buffers;
 using Microsoft.Extensions.Logging;
+using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Configuration;
+using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Webhooks;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -68,25 +70,37 @@ internal sealed partial class AuditLosses(string plugin, Instruments instruments
 internal interface IAuditBackend
 {
     /// <returns>False if the event is lost, and its request should not be handled without it.</returns>
-    ValueTask<bool> AddAsync(byte[] line);
+    ValueTask<bool> AddAsync(byte[] line, AuditedRequest request);
+
+    /// <summary>Whether so many events of the user are waiting that further requests must be refused.</summary>
+    bool IsFullFor(UserInfo user) => false;
 
     /// <summary>Works in the background until it is cancelled, if it has to.</summary>
     Task RunAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }
 
-/// <summary>The request waits until its event is written, even if its client has disconnected.</summary>
+/// <summary>The request waits until its event is written, even if its client has disconnected. The events of an admitted request are never
+/// dropped for lack of room, so that a client cannot hide them.</summary>
 internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool isStrict) : IAuditBackend
 {
-    /// <summary>Requests are audited before their number is limited.</summary>
-    private const int MaxWaiting = 2000;
+    /// <summary>For each user. Requests are audited before their number is limited.</summary>
+    internal const int MaxWaiting = 500;
 
-    private int _waiting;
+    private readonly Lock _gate = new();
+    private readonly Dictionary<string, int> _waiting = new(StringComparer.Ordinal);
 
-    public async ValueTask<bool> AddAsync(byte[] line)
+    public bool IsFullFor(UserInfo user)
     {
+        if (user.InGroup(UserInfo.Masters) || RequestShares.IsControlPlane(user)) return false;
+        lock (_gate) return _waiting.GetValueOrDefault(RequestShares.KeyOf(user)) >= MaxWaiting;
+    }
+
+    public async ValueTask<bool> AddAsync(byte[] line, AuditedRequest request)
+    {
+        string user = RequestShares.KeyOf(request.Attributes.User);
         try
         {
-            if (Interlocked.Increment(ref _waiting) > MaxWaiting) throw new IOException("too many events are waiting");
+            if (Count(user, 1) > MaxWaiting && !request.IsAdmitted) throw new IOException("too many events are waiting");
             await sink.WriteAsync([line], CancellationToken.None);
             return true;
         }
@@ -97,7 +111,17 @@ internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool 
         }
         finally
         {
-            Interlocked.Decrement(ref _waiting);
+            Count(user, -1);
+        }
+    }
+
+    private int Count(string user, int change)
+    {
+        lock (_gate)
+        {
+            int waiting = _waiting[user] = _waiting.GetValueOrDefault(user) + change;
+            if (waiting == 0) _waiting.Remove(user);
+            return waiting;
         }
     }
 }

@@ -31,6 +31,9 @@ public sealed class AuditedRequest(AuthorizationAttributes attributes, AuditDeci
 
     public AuditDecision Decision => decision;
 
+    /// <summary>Whether the backends had room for the request when it began. False if it was not authenticated.</summary>
+    public bool IsAdmitted { get; set; }
+
     public string Id { get; init; } = "";
 
     public DateTimeOffset Received { get; init; }

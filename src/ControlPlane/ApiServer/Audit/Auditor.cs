@@ -62,10 +62,13 @@ public sealed class Auditor : IDisposable
 
     /// <summary>To be called when the user is known, before impersonation.</summary>
     /// <param name="isAnswered">Health checks are answered first, and cannot be refused any more.</param>
-    /// <exception cref="StatusException">500: the mode is blocking-strict, and the event was not written.</exception>
+    /// <exception cref="StatusException">429: too many events of the user are waiting; 500: the mode is blocking-strict, and the event
+    /// was not written.</exception>
     public async ValueTask BeginAsync(HttpContext http, RequestTrace trace, UserInfo user, bool isAnswered = false)
     {
         if (Select(http, trace, user) is not { } request) return;
+        request.IsAdmitted = !_backends.Exists(backend => backend.IsFullFor(user));
+        if (!request.IsAdmitted && !isAnswered) throw ApiErrors.TooManyRequests();
         if (!await RecordAsync(http, request, AuditStage.RequestReceived) && !isAnswered)
         {
             _rejected.Increment();
@@ -136,7 +139,7 @@ public sealed class Auditor : IDisposable
         byte[] line = AuditEvent.Write(http, request, stage, _instruments.Time.GetUtcNow());
         _events.Increment();
         bool mayContinue = true;
-        foreach (IAuditBackend backend in _backends) mayContinue &= await backend.AddAsync(line);
+        foreach (IAuditBackend backend in _backends) mayContinue &= await backend.AddAsync(line, request);
         return mayContinue;
     }
 }

@@ -21,7 +21,7 @@ internal sealed class BatchingBackend(IAuditSink sink, AuditLosses losses, Batch
     private long _bufferBytes;
     private long _batchBytes;
 
-    public ValueTask<bool> AddAsync(byte[] line)
+    public ValueTask<bool> AddAsync(byte[] line, AuditedRequest request)
     {
         if (Interlocked.Add(ref _bufferBytes, line.Length) > MaxBufferBytes || !_buffer.Writer.TryWrite(line))
         {

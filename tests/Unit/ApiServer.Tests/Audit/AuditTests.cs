@@ -182,11 +182,35 @@ public sealed class AuditTests : IDisposable
         Assert.Contains("apiserver_audit_error_total{plugin=\"webhook\"} 2", _files.Instruments.Metrics.Render(), StringComparison.Ordinal);
     }
 
-    private async Task<(HttpContext Http, RequestTrace Trace)> BeginAsync(Auditor auditor, string path)
+    [Fact]
+    public async Task A_user_with_many_waiting_events_is_refused_and_suppresses_no_events()
+    {
+        var answer = new TaskCompletionSource();
+        await using LoopbackServer hook = await LoopbackServer.StartAsync(_ => answer.Task);
+        string config = _files.Write("webhook.conf", $$$"""
+            clusters: [{name: c, cluster: {server: "{{{hook.Address}}}"}}]
+            contexts: [{name: x, context: {cluster: c}}]
+            current-context: x
+            """);
+        using Auditor auditor = Create("{level: Metadata, verbs: [get], nonResourceURLs: [/quiet], omitStages: [RequestReceived]}, "
+            + "{level: Metadata}", new AuditOptions { WebhookConfigFile = config, WebhookMode = "blocking-strict" });
+        var (http, trace) = await BeginAsync(auditor, "/quiet");
+        List<Task> waiting = [.. Enumerable.Range(0, BlockingBackend.MaxWaiting).Select(_ => BeginAsync(auditor, Pod))];
+
+        Assert.Equal(429, (await Assert.ThrowsAsync<StatusException>(() => BeginAsync(auditor, "/quiet"))).Code);
+        waiting.AddRange(auditor.EndAsync(http, trace, null).AsTask(), BeginAsync(auditor, Pod, Requests.User("bob")));
+
+        Assert.DoesNotContain(waiting, w => w.IsCompleted);
+        answer.SetResult();
+        await Task.WhenAll(waiting);
+        await BeginAsync(auditor, Pod);
+    }
+
+    private async Task<(HttpContext Http, RequestTrace Trace)> BeginAsync(Auditor auditor, string path, UserInfo? user = null)
     {
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = path } };
         var trace = new RequestTrace(_files.Time.GetTimestamp(), _files.Instruments.Metrics.Gauge("streams", ""));
-        await auditor.BeginAsync(http, trace, Ann);
+        await auditor.BeginAsync(http, trace, user ?? Ann);
         return (http, trace);
     }
 
