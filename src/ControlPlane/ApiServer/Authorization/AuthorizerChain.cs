@@ -35,10 +35,11 @@ public sealed class OpenPathsAuthorizer(IReadOnlyList<string> paths) : IAuthoriz
 {
     public ValueTask<AuthorizationDecision> AuthorizeAsync(AuthorizationAttributes attributes, CancellationToken cancellationToken)
     {
-        var open = !attributes.IsResourceRequest && attributes.Verb is ("get" or "head")
-            && paths.Any(p => Rbac.RuleMatching.Path(p, attributes.Path));
+        var open = !attributes.IsResourceRequest && attributes.Verb is ("get" or "head") && IsOpen(attributes.Path);
         return ValueTask.FromResult(open ? AuthorizationDecision.Allow() : AuthorizationDecision.NoOpinion());
     }
+
+    public bool IsOpen(string path) => paths.Any(p => Rbac.RuleMatching.Path(p, path));
 }
 
 /// <summary>The same decision for every request: the modes AlwaysAllow and AlwaysDeny.</summary>

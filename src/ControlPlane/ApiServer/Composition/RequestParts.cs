@@ -36,12 +36,14 @@ public static class RequestParts
         var reach = new ServerReach(time, storage.Reader, services.GetRequiredService<IObjectWriter>(), services);
         ResourceDispatcher dispatcher = Dispatcher(storage, Admission(services), authorizer, services.GetRequiredService<ServerLifetime>(),
             readers, time);
+        AuthenticationFile authentication = services.GetRequiredService<AuthenticationFile>();
+        var open = new OpenPathsAuthorizer(options.Authorization.AlwaysAllowPaths);
         return new ApiPipeline
         {
             Authenticator = services.GetRequiredService<IAuthenticator>(),
             IdentityHeaders = options.Authentication.RequestHeader,
             Auditor = services.GetService<Auditor>(),
-            IsOpen = services.GetRequiredService<AuthenticationFile>().AllowsAnonymous,
+            IsOpen = path => authentication.AllowsAnonymous(path) && open.IsOpen(path.Value ?? ""),
             Impersonate = services.GetRequiredService<Impersonation>().ResolveAsync,
             Resources = new ResourceRequests(storage.Served, services.GetRequiredService<AggregatedRequests>(), authorizer, dispatcher,
                 new RequestShares(), flows, new RequestCosts(storage.Caches), reach),

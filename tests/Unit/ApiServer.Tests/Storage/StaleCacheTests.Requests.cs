@@ -33,6 +33,23 @@ public sealed partial class StaleCacheTests
         Assert.Equal(422, await StatusAsync(new(), "/api/v1/watch/configmaps",
             "?resourceVersion=0&resourceVersionMatch=NotOlderThan&timeoutSeconds=1", token: "admin"));
 
+    [Theory]
+    [InlineData(null, "/livez", 200)]
+    [InlineData(null, "/readyz", 403)]
+    [InlineData("ann", "/livez", 200)]
+    [InlineData("ann", "/readyz", 403)]
+    [InlineData("admin", "/readyz", 200)]
+    public async Task Health_needs_permission_unless_its_path_is_always_allowed(string? token, string path, int code)
+    {
+        var options = new ApiServerOptions
+        {
+            Authentication = new() { AnonymousAuth = token is null },
+            Authorization = new() { Modes = ["AlwaysDeny"], AlwaysAllowPaths = ["/livez"] },
+        };
+
+        Assert.Equal(code, await StatusAsync(options, path, token: token));
+    }
+
     private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null)
     {
         using var files = new TestFiles();

@@ -98,7 +98,7 @@ public sealed class ApiPipeline
 
     private async Task RouteAsync(HttpContext http, RequestTrace trace)
     {
-        if (IsOpen(http.Request.Path) && PathRequests.IsHealthOrVersion(http.Request))
+        if (PathRequests.IsHealthOrVersion(http.Request) && IsOpen(http.Request.Path))
         {
             Count(http, trace, UserInfo.Anonymous);
             await Paths.TryOpenAsync(http);
@@ -113,7 +113,7 @@ public sealed class ApiPipeline
             connection.IsOfComponent = RequestShares.IsComponent(user);
         if (RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info))
             await Resources.HandleAsync(http, info, user, trace);
-        else if (!await Paths.TryOpenAsync(http))
+        else
             await Paths.HandleAsync(http, user);
     }
 

@@ -16,7 +16,7 @@ public interface IPathHandler
 }
 
 /// <summary>
-/// Everything that is not a resource: health and version for everyone; metrics, discovery, OpenAPI and keys for authorized users.
+/// Everything that is not a resource: health and version, which need no seats, and metrics, discovery, OpenAPI and keys.
 /// </summary>
 public sealed class PathRequests(
     HealthChecks health, VersionHandler version, IReadOnlyList<IPathHandler> handlers, IAuthorizer authorizer, FlowGate flows)
@@ -36,6 +36,8 @@ public sealed class PathRequests(
         AuditedRequest.Of(http)?.Authorized(decision);
         if (!decision.IsAllowed)
             throw Refusals.Forbidden(attributes, decision.Reason);
+        if (await TryOpenAsync(http))
+            return;
         var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
         using AdmittedRequest admitted = await flows.EnterAsync(http, request, seats: 1);
         foreach (IPathHandler handler in handlers)
