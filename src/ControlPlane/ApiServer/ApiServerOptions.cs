@@ -56,7 +56,7 @@ public sealed record ApiServerOptions
     [Flag("max-requests-inflight", "This and --max-mutating-requests-inflight are summed to determine the server's total concurrency limit. There is no limit if both are 0.")]
     public int MaxRequestsInFlight { get; init; } = 400;
 
-    [Flag("max-mutating-requests-inflight", "The maximum number of mutating requests in flight at a given time. 0 for no limit.")]
+    [Flag("max-mutating-requests-inflight", "This is added to --max-requests-inflight. Writes have no separate limit.")]
     public int MaxMutatingRequestsInFlight { get; init; } = 200;
 
     [Flag("shutdown-delay-duration",

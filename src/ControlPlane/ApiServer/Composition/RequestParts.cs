@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
+using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
@@ -63,6 +64,8 @@ public static class RequestParts
         TimeProvider time = services.GetRequiredService<TimeProvider>();
         var dispatcher = new SeatDispatcher(time);
         var status = new FlowStatus(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
+        ConfigurationFile.Require(options is { MaxRequestsInFlight: >= 0, MaxMutatingRequestsInFlight: >= 0 },
+            "--max-requests-inflight and --max-mutating-requests-inflight", "can not be negative");
         int seats = options.MaxRequestsInFlight + options.MaxMutatingRequestsInFlight;
         var configuration = new FlowConfiguration(Stored("flowschemas"), Stored("prioritylevelconfigurations"), dispatcher,
             new FlowMetrics(metrics), status, seats > 0 ? seats : UnlimitedSeats);

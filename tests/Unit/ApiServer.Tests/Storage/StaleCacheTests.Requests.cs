@@ -5,6 +5,7 @@ using MiniKube.ControlPlane.ApiServer;
 using MiniKube.ControlPlane.ApiServer.Composition;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.Machinery.Hosting.Options;
 using Mvccpb;
 
 namespace MiniKube.ApiServer.Tests.Storage;
@@ -49,6 +50,10 @@ public sealed partial class StaleCacheTests
 
         Assert.Equal(code, await StatusAsync(options, path, token: token));
     }
+
+    [Fact]
+    public Task A_negative_number_of_requests_is_refused() =>
+        Assert.ThrowsAsync<ConfigurationException>(() => StatusAsync(new() { MaxMutatingRequestsInFlight = -1 }, "/livez"));
 
     private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null)
     {
