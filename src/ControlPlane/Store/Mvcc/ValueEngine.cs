@@ -133,6 +133,10 @@ internal sealed class ValueEngine : IDisposable
             at = Math.Min(((at / SegmentBytes) + 1) * SegmentBytes, end);
             session.Compact(at, CompactionType.Lookup);
             _store.Log.Truncate();
+
+            // FasterKV deletes files on the thread pool, which may be busy.
+            var firstKept = _store.Log.BeginAddress / SegmentBytes;
+            SpinWait.SpinUntil(() => _device.StartSegment >= firstKept, TimeSpan.FromSeconds(5));
         }
     }
 
