@@ -65,11 +65,14 @@ internal sealed class GrpcCalls : ISurface
         http.Features.Set<IHttpResponseTrailersFeature>(trailers);
         http.Features.Set<IHttpResponseBodyFeature>(new StreamResponseBodyFeature(Stream.Null));
         (http.Request.Protocol, http.Request.Method, http.Request.ContentType) = ("HTTP/2", "POST", "application/grpc");
-        http.Request.Body = new Body(input[Math.Min(end + 1, input.Length)..]);
         using var gone = new CancellationTokenSource(TimeSpan.FromSeconds(30));
+        // Watches outlast the last request, so their client leaves.
+        var leaves = method == _methods["/etcdserverpb.Watch/Watch"];
+        http.Request.Body = new Body(input[Math.Min(end + 1, input.Length)..], leaves ? gone : null);
         http.RequestAborted = gone.Token;
         await method(http);
         var (status, message) = (Header(http, trailers, "grpc-status"), Uri.UnescapeDataString(Header(http, trailers, "grpc-message")));
+        if (leaves && message.Contains("CanceledException: ", StringComparison.Ordinal)) return "the client left";
         if (status == "2" && message.Contains("Exception: ", StringComparison.Ordinal) && !BrokenFrames.Any(message.Contains))
             throw new InvalidOperationException(Refusal.Of(message));
         return $"{status} {Refusal.Of(message)}";
@@ -131,12 +134,14 @@ internal sealed class GrpcCalls : ISurface
     }
 
     /// <summary>Ends a moment after its last byte, so that a stream has begun to work on it.</summary>
-    private sealed class Body(byte[] bytes) : MemoryStream(bytes)
+    private sealed class Body(byte[] bytes, CancellationTokenSource? cancelledAtEnd) : MemoryStream(bytes)
     {
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            if (Position == Length) await Task.Yield();
-            return Read(buffer.Span);
+            if (Position < Length) return Read(buffer.Span);
+            await Task.Yield();
+            if (cancelledAtEnd is not null) await cancelledAtEnd.CancelAsync();
+            return 0;
         }
     }
 
