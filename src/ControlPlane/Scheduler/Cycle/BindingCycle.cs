@@ -33,7 +33,7 @@ public sealed class BindingCycle(ClusterCache cache, WaitingPods waiting)
 
     /// <summary>Waits for the Permit plugins and runs PreBind and Bind. A failure undoes the reservation.</summary>
     /// <param name="removed">Cancels everything but Bind, because a successful binding also removes the pod from the queue.</param>
-    public async Task<PluginStatus> CompleteAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
+    internal async Task<PluginStatus> CompleteAsync(Profile profile, CycleState state, PodInfo pod, string node, TimeSpan timeout,
         CancellationToken removed, CancellationToken cancellationToken)
     {
         var bound = false;
