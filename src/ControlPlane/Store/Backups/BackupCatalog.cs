@@ -113,14 +113,10 @@ internal sealed partial class BackupCatalog
         File.Delete(PathOf(file + RecordSuffix));
     }
 
-    /// <summary>Deletes what a crash has left of backups. Another member may still be writing newer files.</summary>
-    public void RemoveUnfinished(DateTimeOffset writtenBefore)
-    {
-        foreach (var part in Directory.GetFiles(_folder, "store-*" + Unfinished))
-        {
-            if (File.GetLastWriteTimeUtc(part) < writtenBefore.UtcDateTime) File.Delete(part);
-        }
-    }
+    /// <summary>The names of the files that a crash has left of backups. Another member may still be writing newer files.</summary>
+    public IEnumerable<string> ListUnfinished(DateTimeOffset writtenBefore) => Directory.GetFiles(_folder, "store-*" + Unfinished)
+        .Where(part => File.GetLastWriteTimeUtc(part) < writtenBefore.UtcDateTime)
+        .Select(part => Path.GetFileName(part));
 
     private static FileStream CreatePrivate(string path) => new(path, new FileStreamOptions
     {

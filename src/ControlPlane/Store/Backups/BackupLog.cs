@@ -19,4 +19,7 @@ internal static partial class BackupLog
 
     [LoggerMessage(204, LogLevel.Error, "The backup failed; trying again")]
     public static partial void Failed(ILogger log, Exception error);
+
+    [LoggerMessage(205, LogLevel.Warning, "Could not delete backup {File}: {Reason}")]
+    public static partial void NotRemoved(ILogger log, string file, string reason);
 }

@@ -107,11 +107,25 @@ internal sealed class BackupLoop
 
     private void DeleteOld()
     {
-        _catalog.RemoveUnfinished(_time.GetUtcNow() - AbandonedAfter);
+        foreach (var part in _catalog.ListUnfinished(_time.GetUtcNow() - AbandonedAfter)) TryRemove(part);
         foreach (var old in _schedule.Retention.ToDelete(Scheduled(_catalog.List()), _time.GetUtcNow()))
         {
-            _catalog.Remove(old.File);
-            BackupLog.Removed(_log, old.File);
+            if (TryRemove(old.File)) BackupLog.Removed(_log, old.File);
+        }
+    }
+
+    /// <summary>A file that cannot be deleted must not prevent new backups.</summary>
+    private bool TryRemove(string file)
+    {
+        try
+        {
+            _catalog.Remove(file);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            BackupLog.NotRemoved(_log, file, e.Message);
+            return false;
         }
     }
 

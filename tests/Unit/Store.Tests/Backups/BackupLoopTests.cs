@@ -103,6 +103,16 @@ public sealed class BackupLoopTests : IDisposable
     }
 
     [Fact]
+    public async Task A_file_that_cannot_be_deleted_stops_neither_backups_nor_other_deletions()
+    {
+        // Permissions do not stop root, but a folder in the place of the record does.
+        Directory.CreateDirectory(Add("store-1.db.part", -Hour) + ".json");
+        for (var age = 1; age <= 4; age++) Add(BackupCatalog.NameFor(_time.GetUtcNow() - (age * Hour), 1), -age * Hour);
+        await _loop.CheckAsync(default);
+        Assert.Equal([_time.GetUtcNow(), _time.GetUtcNow() - Hour], _catalog.List().Select(b => b.TakenAt));
+    }
+
+    [Fact]
     public async Task A_drill_that_is_killed_leaves_no_temporary_files()
     {
         var program = Path.Combine(_folder, "drill");
