@@ -103,6 +103,22 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public async Task Cancelling_a_retry_forgets_the_failures()
+    {
+        var queue = new WorkQueue<string>(new FakeTimeProvider());
+        queue.AddRateLimited("waiting");
+        queue.CancelDelay("waiting");
+
+        queue.Add("working");
+        await queue.GetAsync(None);
+        queue.CancelDelay("working");
+        queue.AddRateLimited("working");
+        queue.Done("working");
+
+        Assert.Equal((0, 0), (queue.Failures("waiting"), queue.Failures("working")));
+    }
+
+    [Fact]
     public void Retries_wait_twice_as_long_each_time_until_forgotten()
     {
         var time = new FakeTimeProvider();

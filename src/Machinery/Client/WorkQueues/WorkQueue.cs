@@ -58,13 +58,13 @@ public sealed class WorkQueue<TKey>
         else _delayed.Add(key, delay);
     }
 
-    /// <summary>Cancels the delayed addition of the key, including one that its current worker still requests. Call it when an object is
-    /// deleted, because its key could otherwise be kept for years.</summary>
+    /// <summary>Cancels the delayed addition of the key, including one that its current worker still requests, and forgets its
+    /// failures. Call it when an object is deleted, because its key could otherwise be kept for years.</summary>
     public void CancelDelay(TKey key)
     {
         lock (_gate)
         {
-            _delayed.Remove(key);
+            DropDelay(key);
             if (_working.ContainsKey(key)) _cancelled.Add(key);
         }
     }
@@ -120,10 +120,17 @@ public sealed class WorkQueue<TKey>
         lock (_gate)
         {
             _working.Remove(key);
-            if (_cancelled.Remove(key)) _delayed.Remove(key);
+            if (_cancelled.Remove(key)) DropDelay(key);
             if (_waiting.Contains(key)) MakeReady(key);
             else if (_count > 0) _wake.Writer.TryWrite(true);
         }
+    }
+
+    /// <summary>The delay may be that of a retry, and then no worker would call <see cref="Forget"/>.</summary>
+    private void DropDelay(TKey key)
+    {
+        _delayed.Remove(key);
+        _failures.Remove(key);
     }
 
     private void MakeReady(TKey key)
