@@ -14,7 +14,7 @@ public sealed record HistoryHash(long Revision, long CompactRevision, long Newes
 /// <summary>A state machine whose replicas can be compared. Thread-safe.</summary>
 public interface IHashedState
 {
-    /// <summary>The hash up to a revision, 0 for the newest; null if that revision cannot be read here.</summary>
+    /// <summary>The hash up to a revision, 0 for the newest; null if that revision cannot be read here at the moment.</summary>
     /// <exception cref="InvalidDataException">A value is missing.</exception>
     Task<HistoryHash?> HashAsync(long revision, CancellationToken cancellationToken);
 }

@@ -11,11 +11,12 @@ internal sealed class PeerHashes(IConsensus consensus, IPeerComparison peers, IH
     private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Compares the keys at this member's newest revision; null if there are no other members or nothing was written.</summary>
-    /// <exception cref="InvalidDataException">This member's keys cannot be read.</exception>
+    /// <exception cref="InvalidDataException">One of this member's values is missing.</exception>
     public async Task<(long Revision, CopyComparison Found)?> CompareAsync(CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var own = await state.HashAsync(0, cancellationToken) ?? throw new InvalidDataException("cannot read this member's keys");
+        HistoryHash? own = null;
+        while (own is null) own = await state.HashAsync(0, cancellationToken); // null if a snapshot was installed meanwhile
         var others = consensus.Members.Members.Where(m => m.Id != consensus.MemberId).ToArray();
         if (others.Length == 0 || own.Revision <= 1) return null;
 

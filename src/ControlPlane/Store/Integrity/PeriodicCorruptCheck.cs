@@ -25,7 +25,7 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
             {
                 await CheckAsync(peers, cancellationToken);
             }
-            catch (Exception e) when (e is ConsensusException or InvalidDataException)
+            catch (ConsensusException e)
             {
                 IntegrityLog.CheckFailed(log, e);
             }
@@ -35,6 +35,19 @@ internal sealed class PeriodicCorruptCheck(TimeSpan pause, StoreParts parts, Tim
     internal async Task CheckAsync(IPeerComparison peers, CancellationToken cancellationToken)
     {
         await parts.Consensus.ReadIndexAsync(cancellationToken);
+        try
+        {
+            await CompareAsync(peers, cancellationToken);
+        }
+        catch (InvalidDataException)
+        {
+            // This member has lost a value, whatever the others have.
+            await BlameAsync(parts.Consensus.MemberId, parts.State.View.Revision, cancellationToken);
+        }
+    }
+
+    private async Task CompareAsync(IPeerComparison peers, CancellationToken cancellationToken)
+    {
         var hashes = new PeerHashes(parts.Consensus, peers, parts.State, time, log);
         if (await hashes.CompareAsync(cancellationToken) is not var (revision, found) || found.Differing.Count == 0) return;
         if (found.IsOutvoted) await BlameAsync(parts.Consensus.MemberId, revision, cancellationToken);

@@ -31,8 +31,11 @@ internal sealed partial class StoreStateMachine
         await using var pinned = CaptureForReading();
         var view = pinned.View;
         if (view.Resolve(revision, out var at) is not null) return null;
-        var hash = await Task.Run(() => KvHash.Of(view, at), cancellationToken) ?? throw new InvalidDataException("a value is missing");
-        return new HistoryHash(at, view.CompactRevision, view.Revision, hash);
+        if (await Task.Run(() => KvHash.Of(view, at), cancellationToken) is { } hash)
+            return new HistoryHash(at, view.CompactRevision, view.Revision, hash);
+
+        // A snapshot that was installed meanwhile lacks the values that it has compacted, even if they are pinned.
+        return View.CompactRevision != view.CompactRevision ? null : throw new InvalidDataException("a value is missing");
     }
 
     public async Task RestoreAsync(Stream source, ulong appliedIndex, CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ public sealed class PeriodicCorruptCheckTests
 
     [Fact]
     public async Task The_others_get_more_time_if_hashing_is_slow() =>
-        Assert.Equal(2ul, await CheckAsync(new SlowTier(_time), "other", "slow"));
+        Assert.Equal(2ul, await CheckAsync(new HookedTier(() => _time.Advance(SlowHash)), "other", "slow"));
 
     [Fact]
     public async Task A_member_with_a_missing_value_says_that_it_is_damaged()
@@ -46,16 +46,56 @@ public sealed class PeriodicCorruptCheckTests
         Assert.Equal(HistoryHash.Damaged, await ((IPeerReports)cluster.Hosts[1]).HashAsync(0, default));
     }
 
+    [Fact]
+    public async Task A_leader_with_a_missing_value_raises_the_alarm_for_itself() =>
+        Assert.Equal(0xA1ul, await CheckAsync(new MemoryValueTier(), "same", "same", losesValues: true));
+
+    [Fact]
+    public async Task A_snapshot_that_is_installed_during_the_hash_is_not_taken_for_damage()
+    {
+        using var leader = new StoreStateMachine(new MemoryValueTier(), listener: null, new LeaseClock(_time));
+        var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var installed = new ManualResetEventSlim();
+        using var follower = new StoreStateMachine(new HookedTier(WaitForInstallation), listener: null, new LeaseClock(_time));
+        await PutAsync(new LocalConsensus(follower));
+        var consensus = new LocalConsensus(leader);
+        await PutAsync(consensus);
+        await PutAsync(consensus);
+        await consensus.ProposeAsync(StoreCommand.Encode(new CompactionRequest { Revision = leader.View.Revision }), default);
+        using var snapshot = new MemoryStream();
+        await using (var source = leader.CaptureSnapshot()) await source.WriteToAsync(snapshot, default);
+        snapshot.Position = 0;
+
+        var hashing = follower.HashAsync(0, default);
+        await reading.Task;
+        await follower.RestoreAsync(snapshot, appliedIndex: 3, default);
+        installed.Set();
+
+        Assert.Null(await hashing);
+
+        void WaitForInstallation()
+        {
+            reading.TrySetResult();
+            installed.Wait();
+        }
+    }
+
+    private static async Task PutAsync(LocalConsensus consensus)
+    {
+        var bytes = ByteString.CopyFromUtf8("a");
+        await consensus.ProposeAsync(StoreCommand.Encode(new PutRequest { Key = bytes, Value = bytes }), default);
+    }
+
     /// <summary>Returns the member of the alarm; null if none is raised.</summary>
-    private async Task<ulong?> CheckAsync(IValueTier values, string second, string third)
+    private async Task<ulong?> CheckAsync(IValueTier values, string second, string third, bool losesValues = false)
     {
         using var state = new StoreStateMachine(values, listener: null, new LeaseClock(_time));
         var consensus = new LocalConsensus(state);
         consensus.Members = new MemberList(
             [new() { Id = 2, PeerUrls = [] }, new() { Id = 3, PeerUrls = [] }, .. consensus.Members.Members], []);
-        var bytes = ByteString.CopyFromUtf8("a");
-        await consensus.ProposeAsync(StoreCommand.Encode(new PutRequest { Key = bytes, Value = bytes }), default);
+        await PutAsync(consensus);
         var peers = new Peers((await state.HashAsync(0, default))!, second, third, _time);
+        if (losesValues) values.Clear();
         var parts = new StoreParts(consensus, state, new WatchHub(), new MetricRegistry());
         await new PeriodicCorruptCheck(TimeSpan.Zero, parts, _time, NullLogger.Instance).CheckAsync(peers, default);
         return state.Alarms.All.SingleOrDefault()?.MemberID;
@@ -83,24 +123,24 @@ public sealed class PeriodicCorruptCheckTests
         }
     }
 
-    private sealed class SlowTier(FakeTimeProvider time) : IValueTier
+    private sealed class HookedTier(Action beforeRead) : IValueTier
     {
-        private ByteString? _value;
+        private readonly MemoryValueTier _values = new();
 
-        public long AllocatedBytes => 0;
+        public long AllocatedBytes => _values.AllocatedBytes;
 
-        public void Write(long id, ByteString value) => _value = ByteString.CopyFrom(value.Span);
+        public void Write(long id, ByteString value) => _values.Write(id, value);
 
         public ByteString? Read(long id)
         {
-            time.Advance(SlowHash);
-            return _value;
+            beforeRead();
+            return _values.Read(id);
         }
 
-        public void Remove(long id, int length) => Clear();
+        public void Remove(long id, int length) => _values.Remove(id, length);
 
-        public void Clear() => _value = null;
+        public void Clear() => _values.Clear();
 
-        public void Dispose() => Clear();
+        public void Dispose() => _values.Dispose();
     }
 }
