@@ -41,7 +41,7 @@ public sealed class SlowPeerTests
     }
 
     [Fact]
-    public async Task A_snapshot_that_is_queued_when_its_link_is_closed_is_reported_as_lost()
+    public async Task Closing_a_link_reports_a_queued_snapshot_as_lost_but_not_the_peer_as_unreachable()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
@@ -51,9 +51,12 @@ public sealed class SlowPeerTests
             await peers.StartAsync(reports, CancellationToken.None);
             peers.SetMembers(new MemberList([new Member { Id = 2, PeerUrls = [$"http://{listener.LocalEndpoint}"] }], []));
             peers.Send(new Message { Type = MessageType.Snapshot, From = 1, To = 2, Term = 1 });
+            peers.Send(new Message { Type = MessageType.Append, From = 1, To = 2, Term = 1 });
+            peers.SetMembers(MemberList.Empty);
         }
 
         Assert.False(reports.WasSnapshotSent);
+        Assert.False(reports.WasUnreachable);
     }
 
     private static byte[] Hello()
@@ -75,11 +78,11 @@ public sealed class SlowPeerTests
 
         public bool? WasSnapshotSent { get; private set; }
 
+        public bool WasUnreachable { get; private set; }
+
         public ValueTask ReceiveAsync(Message message, bool more, CancellationToken cancellationToken) => ValueTask.CompletedTask;
 
-        public void Unreachable(ulong memberId)
-        {
-        }
+        public void Unreachable(ulong memberId) => WasUnreachable = true;
 
         public void SnapshotSent(ulong memberId, bool success) => WasSnapshotSent = success;
 

@@ -125,12 +125,18 @@ internal sealed partial class PeerLink
             }
         }
 
-        _reports.Unreachable(_peer.Id);
+        ReportUnreachable();
     }
 
     private void Lost(Message message)
     {
         if (message.Type == MessageType.Snapshot) _reports.SnapshotSent(_peer.Id, false);
-        else if (message.Type == MessageType.Append) _reports.Unreachable(_peer.Id);
+        else if (message.Type == MessageType.Append) ReportUnreachable();
+    }
+
+    /// <summary>Closing a link says nothing about the member. If it is the leader, the report could start an election.</summary>
+    private void ReportUnreachable()
+    {
+        if (!_stop.IsCancellationRequested) _reports.Unreachable(_peer.Id);
     }
 }
