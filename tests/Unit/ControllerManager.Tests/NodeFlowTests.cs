@@ -102,6 +102,20 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
+    public async Task A_pod_on_a_silent_node_is_marked_whenever_it_is_ready()
+    {
+        await using var world = new ControllerWorld(time: _time);
+        await world.CreateAsync(NodeWith("Unknown"));
+        var pod = await world.CreateAsync(WholePod("a"));
+        await world.Api.UntilAsync(() => !world.All<Pod>()[0].IsReady, "the first mark");
+
+        _time.Advance(TimeSpan.FromMinutes(2));
+        await world.PatchAsync(pod, """{"status":{"conditions":[{"type":"Ready","status":"True"}]}}""", "status");
+
+        await world.Api.UntilAsync(() => !world.All<Pod>()[0].IsReady, "the second mark");
+    }
+
+    [Fact]
     public async Task The_conditions_of_a_stale_node_do_not_revert_newer_ones()
     {
         await using var client = new InMemoryApi().Client("test");

@@ -55,7 +55,8 @@ public sealed class NodeLifecycleController : KeyedController
             return;
         }
         var deadline = _health.LastHeard(key) + NodeConditionPlan.GraceOf(node, Grace, _options.NodeStartupGracePeriod);
-        if (deadline <= Now)
+        var isSilent = deadline <= Now;
+        if (isSilent)
         {
             if (NodeConditionPlan.WhenSilent(node, Now) is { } conditions)
             {
@@ -68,7 +69,7 @@ public sealed class NodeLifecycleController : KeyedController
         {
             EnqueueAt(key, deadline);
         }
-        if (node.IsReady) _marked.TryRemove(key, out _);
+        if (node.IsReady || isSilent) _marked.TryRemove(key, out _);
         var marking = node.IsReady ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
         await Task.WhenAll(marking, TaintAsync(node, cancellationToken));
     }
@@ -105,8 +106,8 @@ public sealed class NodeLifecycleController : KeyedController
         }
     }
 
-    /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them. A pod is marked once for each
-    /// change of the node's condition, because a kubelet that is still running reverts the mark at once.</summary>
+    /// <summary>Marks the pods of a node that is not ready as not ready, so that Services no longer use them. While the node still reports,
+    /// a pod is marked once for each change of the node's condition, because the kubelet reverts the mark at once.</summary>
     private Task MarkPodsAsync(Node node, CancellationToken cancellationToken)
     {
         var ready = node.Status?.Conditions?.FirstOrDefault(c => c.Type == "Ready");
