@@ -10,16 +10,19 @@ namespace MiniKube.ControlPlane.Store.Integrity;
 /// release.</param>
 internal sealed record CopyComparison(IReadOnlyList<Member> Agreeing, IReadOnlyList<Member> Differing, IReadOnlyList<Member> Unknown)
 {
-    /// <summary>Whether a majority of all members agrees with this one.</summary>
+    /// <summary>Whether a majority of the members agrees with this one.</summary>
     public bool IsConfirmed { get; private init; }
 
-    /// <summary>Whether a majority of all members agrees on other data.</summary>
+    /// <summary>Whether a majority of the members agrees on other data.</summary>
     public bool IsOutvoted { get; private init; }
 
     public static CopyComparison Of(HistoryHash own, IEnumerable<(Member Member, HistoryHash? Hash)> others)
     {
         var groups = others.ToLookup(o => Judge(own, o.Hash));
-        var majority = ((groups.Sum(g => g.Count()) + 1) / 2) + 1;
+
+        // A learner that cannot be compared is probably still catching up.
+        var counted = 1 + groups[true].Count() + groups[false].Count() + groups[null].Count(o => !o.Member.IsLearner);
+        var majority = (counted / 2) + 1;
         return new CopyComparison(Members(true), Members(false), Members(null))
         {
             IsConfirmed = groups[true].Count() + 1 >= majority,

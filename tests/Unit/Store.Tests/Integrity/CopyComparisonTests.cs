@@ -33,6 +33,17 @@ public sealed class CopyComparisonTests
         Assert.True(Compare(Own, other, other, other).IsOutvoted);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_member_without_an_answer_counts_toward_the_majority_unless_it_is_a_learner(bool isLearner)
+    {
+        var (voter, other) = (new Member { Id = 1, PeerUrls = [] }, Own with { Hash = 2 });
+        var silent = voter with { IsLearner = isLearner };
+        Assert.Equal(isLearner, CopyComparison.Of(Own, [(voter, Own), (voter, other), (silent, null)]).IsConfirmed);
+        Assert.Equal(isLearner, CopyComparison.Of(Own, [(voter, other), (voter, other), (silent, null)]).IsOutvoted);
+    }
+
     private static CopyComparison Compare(params HistoryHash?[] others) =>
         CopyComparison.Of(Own, others.Select((h, i) => (new Member { Id = (ulong)i + 1, Name = $"m{i + 1}", PeerUrls = [] }, h)));
 }
