@@ -1,9 +1,9 @@
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
-using MiniKube.Machinery.Client.Events;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -71,12 +71,5 @@ public sealed class DeploymentWriterTests
         await Assert.ThrowsAsync<StatusException>(() => writer.ApplyAsync(deployment, new() { Delete = [stale], Status = new() }, default));
 
         Assert.NotNull(await sets.FindAsync("default", "web", default));
-    }
-
-    private sealed class NoEvents : IEventRecorder
-    {
-        public void Event(IKubeObject about, string type, string reason, string message)
-        {
-        }
     }
 }

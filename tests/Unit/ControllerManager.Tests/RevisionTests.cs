@@ -28,9 +28,26 @@ public sealed class RevisionTests
         var stale = await revisions.CreateAsync(new ControllerRevision { Metadata = Name, Revision = 1 }, default);
         var current = await revisions.UpdateAsync(stale with { Revision = 3 }, default);
 
-        await new RevisionWriter(client).ApplyAsync(new RevisionPlan(current, null, null, [stale]), default);
+        var plan = new RevisionPlan(current, null, null, [stale]);
+        await new RevisionWriter(client, new NoEvents()).ApplyAsync(new DaemonSet { Metadata = Name }, Web, plan, default);
 
         Assert.NotNull(await revisions.FindAsync("default", "web", default));
+    }
+
+    [Theory]
+    [InlineData("controller-revision-hash", 0)]
+    [InlineData("statefulset.kubernetes.io/pod-name", 1)]
+    public async Task A_StatefulSet_creates_nothing_that_its_selector_would_not_match(string label, int revisions)
+    {
+        await using var world = new ControllerWorld();
+        var selector = Web with { MatchExpressions = [new() { Key = label, Operator = "DoesNotExist" }] };
+
+        await world.CreateAsync(
+            new StatefulSet { Metadata = Name, Spec = new() { Replicas = 1, Selector = selector, Template = Template("v1") } });
+
+        await world.Api.UntilAsync(
+            () => world.Pods.Count > 0 || world.Api.All("events").Any(e => (string?)e["reason"] == "FailedCreate"), "a pod or a warning");
+        Assert.Equal((0, revisions), (world.Pods.Count, world.All<ControllerRevision>().Count));
     }
 
     private static async Task AdoptsAsync<T>(T set)

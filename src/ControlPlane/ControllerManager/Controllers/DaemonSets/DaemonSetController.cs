@@ -28,7 +28,7 @@ public sealed class DaemonSetController : KeyedController
         (_sets, _nodes) = (sets.Lister, nodes.Lister);
         _revisions = WatchOwned<DaemonSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<DaemonSet, Pod>(s => s.Spec?.Selector);
-        _revisionWriter = new RevisionWriter(Client);
+        _revisionWriter = new RevisionWriter(Client, Events);
         EnqueueOnChange(sets);
         EnqueueOnFreedName(revisions);
         nodes.AddHandler(_ => EnqueueAll(), (old, now) => { if (Matters(old, now)) EnqueueAll(); }, _ => EnqueueAll());
@@ -49,7 +49,7 @@ public sealed class DaemonSetController : KeyedController
             .ToHashSet(StringComparer.Ordinal);
         var revisions = RevisionPlan.For(set, "DaemonSet", template, DaemonPods.HashLabel, known, set.Spec.RevisionHistoryLimit ?? 10,
             set.Status?.CollisionCount, inUse);
-        await _revisionWriter.ApplyAsync(revisions, cancellationToken);
+        await _revisionWriter.ApplyAsync(set, set.Spec.Selector, revisions, cancellationToken);
         var hash = revisions.Current.Labels[DaemonPods.HashLabel];
         if (upToDate) await ActAsync(key, set, Plan(key, set, pods, hash), cancellationToken);
         var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);

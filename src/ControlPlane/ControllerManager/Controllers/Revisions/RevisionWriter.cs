@@ -1,27 +1,22 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Client.Events;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Controllers.Ownership;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 
 /// <summary>Carries out a <see cref="RevisionPlan"/>.</summary>
-public sealed class RevisionWriter(KubeClient client)
+public sealed class RevisionWriter(KubeClient client, IEventRecorder events)
 {
     private readonly ResourceClient<ControllerRevision> _revisions = client.Resource<ControllerRevision>();
 
-    /// <summary>If a revision of this name exists already, it is only missing from the cache.</summary>
-    public async Task ApplyAsync(RevisionPlan plan, CancellationToken cancellationToken)
+    /// <param name="selector">The owner's selector, which must match a new revision.</param>
+    public async Task ApplyAsync(IKubeObject owner, LabelSelector? selector, RevisionPlan plan, CancellationToken cancellationToken)
     {
-        try
-        {
-            if (plan.Create is { } created) await _revisions.CreateAsync(created, cancellationToken);
-            if (plan.Update is { } updated) await _revisions.UpdateAsync(updated, cancellationToken);
-        }
-        catch (StatusException e) when (e.IsAlreadyExists)
-        {
-            // It is only missing from the cache.
-        }
+        if (plan.Create is { } created) await CreateAsync(owner, selector, created, cancellationToken);
+        if (plan.Update is { } updated) await _revisions.UpdateAsync(updated, cancellationToken);
         foreach (var old in plan.Delete)
         {
             try
@@ -33,6 +28,25 @@ public sealed class RevisionWriter(KubeClient client)
             {
                 // It is gone, or may be in use again. Its event enqueues the owner.
             }
+        }
+    }
+
+    private async Task CreateAsync(
+        IKubeObject owner, LabelSelector? selector, ControllerRevision revision, CancellationToken cancellationToken)
+    {
+        try
+        {
+            OwnerSelector.RequireMatch(selector, revision);
+            await _revisions.CreateAsync(revision, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsAlreadyExists)
+        {
+            // It is only missing from the cache.
+        }
+        catch (StatusException e) when (!e.IsNamespaceTerminating)
+        {
+            events.Event(owner, "Warning", "FailedCreate", $"Error creating ControllerRevision {revision.Name}: {e.Message}");
+            throw;
         }
     }
 }

@@ -27,7 +27,7 @@ public sealed class StatefulSetController : KeyedController
         (_sets, _claims) = (sets.Lister, claims.Lister);
         _revisions = WatchOwned<StatefulSet, ControllerRevision>(s => s.Spec?.Selector);
         _pods = WatchOwned<StatefulSet, Pod>(s => s.Spec?.Selector);
-        _revisionWriter = new RevisionWriter(Client);
+        _revisionWriter = new RevisionWriter(Client, Events);
         EnqueueOnChange(sets);
         EnqueueOnFreedName(Watch<Pod>());
         EnqueueOnFreedName(Watch<ControllerRevision>());
@@ -48,7 +48,7 @@ public sealed class StatefulSetController : KeyedController
             .ToHashSet(StringComparer.Ordinal);
         var revisions = RevisionPlan.For(set, "StatefulSet", template, StatefulPods.RevisionLabel, known,
             set.Spec.RevisionHistoryLimit ?? 10, set.Status?.CollisionCount, inUse);
-        if (!set.IsBeingDeleted) await _revisionWriter.ApplyAsync(revisions, cancellationToken);
+        if (!set.IsBeingDeleted) await _revisionWriter.ApplyAsync(set, set.Spec.Selector, revisions, cancellationToken);
         var update = revisions.Current.Name;
         var current = set.Status?.CurrentRevision is { Length: > 0 } named && known.Any(r => r.Name == named) ? named : update;
         var plan = StatefulSetPlan.For(set, pods, current, update, Now);
@@ -89,6 +89,7 @@ public sealed class StatefulSetController : KeyedController
             await ClaimAsync(set, pod, claim, cancellationToken);
         try
         {
+            OwnerSelector.RequireMatch(set.Spec?.Selector, pod);
             await Client.Resource<Pod>().CreateAsync(pod, cancellationToken);
             Events.Event(set, "Normal", "SuccessfulCreate", $"create Pod {pod.Name} in StatefulSet {set.Name} successful");
         }
