@@ -86,6 +86,7 @@ internal sealed class RestoreDrill(BackupCatalog catalog, TimeProvider time)
             checks.Add(new DrillCheck("hash", $"{record.KeysHash:x8}", $"{await Task.Run(keys.HashAll, cancellationToken):x8}"));
         }
 
+        if (state.Alarms.IsRaised(AlarmType.Corrupt)) throw new InvalidDataException("the backup was taken during a CORRUPT alarm");
         var write = StoreCommand.Encode(new PutRequest { Key = Probe, Value = Probe }, Caller.Store);
         var written = await consensus.ProposeAsync(write, cancellationToken);
         checks.Add(new DrillCheck("a write", "succeeds", written.Value is PutResponse ? "succeeds" : $"{written.Value}"));

@@ -69,15 +69,15 @@ public sealed class BackupTests : IDisposable
     }
 
     [Theory]
-    [InlineData(AlarmType.Nospace, true)]
-    [InlineData(AlarmType.Corrupt, false)]
-    public async Task A_backup_of_a_corrupt_store_is_not_proven(AlarmType alarm, bool isProven)
+    [InlineData(AlarmType.Nospace, null)]
+    [InlineData(AlarmType.Corrupt, "the backup was taken during a CORRUPT alarm")]
+    public async Task A_backup_of_a_corrupt_store_is_not_proven(AlarmType alarm, string? failure)
     {
         await FillAsync();
         await ProposeAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, MemberID = 1, Alarm = alarm });
         var taken = await Taker().TakeAsync(default);
         var record = (await new RestoreDrill(_catalog, _time).RunAsync(taken.File, default)).Record;
-        Assert.Equal(isProven, record.Failure is null);
+        Assert.Equal(failure, record.Failure);
     }
 
     [Fact]
