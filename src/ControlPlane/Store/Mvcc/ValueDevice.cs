@@ -5,10 +5,10 @@ using Microsoft.Win32.SafeHandles;
 namespace MiniKube.ControlPlane.Store.Mvcc;
 
 /// <summary>
-/// The files of FasterKV, one for each segment. If a write fails, the data stays in memory until another write succeeds, and
-/// <see cref="Shortage"/> says why: FasterKV itself would wait for a full disk forever. Nothing is synced, because the files are not needed
-/// after the process ends. Writes bypass the page cache if the file system allows it (<see cref="DirectFile"/>), because the log's syncs
-/// would have to wait for large amounts of dirty pages.
+/// The files of FasterKV, one for each segment. If a write fails, the data stays in memory until another write succeeds: FasterKV itself
+/// would wait for a full disk forever. Nothing is synced, because the files are not needed after the process ends. Writes bypass the page
+/// cache if the file system allows it (<see cref="DirectFile"/>), because the log's syncs would have to wait for large amounts of dirty
+/// pages.
 /// </summary>
 /// <param name="written">Receives the duration of every write.</param>
 internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
@@ -41,9 +41,6 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
 
     /// <summary>The last segment that was written. Used by the writer thread only.</summary>
     private int _newest = -1;
-
-    /// <summary>Why the last write stayed in memory; null if it did not.</summary>
-    public string? Shortage { get; private set; }
 
     /// <summary>
     /// Renames existing files to the first segments of a new device, whatever they contain: a segment is always written before it is read.
@@ -180,12 +177,10 @@ internal sealed class ValueDevice(string path, Action<TimeSpan>? written)
                 direct.Write(bytes.Slice(at, Math.Min(Slice, bytes.Length - at)), (long)address + at);
             written?.Invoke(TimeProvider.System.GetElapsedTime(began));
             _unwritten.TryRemove((segment, address), out _);
-            Shortage = null;
             return true;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Shortage = e.Message;
             return false;
         }
     }

@@ -58,8 +58,6 @@ internal sealed class ValueEngine : IDisposable
 
     public long Size => _store.Log.TailAddress - _store.Log.BeginAddress + Volatile.Read(ref _largeBytes);
 
-    public string? Shortage => _device.Shortage;
-
     public void Write(long id, ReadOnlySpan<byte> value)
     {
         if (value.Length > LargestInPage)

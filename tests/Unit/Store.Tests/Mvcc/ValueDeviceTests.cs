@@ -18,7 +18,6 @@ public sealed class ValueDeviceTests : IDisposable
         using var engine = new ValueEngine(Path.Combine(_folder.FullName, "0"));
         for (byte id = 0; id < 10; id++) engine.Write(id, Value(id, 1000));
         engine.Compact(whole: true);
-        Assert.NotNull(engine.Shortage);
 
         obstacle.Delete();
         for (byte id = 10; id < 30; id++) engine.Write(id, Value(id, 1_000_000));
