@@ -38,8 +38,7 @@ internal static partial class StoreLog
         "This member is now the only member of the new cluster {Cluster}, at revision {Revision}; its previous data is in {SetAside}")]
     public static partial void ForcedNewCluster(ILogger log, string cluster, long revision, string setAside);
 
-    [LoggerMessage(109, LogLevel.Information,
-        "Ignoring --initial-cluster: {Folder} already has data, which includes the members. Use 'member add' to add one")]
+    [LoggerMessage(109, LogLevel.Information, "Ignoring --initial-cluster: the members are read from {Folder}")]
     public static partial void InitialClusterIgnored(ILogger log, string folder);
 
     [LoggerMessage(106, LogLevel.Warning, "{Member} is {State}")]
