@@ -13,8 +13,8 @@ internal sealed record BackupSchedule(TimeSpan Interval, BackupRetention Retenti
 /// </summary>
 internal sealed class BackupLoop
 {
-    private const int MostSkippedChecks = 31;
     private static readonly TimeSpan AbandonedAfter = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ShortestInterval = TimeSpan.FromSeconds(1);
 
@@ -29,9 +29,8 @@ internal sealed class BackupLoop
     private readonly MetricValue _lastTaken;
     private readonly MetricValue _lastProven;
 
-    /// <summary>How many checks are skipped after the last failure. An attempt on a full disk takes its last free space.</summary>
-    private int _backoff;
-    private int _skipped;
+    /// <summary>The timestamp of the last failure. The next attempt waits, because each one fills a nearly full disk again.</summary>
+    private long? _failedAt;
 
     /// <param name="drill">Restores a backup, stores the result in its record and returns that.</param>
     public BackupLoop(
@@ -71,13 +70,7 @@ internal sealed class BackupLoop
     /// <summary>Does whatever is due.</summary>
     internal async Task CheckAsync(CancellationToken cancellationToken)
     {
-        if (!_consensus.Leader.IsLeader) return;
-        if (_skipped < _backoff)
-        {
-            _skipped++;
-            return;
-        }
-
+        if (!_consensus.Leader.IsLeader || IsWaitingToRetry()) return;
         try
         {
             var backups = _catalog.List();
@@ -86,7 +79,6 @@ internal sealed class BackupLoop
             if (Scheduled(backups) is [{ } newest, ..] && _time.GetUtcNow() - newest.TakenAt < _schedule.Interval) return;
             DeleteOld(); // also before the backup, because it may need the space, and the last attempt may have failed
             var taken = await _taker.TakeAsync(cancellationToken);
-            _backoff = 0;
             _lastTaken.Set(taken.TakenAt.ToUnixTimeSeconds());
             BackupLog.Taken(_log, taken.File, taken.Revision, taken.Keys, taken.Size);
             await DrillAsync(taken, cancellationToken);
@@ -97,9 +89,12 @@ internal sealed class BackupLoop
             // No failure of a backup is a reason to stop the member.
             _failures.Increment();
             BackupLog.Failed(_log, e);
-            (_backoff, _skipped) = (Math.Min((_backoff * 2) + 1, MostSkippedChecks), 0);
+            _failedAt = _time.GetTimestamp();
         }
     }
+
+    private bool IsWaitingToRetry() =>
+        _failedAt is { } at && _time.GetElapsedTime(at) < (_schedule.Interval < RetryAfter ? _schedule.Interval : RetryAfter);
 
     /// <summary>Leaves out backups that were saved by hand, and those that a wrong clock has dated in the future.</summary>
     private List<BackupRecord> Scheduled(IEnumerable<BackupRecord> backups) =>

@@ -58,13 +58,15 @@ public sealed class BackupLoopTests : IDisposable
     }
 
     [Fact]
-    public async Task The_pause_after_a_failed_backup_grows()
+    public async Task A_failed_backup_is_repeated_after_a_pause()
     {
         _consensus.Failing = ConsensusFailure.Timeout;
-        for (var check = 0; check < 3; check++) await _loop.CheckAsync(default);
+        await _loop.CheckAsync(default);
         _consensus.Failing = null;
-        for (var check = 0; check < 3; check++) await _loop.CheckAsync(default);
+        _time.Advance(TimeSpan.FromMinutes(4));
+        await _loop.CheckAsync(default);
         Assert.Empty(_catalog.List());
+        _time.Advance(TimeSpan.FromMinutes(1));
         await _loop.CheckAsync(default);
         Assert.Single(_catalog.List());
     }
