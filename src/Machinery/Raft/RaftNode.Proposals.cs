@@ -82,15 +82,23 @@ public sealed partial class RaftNode
     {
         if (!HasForwards) return;
         _forwards++;
-        for (int from = 0, to; Leader != 0 && from < _forwarded.Count; from = to)
+        if (Leader != 0)
         {
-            long bytes = _forwarded[from].Size;
-            for (to = from + 1; to < _forwarded.Count && bytes + _forwarded[to].Size <= _config.MaxMessageBytes; to++)
-                bytes += _forwarded[to].Size;
-            Entry[] entries = [.. _forwarded[from..to]];
-            Send(new Message { Type = MessageType.Propose, From = Id, To = Leader, LogTerm = Term, Entries = entries });
+            int sent = 0;
+            while (sent < _forwarded.Count) sent += SendForwarded(sent);
         }
 
         _forwarded.Clear();
+    }
+
+    /// <summary>Sends as many proposals as fit into one message, but at least one. Returns their number.</summary>
+    private int SendForwarded(int first)
+    {
+        int end = first + 1;
+        long bytes = _forwarded[first].Size;
+        while (end < _forwarded.Count && bytes + _forwarded[end].Size <= _config.MaxMessageBytes) bytes += _forwarded[end++].Size;
+        Entry[] entries = [.. _forwarded[first..end]];
+        Send(new Message { Type = MessageType.Propose, From = Id, To = Leader, LogTerm = Term, Entries = entries });
+        return entries.Length;
     }
 }
