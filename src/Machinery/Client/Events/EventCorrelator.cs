@@ -37,7 +37,7 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
     /// <summary>Null if the object has had too many events already.</summary>
     public EventPlan? Correlate(RecordedEvent recorded)
     {
-        var isCombined = IsCombined(recorded);
+        var isCombined = RecordSimilar(recorded);
         if (!Allows(recorded)) return null;
         var message = isCombined ? $"(combined from similar events): {recorded.Message}" : recorded.Message;
         var key = isCombined ? SimilarityKey(recorded) : $"{SimilarityKey(recorded)}|{message}";
@@ -85,8 +85,9 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
     private static string NameFor(string about, DateTimeOffset at) =>
         $"{about}.{((at - DateTimeOffset.UnixEpoch).Ticks * 100).ToString("x", CultureInfo.InvariantCulture)}{Random.Shared.Next(16):x}";
 
-    /// <summary>More than ten different messages with the same reason within ten minutes are combined into one.</summary>
-    private bool IsCombined(RecordedEvent recorded)
+    /// <summary>Records the message. True if the event is to be combined with similar ones: from the tenth different message with the same
+    /// reason within ten minutes.</summary>
+    private bool RecordSimilar(RecordedEvent recorded)
     {
         var key = SimilarityKey(recorded);
         if (!_similar.TryGetValue(key, out var similar) || recorded.At - similar.Last > SimilarWindow)
