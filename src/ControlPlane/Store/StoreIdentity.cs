@@ -21,7 +21,7 @@ internal sealed record StoreIdentity(ulong ClusterId, Member Self, ImmutableArra
 {
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Whether the identity is from the folder.</summary>
+    /// <summary>Whether the data folder already belongs to a member.</summary>
     public bool HasData { get; private init; }
 
     /// <exception cref="ConfigurationException">The flags contradict each other, or no member of the existing cluster answers or knows

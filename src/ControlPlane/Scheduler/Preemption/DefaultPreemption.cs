@@ -42,7 +42,7 @@ public sealed class DefaultPreemption(PluginContext context) : IPostFilterPlugin
         return leaving ? "a terminating pod on the nominated node" : null;
     }
 
-    /// <summary>Some nodes are enough to choose from, if one of them violates no budget. Starts where the last search ended.</summary>
+    /// <summary>Stops when there are enough candidates and one violates no budget. Starts where the last search ended.</summary>
     private List<Candidate> Candidates(CycleState state, PodInfo pod, IReadOnlyList<NodeInfo> nodes, FilterDiagnosis answers)
     {
         var found = new List<Candidate>();

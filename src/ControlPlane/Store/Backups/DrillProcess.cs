@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.Store.Backups;
 internal sealed class DrillProcess(string program, string folder, BackupCatalog catalog)
 {
     /// <returns>The backup's record with the result.</returns>
-    /// <exception cref="InvalidDataException">The drill could not be run.</exception>
+    /// <exception cref="Win32Exception">The process could not be started.</exception>
+    /// <exception cref="InvalidDataException">The drill ended without a result.</exception>
     public async Task<BackupRecord> RunAsync(string file, CancellationToken cancellationToken)
     {
         // A drill that is killed cannot delete its copy of the store, which contains all Secrets.

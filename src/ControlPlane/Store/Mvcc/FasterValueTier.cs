@@ -83,7 +83,7 @@ internal sealed class FasterValueTier : IValueTier
             {
                 await before.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-                // The size alone does not tell, because it includes the unused ends of pages, which no compaction frees.
+                // The size overstates the garbage, because it includes the unused ends of pages, which no compaction frees.
                 if (Math.Min(Volatile.Read(ref _removed), engine.Size - Volatile.Read(ref _live)) <= ValueEngine.SegmentBytes) return;
                 Interlocked.Exchange(ref _removed, 0);
                 engine.Compact(whole: true);

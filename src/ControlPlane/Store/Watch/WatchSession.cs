@@ -50,6 +50,7 @@ internal sealed partial class WatchSession
         var receiving = ReceiveAsync(requests, stop.Token);
         try
         {
+            // A failure of either task ends the session. If the client has only closed its sending side, the watches continue.
             await await Task.WhenAny(serving, receiving);
             await serving;
         }
