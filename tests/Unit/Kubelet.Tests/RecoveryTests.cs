@@ -26,6 +26,16 @@ public sealed class RecoveryTests : IAsyncLifetime
         await _world.SeeAsync(s => s.Phase == "Failed");
     }
 
+    [Fact]
+    public void A_pod_keeps_running_if_its_completed_init_container_is_removed()
+    {
+        var pod = Reported(Pod(Main).With(s => s with { InitContainers = [Init] }), Running(Main), Exited(Init, 0));
+
+        var status = PodStatusBuilder.Build(Inputs(pod, State(Running(Main))) with { Previous = pod.Status });
+
+        Assert.Equal(("Running", "Completed"), (status.Phase, status.InitContainerStatuses![0].State!.Terminated?.Reason));
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }

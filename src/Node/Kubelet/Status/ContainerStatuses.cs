@@ -29,6 +29,10 @@ public static class ContainerStatuses
     private static ContainerStatus Build(PodStatusInputs inputs, Container container, bool init, ContainerStatus? previous)
     {
         var record = init && !inputs.Terminated ? inputs.Runtime.Current(container.Name) : inputs.Runtime.Latest(container.Name);
+        // An init container that is not needed again stays completed if its record is removed.
+        if (record is null && init && !container.IsSidecar() && previous is { State.Terminated.ExitCode: 0 }
+            && (PodPlanner.MainStarted(inputs.Pod, inputs.Runtime) || PodPlanner.IsFinished(inputs.Pod, inputs.Runtime)))
+            return previous;
         var status = record is null ? WithoutRecord(inputs, container, previous) : FromRecord(inputs, container, record, previous);
         status = status with
         {
