@@ -36,6 +36,37 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal(("Running", "Completed"), (status.Phase, status.InitContainerStatuses![0].State!.Terminated?.Reason));
     }
 
+    [Fact]
+    public async Task A_lost_pod_that_never_restarts_fails()
+    {
+        var pod = Pod(Main).With(s => s with { RestartPolicy = "Never", InitContainers = [Init] });
+        _world.Start(Reported(pod, Running(Main), Exited(Init, 0)));
+
+        var status = await _world.SeeAsync(s => s.Phase != "Running");
+
+        Assert.Equal("Failed", status.Phase);
+        Assert.True(status.ContainerStatuses![0].State!.Terminated is { ExitCode: 137, Reason: "ContainerStatusUnknown" });
+        Assert.Empty(_world.Runtime.Calls);
+    }
+
+    [Theory]
+    [InlineData("Always", 1)]
+    [InlineData("OnFailure", 0)]
+    public async Task A_lost_pod_is_initialized_again_and_restarts_the_containers_that_may_restart(string policy, int rerunsOfDone)
+    {
+        var (done, debug) = (Container("done"), new EphemeralContainer { Name = "debug", Image = "busybox:1.36" });
+        var pod = Pod(done, Main).With(s => s with { RestartPolicy = policy, InitContainers = [Init], EphemeralContainers = [debug] });
+        _world.Start(Reported(pod, Running(debug.AsContainer()), Running(Main), Exited(done, 0), Exited(Init, 0)));
+        await _world.SeeAsync(s => s.InitContainerStatuses![0].State?.Running is not null);
+        _world.HearExit(_world.Runtime.Exit("init", 0));
+
+        var status = await _world.SeeAsync(s => s.ContainerStatuses![1].State?.Running is not null);
+
+        var main = status.ContainerStatuses![1];
+        Assert.Equal(("Running", 1, 137), (status.Phase, main.RestartCount, main.LastState?.Terminated?.ExitCode));
+        Assert.Equal((rerunsOfDone, 0), (_world.Runtime.Created("done"), _world.Runtime.Created("debug")));
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }

@@ -22,6 +22,10 @@ public static class ContainerStatuses
     public static IReadOnlyList<ContainerStatus> OfMain(PodStatusInputs inputs) =>
         Build(inputs, inputs.Pod.Spec?.Containers ?? [], init: false, inputs.Previous?.ContainerStatuses);
 
+    /// <summary>How a container has ended that the runtime no longer has. Null if it was waiting.</summary>
+    public static ContainerStateTerminated? EndOf(ContainerStatus? previous) =>
+        previous?.State?.Running is null ? previous?.State?.Terminated : Vanished(previous);
+
     private static IReadOnlyList<ContainerStatus> Build(PodStatusInputs inputs, IEnumerable<Container> containers, bool init,
         IReadOnlyList<ContainerStatus>? previous) =>
         [.. containers.Select(c => Build(inputs, c, init, previous?.FirstOrDefault(s => s.Name == c.Name)))];
@@ -88,7 +92,7 @@ public static class ContainerStatuses
         var waiting = inputs.Waiting.Get(container.Name);
         var reason = inputs.Pod.Spec?.InitContainers is { Count: > 0 } ? "PodInitializing" : "ContainerCreating";
         var state = Waiting(waiting?.Reason ?? reason, waiting?.Message);
-        var last = previous?.State?.Terminated is { } ended ? new ContainerState { Terminated = ended } : previous?.LastState;
+        var last = EndOf(previous) is { } ended ? new ContainerState { Terminated = ended } : previous?.LastState;
         var status = new ContainerStatus
         {
             Name = container.Name,
@@ -134,6 +138,7 @@ public static class ContainerStatuses
         ExitCode = 137,
         Reason = "ContainerStatusUnknown",
         Message = "The container could not be located when the pod was terminated",
+        StartedAt = previous.State?.Running?.StartedAt,
         ContainerID = previous.ContainerID,
     };
 
