@@ -67,6 +67,19 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal((rerunsOfDone, 0), (_world.Runtime.Created("done"), _world.Runtime.Created("debug")));
     }
 
+    [Fact]
+    public async Task The_final_status_of_a_checkpoint_is_reported_when_the_api_server_returns()
+    {
+        var pod = Pod(Main).With(s => s with { RestartPolicy = "Never" });
+        var stored = Reported(pod, Running(Main));
+        _world.Start(Reported(pod, Exited(Main, 0)));
+        await _world.SeeAsync(s => s.Phase == "Succeeded");
+
+        _world.Worker.Update(new PodTarget(stored));
+
+        await _world.SeeAsync(s => s.Phase == "Succeeded" && ReferenceEquals(_world.ReportedFor, stored));
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }

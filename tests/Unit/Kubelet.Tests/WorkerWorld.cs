@@ -60,6 +60,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     /// <summary>Called by the worker during a round, whenever it reports a status.</summary>
     public Action? Reporting { get; set; }
 
+    /// <summary>The version of the pod for which a status was reported last.</summary>
+    public Pod? ReportedFor { get; private set; }
+
     public PodWorker Worker { get; private set; } = null!;
 
     private readonly ExitReports _exits;
@@ -99,6 +102,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         lock (_gate)
         {
             _last = (status, deletable);
+            ReportedFor = pod;
             _latest[pod.Uid] = status;
             foreach (var waiter in _waiting.Where(w => w.Wanted(status, deletable)).ToArray())
             {
