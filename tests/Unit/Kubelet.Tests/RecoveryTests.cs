@@ -80,6 +80,18 @@ public sealed class RecoveryTests : IAsyncLifetime
         await _world.SeeAsync(s => s.Phase == "Succeeded" && ReferenceEquals(_world.ReportedFor, stored));
     }
 
+    [Fact]
+    public void Termination_messages_outlast_their_files()
+    {
+        var (last, first) = (Exited(Main, 0, restarts: 1), Exited(Main, 1));
+        var pod = Reported(Pod(Main), last with { Message = "result" }, first with { Message = "error" });
+
+        var status = PodStatusBuilder.Build(Inputs(pod, State(last, first)) with { Previous = pod.Status, Terminated = true });
+
+        var main = status.ContainerStatuses![0];
+        Assert.Equal(("result", "error"), (main.State!.Terminated!.Message, main.LastState!.Terminated!.Message));
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }

@@ -55,7 +55,7 @@ public static class ContainerStatuses
         ContainerStatus? previous)
     {
         var ended = inputs.Runtime.Previous(container.Name) is { Phase: ContainerPhase.Exited } before
-            ? new ContainerState { Terminated = Terminated(before) }
+            ? new ContainerState { Terminated = Terminated(before, previous) }
             : previous?.ContainerID is null || previous.ContainerID == IdOf(record) ? previous?.LastState : null;
         var status = new ContainerStatus
         {
@@ -76,10 +76,10 @@ public static class ContainerStatuses
                 return status with
                 {
                     State = Waiting(waiting?.Reason ?? "ContainerCreating", waiting?.Message),
-                    LastState = new ContainerState { Terminated = Terminated(record) },
+                    LastState = new ContainerState { Terminated = Terminated(record, previous) },
                 };
             case ContainerPhase.Exited:
-                return status with { State = new ContainerState { Terminated = Terminated(record) } };
+                return status with { State = new ContainerState { Terminated = Terminated(record, previous) } };
             case ContainerPhase.Unknown:
                 return status with { State = new ContainerState { Terminated = Lost(record) } };
             default:
@@ -114,15 +114,20 @@ public static class ContainerStatuses
     private static ContainerState Waiting(string reason, string? message) =>
         new() { Waiting = new ContainerStateWaiting { Reason = reason, Message = string.IsNullOrEmpty(message) ? null : message } };
 
-    private static ContainerStateTerminated Terminated(ContainerRecord record) => new()
+    private static ContainerStateTerminated Terminated(ContainerRecord record, ContainerStatus? previous) => new()
     {
         ExitCode = record.ExitCode,
         Reason = record.Reason.Length > 0 ? record.Reason : record.ExitCode == 0 ? "Completed" : "Error",
-        Message = record.Message.Length > 0 ? record.Message : null,
+        Message = ReportedMessage(record, previous) ?? (record.Message.Length > 0 ? record.Message : null),
         StartedAt = record.StartedAt,
         FinishedAt = record.FinishedAt,
         ContainerID = IdOf(record),
     };
+
+    // The files with the messages are removed when the pod ends.
+    private static string? ReportedMessage(ContainerRecord record, ContainerStatus? previous) =>
+        new[] { previous?.State?.Terminated, previous?.LastState?.Terminated }
+            .FirstOrDefault(end => end?.FinishedAt is not null && end.ContainerID == IdOf(record))?.Message;
 
     private static ContainerStateTerminated Lost(ContainerRecord record) => new()
     {
