@@ -92,6 +92,20 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal(("result", "error"), (main.State!.Terminated!.Message, main.LastState!.Terminated!.Message));
     }
 
+    [Fact]
+    public async Task A_container_that_exits_with_zero_when_its_sandbox_is_replaced_has_not_succeeded()
+    {
+        _world.Runtime.StopExitCode = 0;
+        _world.Start(Pod(Main).With(s => s with { RestartPolicy = "OnFailure" }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+
+        _world.Runtime.KillSandbox();
+        _world.Worker.Wake();
+
+        var status = await _world.SeeAsync(s => s.Phase == "Succeeded" || s.ContainerStatuses![0].RestartCount == 1);
+        Assert.Equal("Running", status.Phase);
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }
