@@ -41,6 +41,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     private readonly PodManager _pods;
     private readonly NodeAgent _agent;
     private readonly ApiPodSource _source;
+    private readonly StaticPodSource? _manifests;
     private readonly ImageCollector _unusedImages;
 
     public KubeletProcess(KubeletParts parts)
@@ -62,6 +63,8 @@ public sealed class KubeletProcess : IAsyncDisposable
             parts.Events, parts.Time, parts.Log);
         _pods = new PodManager(_services, _checkpoint, () => _agent.Node);
         _source = new ApiPodSource(parts.Informers, parts.Settings.NodeName, _pods, _checkpoint, parts.Time, parts.Log);
+        if (parts.Settings.StaticPodPath is { Length: > 0 } folder)
+            _manifests = new StaticPodSource(folder, parts.Settings.NodeName, _pods, parts.Runtime, parts.Time, parts.Log);
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -91,7 +94,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("plugins", Plugins().RunAsync)
             .Add("subPaths", _subPaths.RunAsync)
             .Add("node lease", Lease().RunAsync)
-            .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup(_source.Synced).RunAsync)
+            .Add("runtime events", events.ListenAsync).Add("relisting", events.RelistAsync).Add("cleanup", Cleanup().RunAsync)
             .Add("eviction", Eviction().RunAsync).AddTask("certificates", certificates.RunAsync)
             .Add("log limits", new OverfullLogs(_pods, _parts.Paths, _parts.Time).RunAsync)
             .Add("process limits", new NamespacePids(_pods.List, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Pids, _parts.Events,
@@ -209,9 +212,7 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private Task RunStaticPodsAsync(CancellationToken cancellationToken)
     {
-        if (string.IsNullOrEmpty(_parts.Settings.StaticPodPath)) return Task.CompletedTask;
-        var source = new StaticPodSource(_parts.Settings.StaticPodPath, _parts.Settings.NodeName, _pods, _parts.Runtime,
-            _parts.Time, _parts.Log);
+        if (_manifests is not { } source) return Task.CompletedTask;
         var mirrors = new MirrorPods(source, _source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
         return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync)
             .RunAsync(cancellationToken);
@@ -224,10 +225,11 @@ public sealed class KubeletProcess : IAsyncDisposable
         await kubelet.CancelAsync();
     }
 
-    private CleanupLoop Cleanup(Task podsKnown) => new(
+    private CleanupLoop Cleanup() => new(
         new OrphanCollector(_pods, _parts.Runtime, _volumes, _parts.Cgroups, _parts.Paths, _parts.Settings.CgroupRoot, _parts.Log),
         new LogRotation(_parts.Runtime, _parts.Settings.LogMaxBytes, _parts.Settings.LogMaxFiles, _parts.Time),
-        _unusedImages, podsKnown, () => Pressures().HasFullDisk, _parts.Time, _parts.Log);
+        _unusedImages, Task.WhenAll(_source.Synced, _manifests?.Applied ?? Task.CompletedTask), () => Pressures().HasFullDisk,
+        _parts.Time, _parts.Log);
 
     private EvictionLoop Eviction() => new(
         _pods, new PodUsageReader(_parts.Runtime, _parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Paths, _parts.Log,

@@ -72,6 +72,28 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
             .Where(c => c is "start old" or "stop old" or "start new"));
     }
 
+    [Fact]
+    public async Task The_manifests_do_not_count_as_applied_while_the_runtime_is_away()
+    {
+        using var stop = new CancellationTokenSource();
+        var services = _world.Services();
+        var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+        pods.Start(stop.Token);
+        await File.WriteAllTextAsync(Path.Combine(_folder, "pod.yaml"), Manifest);
+        var source = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance);
+        var failed = _world.Runtime.FailOnceAsync();
+        var run = source.RunAsync(stop.Token);
+        await failed;
+        Assert.False(source.Applied.IsCompleted);
+
+        await PassUntilAsync(() => source.Applied.IsCompleted);
+
+        Assert.True(source.Applied.IsCompleted);
+        Assert.Single(pods.List());
+        await stop.CancelAsync();
+        await Task.WhenAll(run, pods.DrainAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     private async Task PassUntilAsync(Func<bool> reached)
     {
         for (var seconds = 0; seconds < 4000 && !reached(); seconds++)

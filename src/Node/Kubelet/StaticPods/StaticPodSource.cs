@@ -9,12 +9,16 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
     ILogger log)
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
+    private readonly TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<(string File, DateTime Written, long Length)>? _files;
     private volatile IReadOnlyList<Pod>? _wanted;
     private volatile TaskCompletionSource? _renamed;
 
     /// <summary>The pods of the manifests, as last read; null before the first time.</summary>
     public IReadOnlyList<Pod>? Wanted => _wanted;
+
+    /// <summary>Completes when the manifests have been applied for the first time. Until then, their pods look like orphans.</summary>
+    public Task Applied => _applied.Task;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -28,6 +32,7 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
                 // The pod of a changed or returned manifest waits until the old one has ended and released its ports.
                 foreach (var pod in wanted.Where(p => !pods.Knows(p.Uid)))
                     if (!pods.List().Any(other => other.Key == pod.Key && StaticManifest.IsStatic(other))) pods.Apply(pod);
+                _applied.TrySetResult();
             }
             await renamed.Task.WaitAsync(Period, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();
