@@ -106,6 +106,19 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal("Running", status.Phase);
     }
 
+    [Theory]
+    [InlineData("init")]
+    [InlineData("main")]
+    public void A_container_in_an_unknown_state_is_killed_before_it_is_started_again(string name)
+    {
+        var record = Running(Container(name)) with { Phase = ContainerPhase.Unknown };
+
+        var plan = PodPlanner.Plan(Pod(Main).With(s => s with { InitContainers = [Init] }), State(record), Healthy);
+
+        Assert.Equal(record, Assert.Single(plan.Kill).Container);
+        Assert.Equal(name, Assert.Single(plan.AllStarts).Name);
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }
