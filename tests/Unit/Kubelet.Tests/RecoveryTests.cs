@@ -119,6 +119,20 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal(name, Assert.Single(plan.AllStarts).Name);
     }
 
+    [Fact]
+    public async Task The_startup_probe_of_a_started_container_does_not_run_again()
+    {
+        var results = new ProbeResults();
+        results.Set("main-1", ProbeKind.Startup, ProbeVerdict.Success);
+        _world.Verdict = ProbeVerdict.Failure;
+        var loop = new ProbeLoop(new ProbeTarget(Pod(Main), Main, "main-1", ""), ProbeKind.Startup, new Probe { FailureThreshold = 1 },
+            Start, _world, results, _world, _world.Time, () => { });
+
+        await loop.RunAsync(CancellationToken.None);
+
+        Assert.False(results.StartupFailed("main-1"));
+    }
+
     private static Pod Reported(Pod pod, params ContainerRecord[] records) =>
         pod with { Status = PodStatusBuilder.Build(Inputs(pod, State(records))) };
 }

@@ -13,6 +13,8 @@ public sealed class ProbeLoop(
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        // The container may have started before this kubelet did.
+        if (kind == ProbeKind.Startup && results.Get(target.ContainerId, kind) == ProbeVerdict.Success) return;
         var first = startedAt + TimeArithmetic.WaitOfSeconds(probe.InitialDelaySeconds ?? 0) - time.GetUtcNow();
         if (first > TimeSpan.Zero) await Task.Delay(first, time, cancellationToken);
         await WaitForStartAsync(cancellationToken);
