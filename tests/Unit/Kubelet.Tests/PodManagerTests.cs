@@ -44,6 +44,18 @@ public sealed class PodManagerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_may_arrive_before_the_removal_of_the_pod_that_it_replaces()
+    {
+        var requests = new Dictionary<string, Quantity> { ["cpu"] = new("3") };
+        var old = Pod(Container("main") with { Resources = new ResourceRequirements { Requests = requests } });
+        _pods.Apply(old);
+        _pods.Apply(old with { Metadata = old.Metadata! with { Name = "next", Uid = "u-2" } });
+        _pods.Remove(old.Uid);
+        await _world.SeeLaterAsync((_, _) => _world.Latest("u-2")?.Phase is "Running" or "Failed");
+        Assert.Equal("Running", _world.Latest("u-2")!.Phase);
+    }
+
+    [Fact]
     public async Task A_pod_that_does_not_fit_the_node_is_refused()
     {
         _pods.Apply(Chosen);
