@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Node.Kubelet.StaticPods;
 
@@ -92,6 +94,23 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         Assert.Single(pods.List());
         await stop.CancelAsync();
         await Task.WhenAll(run, pods.DrainAsync()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    [Fact]
+    public async Task A_preStop_hook_reaches_a_pod_that_has_no_stored_status()
+    {
+        using var listener = new TcpListener(IPAddress.Parse("127.0.0.2"), 0);
+        listener.Start();
+        _world.Runtime.SandboxAddress = "127.0.0.2";
+        var hook = new LifecycleHandler { TcpSocket = new TCPSocketAction { Port = ((IPEndPoint)listener.LocalEndpoint).Port } };
+        var pod = Samples.Pod(Samples.Container("main") with { Lifecycle = new Lifecycle { PreStop = hook } });
+        _world.Start(pod);
+        await _world.SeeAsync(s => s.Phase == "Running");
+
+        _world.Worker.Update(new PodTarget(pod, Removed: true));
+        await _world.Ended;
+
+        Assert.False(_world.HasEvent("Warning FailedPreStopHook: PreStopHook failed"));
     }
 
     private async Task PassUntilAsync(Func<bool> reached)
