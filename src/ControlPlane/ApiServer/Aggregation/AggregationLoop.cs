@@ -73,7 +73,7 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
         ObjectSnapshot services = await reader.SnapshotAsync(ServiceResource.Descriptor, cancellationToken);
         ObjectSnapshot slices = await reader.SnapshotAsync(EndpointSliceResource.Descriptor, cancellationToken);
         // Each group of custom resources has an APIService, too. Those are not parsed.
-        APIService[] remote = [.. stored.Items.Range().Where(s => s.Json.AsSpan().IndexOf("\"service\""u8) >= 0)
+        APIService[] remote = [.. stored.Readable.Range().Where(s => s.Json.AsSpan().IndexOf("\"service\""u8) >= 0)
             .Select(s => s.As<APIService>()).Where(s => s.Spec?.Service is not null)];
         if (!_isStarted)
             apis.Current = [.. remote.Select(Unchecked)];
@@ -87,11 +87,12 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             if (check.IsCompletedSuccessfully && await check is var api && !before.Contains(api))
                 apis.Current = [.. apis.Current.Where(a => a.Name != api.Name), api];
         }
-        AggregatedApi[] now = await Task.WhenAll(checks);
+        // An APIService that cannot be decrypted has not been deleted.
+        AggregatedApi[] now = [.. await Task.WhenAll(checks), .. before.Where(a => stored.Unreadable.Find(a.Name) is not null)];
         if (!now.SequenceEqual(apis.Current))
             apis.Current = now;
         // Only what was found just now: API servers with different results would overwrite each other's without a pause.
-        for (int i = 0; i < now.Length; i++)
+        for (int i = 0; i < remote.Length; i++)
             if (all || !before.Contains(now[i]))
                 await ReportAsync(remote[i], now[i].Availability, cancellationToken);
         await _local.SyncAsync(stored, cancellationToken);

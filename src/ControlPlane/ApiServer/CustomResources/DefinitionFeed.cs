@@ -3,7 +3,6 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.CustomResources;
 
@@ -12,8 +11,6 @@ internal sealed class DefinitionFeed(CacheSet caches, TimeProvider time, ILogger
 {
     private static readonly TimeSpan Retry = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan LongestRetry = TimeSpan.FromSeconds(30);
-    private static readonly ObjectFilter All =
-        new(CustomResourceDefinitionResource.Descriptor, "", Selector.Everything, FieldSelector.Everything);
 
     private KindCache Cache => caches.For(CustomResourceDefinitionResource.Descriptor);
 
@@ -94,7 +91,7 @@ internal sealed class DefinitionFeed(CacheSet caches, TimeProvider time, ILogger
         try
         {
             await caches.LoadAsync(Cache, cancellationToken);
-            return Cache.WatchFromNow(All, bookmarks: false, out _);
+            return Cache.WatchReadable(out _);
         }
         catch (StatusException)
         {

@@ -15,6 +15,7 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
     private readonly Lock _gate = new();
     private Dictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private long _applied = -1;
+    private int _unreadable;
 
     /// <summary>Whether the definitions have been read since the server started.</summary>
     public bool IsStarted => Interlocked.Read(ref _applied) >= 0;
@@ -25,17 +26,21 @@ internal sealed class DefinitionServing(ServedResources served, WebhookClients c
     {
         lock (_gate)
         {
-            if (definitions.LastChange <= _applied)
+            // A restored key makes definitions readable without a new revision.
+            if (definitions.LastChange < _applied || (definitions.LastChange == _applied && definitions.Unreadable.Count >= _unreadable))
                 return;
-            var next = KnownDefinition.All(definitions)
+            var next = definitions.Readable.Range().Select(KnownDefinition.Of).OfType<KnownDefinition>()
                 .Where(d => d.Object.Status.Has(DefinitionStatus.Established))
                 .ToDictionary(d => d.Name, Update, StringComparer.Ordinal);
+            foreach (var (name, entry) in _entries.Where(e => definitions.Unreadable.Find(e.Key) is not null))
+                next[name] = entry; // it cannot be decrypted, but it has not been deleted
             var (before, now) = (DescriptorsOf(_entries), DescriptorsOf(next));
             List<ResourceDescriptor> removed = [.. before.Except(now)];
             List<ResourceDescriptor> added = [.. now.Except(before)];
             if (removed.Count + added.Count > 0)
                 served.Change(removed, added);
             _entries = next;
+            _unreadable = definitions.Unreadable.Count;
             Interlocked.Exchange(ref _applied, definitions.LastChange);
         }
     }

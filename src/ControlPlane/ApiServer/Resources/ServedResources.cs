@@ -1,3 +1,5 @@
+using MiniKube.ControlPlane.ApiServer.Resources.ApiExtensions;
+using MiniKube.ControlPlane.ApiServer.Resources.ApiRegistration;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 
@@ -24,6 +26,22 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
     /// <summary>The error for requests that would find less than exists while <see cref="IsComplete"/> is false.</summary>
     internal static StatusException Incomplete() =>
         new(ApiErrors.ServiceUnavailable(NotInstalled).Status with { Details = new() { RetryAfterSeconds = 1 } });
+
+    /// <summary>Finds a resource that another server may have added a moment ago.</summary>
+    /// <exception cref="StatusException">500: its definition or APIService cannot be decrypted. After a 404, clients would conclude that
+    /// its objects have been deleted.</exception>
+    public async ValueTask<ResourceDescriptor?> FindAddedAsync(string group, string version, string resource,
+        CancellationToken cancellationToken)
+    {
+        if (!group.Contains('.', StringComparison.Ordinal))
+            return null; // the groups of custom resources have a dot
+        await CatchUpAsync(cancellationToken);
+        if (Current.Find(group, version, resource) is { } added)
+            return added;
+        caches.For(CustomResourceDefinitionResource.Descriptor).RequireReadable("", $"{resource}.{group}");
+        caches.For(APIServiceResource.Descriptor).RequireReadable("", $"{version}.{group}");
+        return null;
+    }
 
     /// <summary>
     /// Replaces some resources by others, in one step. To change a resource, remove its old descriptor and add the new one. Watches on what

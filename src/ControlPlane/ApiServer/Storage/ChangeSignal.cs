@@ -1,6 +1,5 @@
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -23,8 +22,7 @@ public sealed class ChangeSignal(CacheSet caches, IReadOnlyList<ResourceDescript
                 KindCache cache = caches.For(kinds[i]);
                 if (!cache.IsLoaded)
                     await caches.LoadAsync(cache, cancellationToken);
-                var all = new ObjectFilter(kinds[i], "", Selector.Everything, FieldSelector.Everything);
-                watchers.Add(cache.WatchFromNow(all, bookmarks: false, out ObjectSnapshot now));
+                watchers.Add(cache.WatchReadable(out ObjectSnapshot now));
                 changed |= now.LastChange != _seen[i];
                 _seen[i] = now.LastChange;
             }

@@ -13,6 +13,9 @@ public sealed partial class KindCache
     /// <summary>The number of objects whose <see cref="StoredObject.EncryptionKey"/> meets the condition.</summary>
     public int CountByKey(Func<string, bool> condition) => _contents?.Items.Range().Count(o => condition(o.EncryptionKey)) ?? 0;
 
+    /// <inheritdoc cref="UnreadableObjects.RequireNone"/>
+    internal void RequireReadable(string ns, string? name) => _contents?.Unreadable.RequireNone(ns, name);
+
     /// <summary>Whether an object that could not be decrypted can be decrypted now.</summary>
     internal async Task<bool> HasGainedKeyAsync()
     {

@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -27,7 +28,7 @@ public sealed partial class KindCache
         {
             if (_contents is null || RetiredAt is not null)
                 throw Refilling();
-            _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
+            RequireReadable(filter.Namespace, filter.Name);
             if (since < _window.Start)
                 throw ApiErrors.TooOldResourceVersion(since, _window.Start);
             changes = [.. _window.After(since)];
@@ -41,16 +42,18 @@ public sealed partial class KindCache
     /// <summary>Starts a watch that continues from the returned snapshot.</summary>
     public CacheWatcher WatchFromNow(ObjectFilter filter, bool bookmarks, out ObjectSnapshot snapshot)
     {
-        var watcher = new CacheWatcher(this, filter, bookmarks);
         lock (_gate)
         {
-            if (_contents is null || RetiredAt is not null)
-                throw Refilling();
-            _contents.Unreadable.RequireNone(filter.Namespace, filter.Name);
-            snapshot = Snapshot();
-            _watchers.Add(watcher);
+            RequireReadable(filter.Namespace, filter.Name);
+            return Register(new CacheWatcher(this, filter, bookmarks), out snapshot);
         }
-        return watcher;
+    }
+
+    /// <summary>Watches all objects for the server's own loops, which must also run while some objects cannot be decrypted.</summary>
+    internal CacheWatcher WatchReadable(out ObjectSnapshot snapshot)
+    {
+        var all = new ObjectFilter(Resource, "", Selector.Everything, FieldSelector.Everything);
+        return Register(new CacheWatcher(this, all, bookmarks: false), out snapshot);
     }
 
     /// <summary>Sends the current revision to every watcher that requested bookmarks.</summary>
@@ -86,6 +89,18 @@ public sealed partial class KindCache
     {
         lock (_gate)
             _watchers.Remove(watcher);
+    }
+
+    private CacheWatcher Register(CacheWatcher watcher, out ObjectSnapshot snapshot)
+    {
+        lock (_gate)
+        {
+            if (_contents is null || RetiredAt is not null)
+                throw Refilling();
+            snapshot = Snapshot();
+            _watchers.Add(watcher);
+        }
+        return watcher;
     }
 
     private void Tell(List<CachedEvent> changes)

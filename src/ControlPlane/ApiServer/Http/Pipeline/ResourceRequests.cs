@@ -139,14 +139,8 @@ public sealed class ResourceRequests(
         return new FlowRequest(user, verb, info.Group, resource, info.Namespace, "");
     }
 
-    /// <summary>Another server may have added the resource a moment ago, unless its group has no dot: custom resources have one.</summary>
-    private async ValueTask<ResourceDescriptor?> FindAddedAsync(RequestInfo info, CancellationToken cancellationToken)
-    {
-        if (!info.Group.Contains('.', StringComparison.Ordinal))
-            return null;
-        await resources.CatchUpAsync(cancellationToken);
-        return resources.Current.Find(info.Group, info.Version, info.ResourceName);
-    }
+    private ValueTask<ResourceDescriptor?> FindAddedAsync(RequestInfo info, CancellationToken cancellationToken) =>
+        resources.FindAddedAsync(info.Group, info.Version, info.ResourceName, cancellationToken);
 
     private async ValueTask<AuthorizationAttributes> AuthorizeAsync(HttpContext http, RequestInfo info, UserInfo user, string verb)
     {
