@@ -42,14 +42,14 @@ public static class AdmissionServices
         (ServiceExternalIPs.PluginName, s => new ServiceExternalIPs(s.GetRequiredService<Authorization.IAuthorizer>())),
         (MutatingPolicies.PluginName, s => new MutatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
-            () => s.GetRequiredService<Resources.ServedResources>().Current)),
+            s.GetRequiredService<Resources.ServedResources>())),
         (MutatingWebhooks.PluginName, s => new MutatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Mutating),
             s.GetRequiredService<TimeProvider>(), s.GetRequiredService<ILoggerFactory>().CreateLogger("admission"))),
         (ValidatingPolicies.PluginName, s => new ValidatingPolicies(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
-            () => s.GetRequiredService<Resources.ServedResources>().Current)),
+            s.GetRequiredService<Resources.ServedResources>())),
         (ValidatingWebhooks.PluginName, s => new ValidatingWebhooks(
             s.GetRequiredService<IObjectReader>(), s.GetRequiredService<Authorization.IAuthorizer>(),
             () => s.GetRequiredService<Resources.ServedResources>().Current, Clients(s, settings => settings.Validating),

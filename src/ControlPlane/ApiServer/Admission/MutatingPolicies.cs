@@ -11,7 +11,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Applies the objects of the kinds MutatingAdmissionPolicy and MutatingAdmissionPolicyBinding.</summary>
-public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authorizer, Func<ResourceMap> served) : IMutatingAdmission
+public sealed class MutatingPolicies(IObjectReader objects, IAuthorizer authorizer, ServedResources served) : IMutatingAdmission
 {
     public const string PluginName = "MutatingAdmissionPolicy";
 

@@ -9,7 +9,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>Applies the objects of the kinds ValidatingAdmissionPolicy and ValidatingAdmissionPolicyBinding.</summary>
-public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer authorizer, Func<ResourceMap> served) : IValidatingAdmission
+public sealed class ValidatingPolicies(IObjectReader objects, IAuthorizer authorizer, ServedResources served) : IValidatingAdmission
 {
     public const string PluginName = "ValidatingAdmissionPolicy";
 

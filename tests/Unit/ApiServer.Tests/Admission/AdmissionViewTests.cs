@@ -23,7 +23,7 @@ public sealed class AdmissionViewTests
     private const string Everything =
         """{"resourceRules":[{"apiGroups":["*"],"apiVersions":["*"],"operations":["*"],"resources":["*/*"]}]}""";
 
-    private static readonly ResourceMap Served = new(ResourceTable.All);
+    private static readonly ServedResources Served = new(null!, ResourceTable.All);
 
     private readonly InMemoryObjects _objects = new InMemoryObjects().With("", "namespaces", """{"metadata":{"name":"default"}}""");
 
@@ -135,6 +135,6 @@ public sealed class AdmissionViewTests
             """{"metadata":{"name":"b"},"spec":{"policyName":"p","validationActions":["Deny"]}}""");
 
     private AdmissionGate Gate() => new(
-        [new MutatingPolicies(_objects, new RbacAuthorizer(_objects), () => Served)],
-        [new ValidatingPolicies(_objects, new RbacAuthorizer(_objects), () => Served)]);
+        [new MutatingPolicies(_objects, new RbacAuthorizer(_objects), Served)],
+        [new ValidatingPolicies(_objects, new RbacAuthorizer(_objects), Served)]);
 }

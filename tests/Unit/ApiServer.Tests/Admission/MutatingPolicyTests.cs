@@ -16,7 +16,7 @@ public sealed class MutatingPolicyTests
     private const string Rules =
         """{"namespaceSelector":{},"objectSelector":{},"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],"operations":["CREATE"],"resources":["deployments"]}]}""";
 
-    private static readonly ResourceMap Served = new(ResourceTable.All);
+    private static readonly ServedResources Served = new(null!, ResourceTable.All);
 
     private readonly InMemoryObjects _objects = new InMemoryObjects().With("", "namespaces", """{"metadata":{"name":"default"}}""");
 
@@ -139,7 +139,7 @@ public sealed class MutatingPolicyTests
         _objects.With(Group, "mutatingadmissionpolicybindings",
             """{"metadata":{"name":"b"},"spec":{"policyName":"p","paramRef":{"selector":{}}}}""");
         var write = Requests.Write(_objects, "deployments", $$"""{"metadata":{"name":"{{new string('a', 10_000)}}"} }""", "apps");
-        var plugin = new MutatingPolicies(_objects, new Nobody(), () => Served);
+        var plugin = new MutatingPolicies(_objects, new Nobody(), Served);
         await Assert.ThrowsAsync<StatusException>(() => plugin.AdmitAsync(write, default).AsTask());
         Assert.InRange(write.Context.PolicyCost, 10_000, 20_000);
     }
@@ -172,7 +172,7 @@ public sealed class MutatingPolicyTests
              "spec":{"replicas":3,"selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},
              "spec":{"containers":[{"name":"a","image":"IMAGE"}]}}}}
             """.Replace("IMAGE", image, StringComparison.Ordinal), "apps");
-        await new MutatingPolicies(_objects, new Nobody(), () => Served).AdmitAsync(write, default);
+        await new MutatingPolicies(_objects, new Nobody(), Served).AdmitAsync(write, default);
         return write.Object!.Document;
     }
 

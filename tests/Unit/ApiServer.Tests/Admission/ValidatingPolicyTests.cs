@@ -16,7 +16,7 @@ public sealed partial class ValidatingPolicyTests
     private const string Rules =
         """{"matchPolicy":"Equivalent","namespaceSelector":{},"objectSelector":{},"resourceRules":[{"apiGroups":["apps"],"apiVersions":["v1"],"operations":["CREATE","UPDATE"],"resources":["deployments"],"scope":"*"}]}""";
 
-    private static readonly ResourceMap Served = new(ResourceTable.All);
+    private static readonly ServedResources Served = new(null!, ResourceTable.All);
 
     private readonly InMemoryObjects _objects = new InMemoryObjects()
         .With("", "namespaces", """{"metadata":{"name":"default","labels":{"team":"a"}}}""")
@@ -108,7 +108,7 @@ public sealed partial class ValidatingPolicyTests
     [Fact]
     public async Task Selected_parameters_are_not_kept_parsed()
     {
-        var found = await new PolicyParams(_objects, () => Served).FindAsync(
+        var found = await new PolicyParams(_objects, Served).FindAsync(
             new ParamKind { ApiVersion = "v1", Kind = "ConfigMap" }, new ParamRef { Selector = new() }, Write(1), default);
         Assert.NotSame(Assert.Single(found), Assert.Single(found));
     }
@@ -260,7 +260,7 @@ public sealed partial class ValidatingPolicyTests
     private void Bind(string spec) =>
         _objects.With(Group, "validatingadmissionpolicybindings", $$"""{"metadata":{"name":"b"},"spec":{{spec}}}""");
 
-    private ValidatingPolicies Plugin() => new(_objects, new Deleter(), () => Served);
+    private ValidatingPolicies Plugin() => new(_objects, new Deleter(), Served);
 
     private AdmissionAttributes Write(int replicas) => Requests.Write(_objects, "deployments",
         $$$"""{"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":{{{replicas}}}}}""", "apps");

@@ -286,7 +286,7 @@ public sealed class WebhookConversionTests : IAsyncLifetime
             Operation = AdmissionOperation.Create,
             Object = new ApiObject(Stored("a", "example.com/v1", "\"hostPort\":\"x:1\"").Parse()),
         };
-        await new MutatingPolicies(_objects, new Nobody(), () => new ResourceMap([_v1, _v2])).AdmitAsync(write, default);
+        await new MutatingPolicies(_objects, new Nobody(), new ServedResources(null!, [_v1, _v2])).AdmitAsync(write, default);
         return (string)write.Object!.Document["hostPort"]!;
     }
 

@@ -29,7 +29,7 @@ internal static class ManifestPolicies
     }
 
     public static ValidatingPolicies Plugin(InMemoryObjects objects) =>
-        new(objects, new Nobody(), () => new ResourceMap(ResourceTable.All));
+        new(objects, new Nobody(), new ServedResources(null!, ResourceTable.All));
 
     private sealed class Nobody : IAuthorizer
     {

@@ -1,7 +1,5 @@
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
-using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Admission.Policies;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
@@ -47,23 +45,25 @@ public sealed class StartingServerTests
         Assert.Equal((503, TimeSpan.FromSeconds(1)), (refusal.Code, refusal.RetryAfter));
     }
 
-    [Fact]
-    public async Task The_definitions_are_read_before_the_parameters_of_a_policy_count_as_unknown()
+    [Theory]
+    [InlineData("example.com/v1", false, 1)]
+    [InlineData("example.com/v1", true, 0)]
+    [InlineData("apps/v1", false, 0)]
+    public async Task Unknown_parameters_of_a_policy_cause_a_read_of_the_definitions_only_during_the_start(string apiVersion,
+        bool isComplete, int expected)
     {
-        var map = new ResourceMap([]);
+        int reads = 0;
+        _served.IsComplete = () => isComplete;
         _served.CatchUpAsync = _ =>
         {
-            map = _served.Current;
+            reads++;
             return default;
         };
-        var write = new AdmissionAttributes
-        {
-            Context = Requests.Context(_objects, "", "pods", services: s => s.AddSingleton(_served)),
-            Operation = AdmissionOperation.Create,
-        };
 
-        Assert.Single(
-            await new PolicyParams(_objects, () => map).FindAsync(new() { ApiVersion = "v1", Kind = "ConfigMap" }, null, write, default));
+        await Assert.ThrowsAsync<PolicyConfigurationException>(() => new PolicyParams(_objects, _served)
+            .FindAsync(new() { ApiVersion = apiVersion, Kind = "Thing" }, null, Requests.Write(_objects, "pods", null), default).AsTask());
+
+        Assert.Equal(expected, reads);
     }
 
     private static DefaultHttpContext Get(string path) => new() { Request = { Method = "GET", Path = path } };

@@ -34,7 +34,7 @@ internal sealed record BoundPolicy(
 
 /// <summary>Finds the policies of one kind that are for a request.</summary>
 internal sealed class BoundPolicies(
-    IObjectReader objects, Func<ResourceMap> served, (string Resource, Func<StoredObject, IPolicySpec?> SpecOf) policy,
+    IObjectReader objects, ServedResources served, (string Resource, Func<StoredObject, IPolicySpec?> SpecOf) policy,
     (string Resource, Func<StoredObject, IPolicyBindingSpec?> SpecOf) binding)
 {
     private const string Group = "admissionregistration.k8s.io";
@@ -55,8 +55,8 @@ internal sealed class BoundPolicies(
             if (binding.SpecOf(stored) is not { PolicyName: { } name } bound || policies.Find("", name) is not { } source
                 || policy.SpecOf(source) is not { } spec)
                 continue;
-            if (RequestMatch.Match(spec.MatchConstraints, a, space.Labels, served()) is not { } resource
-                || RequestMatch.Match(bound.MatchResources, a, space.Labels, served()) is null)
+            if (RequestMatch.Match(spec.MatchConstraints, a, space.Labels, served.Current) is not { } resource
+                || RequestMatch.Match(bound.MatchResources, a, space.Labels, served.Current) is null)
                 continue;
             var compiled = _compiled.GetValue(source, _ => new CompiledPolicy(spec, isStored: true));
             var (parameters, error) = await ParametersAsync(spec, bound, a, cancellationToken);

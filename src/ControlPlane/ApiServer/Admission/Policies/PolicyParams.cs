@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -10,7 +9,7 @@ using MiniKube.Machinery.Api.Types.AdmissionRegistration;
 namespace MiniKube.ControlPlane.ApiServer.Admission.Policies;
 
 /// <summary>The objects that a binding gives to its policy as <c>params</c>.</summary>
-internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> served)
+internal sealed class PolicyParams(IObjectReader objects, ServedResources served)
 {
     private const int SmallBytes = 32 * 1024;
 
@@ -21,7 +20,7 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
         ParamKind? kind, ParamRef? reference, AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (kind is null) return [null];
-        var resource = ResourceOf(kind, served()) ?? await FindAddedAsync(kind, a.Context, cancellationToken)
+        var resource = await FindKindAsync(kind, cancellationToken)
             ?? throw new PolicyConfigurationException($"paramKind kind `{kind.ApiVersion}, Kind={kind.Kind}` not known");
         if (reference is null) return [null];
         var space = NamespaceOf(resource, reference, a.ObjectNamespace);
@@ -50,11 +49,13 @@ internal sealed class PolicyParams(IObjectReader objects, Func<ResourceMap> serv
             ExpensiveExpressions.Run(a.Context, stored.Json.Length, () => ParseAndHold(a.Context, stored));
     }
 
-    /// <summary>This server may not have read the definition yet, and a policy that ignores failures would be skipped.</summary>
-    private async ValueTask<ResourceDescriptor?> FindAddedAsync(ParamKind kind, RequestContext c, CancellationToken cancellationToken)
+    /// <summary>A server that has just started may not have read the definition yet, and would skip a policy that ignores failures. Later,
+    /// an unknown kind must not cost each request a read from the store.</summary>
+    private async ValueTask<ResourceDescriptor?> FindKindAsync(ParamKind kind, CancellationToken cancellationToken)
     {
-        if (c.Services.GetService<ServedResources>() is { } resources) await resources.CatchUpAsync(cancellationToken);
-        return ResourceOf(kind, served());
+        var mayBeCustom = kind.ApiVersion?.Contains('.', StringComparison.Ordinal) == true;
+        if (mayBeCustom && !served.IsComplete() && ResourceOf(kind, served.Current) is null) await served.CatchUpAsync(cancellationToken);
+        return ResourceOf(kind, served.Current);
     }
 
     /// <summary>Each request has its own copy while its expressions wait for their turns, and users may own the parameters.</summary>
