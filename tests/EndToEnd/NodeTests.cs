@@ -104,26 +104,36 @@ public sealed class NodeTests(LocalClusterFixture cluster)
     {
         const string Iptables = "nsenter --net=/run/netns/mk-node-3 iptables -w", Block = "OUTPUT -p tcp --dport 6443 -j REJECT";
         const string Nft = "nsenter --net=/run/netns/mk-switch nft";
+        const string Readmit = $"{Iptables} -D {Block}; kubectl -n kube-system delete configmap locked-out-node-3";
         await cluster.EnsureHealthyAsync();
         var cidr = (await cluster.KubectlAsync("get node node-3 -o jsonpath={.spec.podCIDR}")).MustSucceed().Output.Trim();
+        var log = Path.Combine(LocalClusterFixture.Paths.Root, "up.txt");
         (await cluster.ShellAsync($"{Iptables} -I {Block}")).MustSucceed();
         try
         {
             (await cluster.MkAsync("kill kubelet-node-3")).MustSucceed();
             (await cluster.ShellAsync($"{Nft} flush ruleset && ip route del {cidr}")).MustSucceed();
 
-            var up = cluster.MkAsync("up");
+            var up = cluster.MkAsync($"up >{log} 2>&1");
             await Shell.UntilAsync("the filter and the route are restored", async () =>
             {
                 var result = await cluster.ShellAsync($"{Nft} list ruleset | grep -F {cidr} && ip route show {cidr}");
                 return (result.Output.Contains($"{cidr} via 10.89.0.13", StringComparison.Ordinal), result.Output + result.Error);
             });
             (await cluster.KubectlAsync("-n kube-system create configmap locked-out-node-3")).MustSucceed();
-            (await up).MustSucceed().MustSay("2 Ready");
+            await Shell.UntilAsync("the other nodes suffice", async () =>
+            {
+                var output = await File.ReadAllTextAsync(log);
+                return (output.Contains("2 Ready", StringComparison.Ordinal), output);
+            });
+
+            // The add-ons wait for the node's pods as long as its Node exists. Deleting it could change its pod network.
+            (await cluster.ShellAsync(Readmit)).MustSucceed();
+            (await up).MustSucceed();
         }
         finally
         {
-            await cluster.ShellAsync($"{Iptables} -D {Block}; kubectl -n kube-system delete configmap locked-out-node-3");
+            await cluster.ShellAsync(Readmit);
             await cluster.HealAsync();
         }
     }
