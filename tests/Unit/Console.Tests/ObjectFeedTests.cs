@@ -29,13 +29,14 @@ public sealed class ObjectFeedTests
     }
 
     [Theory]
-    [InlineData(null, "Node node-1: is down")]
-    [InlineData("tenant-a", "[tenant-a] Node node-1: is down")]
-    public void An_Event_begins_with_its_namespace(string? ns, string expected) => Assert.Equal(expected, TimelineEntry.Of(new Event
+    [InlineData(null)]
+    [InlineData("kube-system")]
+    public void An_Event_shows_its_own_namespace(string? about) => Assert.Equal("[a] Node node-1: is down", TimelineEntry.Of(new Event
     {
+        Metadata = new() { Namespace = "a" },
         Type = "Warning",
         Message = "is down",
-        InvolvedObject = new() { Kind = "Node", Name = "node-1", Namespace = ns },
+        InvolvedObject = new() { Kind = "Node", Name = "node-1", Namespace = about },
     })!.Text);
 
     private static ChannelReader<Event> Happened(params int[] versions)

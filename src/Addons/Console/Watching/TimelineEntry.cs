@@ -23,7 +23,7 @@ internal sealed record TimelineEntry(DateTimeOffset Time, string Kind, string Pr
             : null;
 
     /// <summary>It comes first, because it is the only part of an Event that a tenant cannot forge.</summary>
-    private static string NamespaceOf(Event happened) => happened.InvolvedObject?.Namespace is { Length: > 0 } ns ? $"[{ns}] " : "";
+    private static string NamespaceOf(Event happened) => happened.Metadata?.Namespace is { Length: > 0 } ns ? $"[{ns}] " : "";
 
     private static string? NodeOf(Event happened) => happened.InvolvedObject is { Kind: "Node" } node ? node.Name : happened.Source?.Host;
 
