@@ -7,7 +7,7 @@ using MiniKube.Machinery.Api.Schema;
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
 /// <summary>The OpenAPI documents of an aggregated API server. They are read again when its endpoints or resources change, and after a
-/// failure.</summary>
+/// failure, with a growing delay.</summary>
 /// <param name="V3">The document of the group version; null if the server has none.</param>
 /// <param name="Paths">Of version 2, below the group version.</param>
 /// <param name="Definitions">Of version 2.</param>
@@ -16,15 +16,18 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     private const int MaxBytes = 4 * 1024 * 1024;
     private const string RefPrefix = OpenApiSchemas.V2RefPrefix;
 
+    private static readonly TimeSpan FirstRetry = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LongestRetry = TimeSpan.FromHours(1);
+
     public static AggregatedOpenApi None { get; } = new(null, [], []);
 
     /// <summary>Why the document of version 2 is left out; null if it is used, or if the server has none.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>Whether the last request for version 2 has failed, so that this is the earlier document.</summary>
-    private bool HasV2Failed { get; init; }
+    /// <summary>When to ask again after a failed request; null if the last ones were answered.</summary>
+    private DateTimeOffset? RetryAt { get; init; }
 
-    private bool HasV3Failed { get; init; }
+    private TimeSpan RetryDelay { get; init; }
 
     public bool IsEmpty => V3 is null && Paths.Count == 0 && Definitions.Count == 0;
 
@@ -39,32 +42,32 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         return copy;
     }
 
-    /// <summary>An invalid document is left out: clients need these documents only to explain and check objects.</summary>
-    /// <param name="all">If false, only the requests that have failed are repeated.</param>
-    internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, bool all, CancellationToken cancellationToken)
+    /// <summary>Whether to ask a server again although it has not changed.</summary>
+    internal bool IsDue(DateTimeOffset now) => RetryAt is null ? IsEmpty : now >= RetryAt;
+
+    /// <summary>An invalid document is left out: clients need these documents only to explain and check objects. If a request fails, the
+    /// earlier document is kept.</summary>
+    internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, DateTimeOffset now, CancellationToken cancellationToken)
     {
         string root = $"/apis/{api.Group}/{api.Version}";
         AggregatedOpenApi known = api.OpenApi;
-        if (all || known.HasV3Failed)
+        byte[]? v3 = await GetAsync(api, $"/openapi/v3{root}", cancellationToken);
+        byte[]? v2 = await GetAsync(api, "/openapi/v2", cancellationToken);
+        AggregatedOpenApi read = (v2 is null ? known : ReadV2(v2, root)) with
         {
-            known = await GetAsync(api, $"/openapi/v3{root}", cancellationToken) is (true, var v3)
-                ? known with { V3 = Parse(v3)?["openapi"] is null ? null : v3, HasV3Failed = false }
-                : known with { HasV3Failed = true };
-        }
-        if (all || known.HasV2Failed)
-        {
-            known = await GetAsync(api, "/openapi/v2", cancellationToken) is (true, var v2)
-                ? ReadV2(v2, root) with { V3 = known.V3, HasV3Failed = known.HasV3Failed }
-                : known with { HasV2Failed = true };
-        }
-        return known;
+            V3 = v3 is null ? known.V3 : Parse(v3)?["openapi"] is null ? null : v3,
+        };
+        if (v2 is not null && v3 is not null)
+            return read;
+        var delay = TimeSpan.FromTicks(Math.Clamp(known.RetryDelay.Ticks * 2, FirstRetry.Ticks, LongestRetry.Ticks));
+        return read with { RetryAt = now + delay, RetryDelay = delay };
     }
 
     /// <summary>Pure. The result can be encoded in all forms.</summary>
-    internal static AggregatedOpenApi ReadV2(byte[]? document, string root)
+    internal static AggregatedOpenApi ReadV2(byte[] document, string root)
     {
         if (Parse(document) is not { } v2 || v2["definitions"] is not JsonObject definitions)
-            return document is null ? None : None with { Problem = "it is not a JSON object with definitions" };
+            return document.Length == 0 ? None : None with { Problem = "it is not a JSON object with definitions" };
         try
         {
             OpenApiProtobuf.Definitions(definitions);
@@ -98,11 +101,11 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         };
     }
 
-    private static JsonObject? Parse(byte[]? json)
+    private static JsonObject? Parse(byte[] json)
     {
         try
         {
-            return json is null ? null : JsonTree.Parse(json) as JsonObject;
+            return json.Length == 0 ? null : JsonTree.Parse(json) as JsonObject;
         }
         catch (JsonException)
         {
@@ -110,9 +113,8 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         }
     }
 
-    /// <returns>The answer is final if the server has no such document, or one that is too large.</returns>
-    private static async Task<(bool IsFinal, byte[]? Document)> GetAsync(AggregatedApi api, string path,
-        CancellationToken cancellationToken)
+    /// <returns>Empty if the document is missing, refused or too large. Null after a failure that may be temporary.</returns>
+    private static async Task<byte[]?> GetAsync(AggregatedApi api, string path, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, api.Server.Url + path);
         request.Headers.TryAddWithoutValidation("Accept", "application/json");
@@ -121,13 +123,13 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         {
             using HttpResponseMessage response = await api.Server.Invoker.SendAsync(request, cancellationToken);
             if (response.StatusCode != HttpStatusCode.OK)
-                return (response.StatusCode == HttpStatusCode.NotFound, null);
+                return (int)response.StatusCode is 429 or >= 500 ? null : [];
             await response.Content.LoadIntoBufferAsync(MaxBytes, cancellationToken);
-            return (true, await response.Content.ReadAsByteArrayAsync(cancellationToken));
+            return await response.Content.ReadAsByteArrayAsync(cancellationToken);
         }
         catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
         {
-            return (e is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded }, null);
+            return e is HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } ? [] : null;
         }
     }
 }

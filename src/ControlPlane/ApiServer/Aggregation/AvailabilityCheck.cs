@@ -24,8 +24,8 @@ internal sealed class AvailabilityCheck(TimeProvider time)
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
             byte[] hash = SHA256.HashData(answer);
             bool isSame = hash.AsSpan().SequenceEqual(api.ResourceListHash);
-            bool readsAll = readsOpenApi || !isSame || api.OpenApi.IsEmpty;
-            api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, readsAll, either.Token) };
+            if (readsOpenApi || !isSame || api.OpenApi.IsDue(time.GetUtcNow()))
+                api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, time.GetUtcNow(), either.Token) };
             return isSame
                 ? api with { Availability = Availability.Passed }
                 : api with

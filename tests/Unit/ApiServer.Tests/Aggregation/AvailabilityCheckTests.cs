@@ -126,12 +126,40 @@ public sealed class AvailabilityCheckTests : IDisposable
         Assert.Equal("old", Published());
 
         fails = false;
+        _time.Advance(TimeSpan.FromSeconds(30));
         api = await CheckAsync(api);
         Assert.Equal("newer", Published());
         Assert.Equal(api, await CheckAsync(api));
 
         string? Published() => (path == "/openapi/v2" ? api.OpenApi.Definitions : JsonNode.Parse(api.OpenApi.V3)!["definitions"]!)
             .AsObject().SingleOrDefault().Key;
+    }
+
+    [Theory]
+    [InlineData(403, 1)]
+    [InlineData(429, 6)]
+    [InlineData(503, 6)]
+    public async Task Only_temporary_failures_of_OpenAPI_are_retried_and_less_and_less_often(int status, int expected)
+    {
+        int requests = 0;
+        await using LoopbackServer backend = await LoopbackServer.StartAsync(http =>
+        {
+            if (http.Request.Path == "/openapi/v2")
+            {
+                Interlocked.Increment(ref requests);
+                http.Response.StatusCode = status;
+            }
+            return http.Response.WriteAsync(http.Request.Path.StartsWithSegments("/apis") ? Resources : """{"openapi":"3"}""");
+        }, _certificate);
+        AggregatedApi api = Api(backend);
+
+        for (int check = 0; check < 20; check++)
+        {
+            api = await CheckAsync(api);
+            _time.Advance(TimeSpan.FromSeconds(30));
+        }
+
+        Assert.Equal(expected, requests);
     }
 
     private Task<AggregatedApi> CheckAsync(AggregatedApi api) => new AvailabilityCheck(_time).RunAsync(api, readsOpenApi: false, default);
