@@ -1,10 +1,11 @@
+using Grpc.Core;
+using Microsoft.Extensions.DependencyInjection;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
-using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 
@@ -13,7 +14,7 @@ public sealed partial class StaleCacheTests
     [Fact]
     public async Task A_refusal_with_the_reason_AlreadyExists_is_not_taken_for_a_lost_race()
     {
-        var refusal = new StatusException(new Status { Code = 409, Reason = "AlreadyExists", Message = "denied" });
+        var refusal = new StatusException(new() { Code = 409, Reason = "AlreadyExists", Message = "denied" });
         var request = new UpdateRequest
         {
             Namespace = "default",
@@ -23,6 +24,40 @@ public sealed partial class StaleCacheTests
         };
         Assert.Same(refusal, await Assert.ThrowsAsync<StatusException>(
             () => _storage.Registry.UpdateAsync(Context("patch", "new", false), request, new RefusingOnce(refusal), default)));
+    }
+
+    [Fact]
+    public async Task An_allocation_is_released_if_the_namespace_cannot_be_read_after_a_refused_write()
+    {
+        var store = _app.Services.GetRequiredService<SilentStore>();
+        store.OnRead = read =>
+        {
+            // The simplest error that becomes a 503 without being retried.
+            if (read.Key.ToStringUtf8() == "/registry/namespaces/default")
+                throw new RpcException(new(StatusCode.FailedPrecondition, "no space left"));
+        };
+        var strategy = new Allocating();
+        RequestContext context = Context(StoredObjects.ConfigMaps with { Strategy = strategy });
+        context.AdmittedNamespace = new() { Metadata = new() { ResourceVersion = "100" } };
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => _storage.Registry.CreateAsync(context, Named("new"), NoAdmission.Instance, default));
+
+        Assert.Equal((503, false), (refusal.Code, strategy.Written));
+    }
+
+    private sealed class Allocating : ResourceStrategy, IAllocation
+    {
+        public bool? Written { get; private set; }
+
+        public override ValueTask<IAllocation?> BeginCreateAsync(RequestContext c, ApiObject obj, CancellationToken cancellationToken) =>
+            new(this);
+
+        public ValueTask FinishAsync(bool written, CancellationToken cancellationToken)
+        {
+            Written = written;
+            return default;
+        }
     }
 
     private sealed class RefusingOnce(StatusException refusal) : IAdmissionGate

@@ -60,9 +60,9 @@ public sealed partial class ObjectRegistry
             written = made.IsWritten;
             return made;
         }
-        catch (Exception e) when (e is StatusException { Code: < 500 } or OperationCanceledException)
+        catch (Exception e) when (e is StatusException { Code: < 500 or 503 } or OperationCanceledException)
         {
-            written = false; // a cancelled write was not sent
+            written = false; // a cancelled write was not sent, and one that may have been applied gets 504
             throw;
         }
         finally
