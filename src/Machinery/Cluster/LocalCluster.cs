@@ -87,7 +87,7 @@ public sealed class LocalCluster
     /// <summary>A client with the administrator's identity. The caller disposes it.</summary>
     public KubeClient Connect() => KubeClient.FromKubeConfig(Paths.AdminKubeconfig);
 
-    /// <summary>Starts whatever is not running, and returns when every node is Ready. Needs root.</summary>
+    /// <summary>Starts whatever is not running, and returns when every node is Ready or locked out. Needs root.</summary>
     /// <exception cref="ClusterException">A step failed, or the cluster did not become ready.</exception>
     public Task StartAsync(Progress progress, CancellationToken cancellationToken) =>
         new ClusterStarter(this, progress, _time).RunAsync(cancellationToken);

@@ -4,8 +4,8 @@ using MiniKube.Machinery.Cluster.Faults;
 namespace MiniKube.Machinery.Cluster.Processes;
 
 /// <summary>One process of a cluster: starts it, finds it, sends it signals. It is detached, in a session of its own, with a log file and a
-/// record of its pid in the state folder. Only the shell that started it stays resident, to wait for its end. If it is a
-/// <see cref="StaticPod"/>, the kubelet does this instead.</summary>
+/// record of its pid in the state folder. The shell that started it waits for its end, and a subshell limits the size of its log. If it
+/// is a <see cref="StaticPod"/>, the kubelet does this instead.</summary>
 public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths, TimeProvider time)
 {
     /// <summary>
