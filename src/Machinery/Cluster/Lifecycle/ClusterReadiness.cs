@@ -27,8 +27,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         await progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
             _ => "responds through the load balancer").ConfigureAwait(false);
-        await UntilAsync<IReadOnlyList<Node>>(async () => await ConnectNodesAsync(client, limit).ConfigureAwait(false), limit)
-            .ConfigureAwait(false);
+        await RetryAsync(() => ConnectNodesAsync(client, limit), limit).ConfigureAwait(false);
     }, cancellationToken);
 
     /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
@@ -38,7 +37,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             n => $"{n.Count} Ready").ConfigureAwait(false);
         if (_filterProblem is not null)
             progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {_filterProblem}");
-        await UntilAsync(() => LabelAsync(client, nodes, limit), limit).ConfigureAwait(false);
+        await RetryAsync(() => new StaticControlPlane(cluster).LabelNodesAsync(client, nodes, limit), limit).ConfigureAwait(false);
     }, cancellationToken);
 
     private async Task WaitAsync(Func<KubeClient, CancellationToken, Task> wait, CancellationToken cancellationToken)
@@ -55,12 +54,6 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             throw new ClusterException(
                 $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {cluster.Paths.Logs}");
         }
-    }
-
-    private async Task<string?> LabelAsync(KubeClient client, IReadOnlyList<Node> nodes, CancellationToken cancellationToken)
-    {
-        await new StaticControlPlane(cluster).LabelNodesAsync(client, nodes, cancellationToken).ConfigureAwait(false);
-        return "labelled";
     }
 
     private static async Task<string?> IsApiReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
@@ -107,23 +100,34 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             && node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }
                 && c.LastHeartbeatTime?.Value >= kubelet.StartedAt - TimeResolution) == true;
 
-    /// <summary>Asks until there is an answer. The load balancer and the API servers behind it may still be starting.</summary>
+    /// <summary>Asks until there is an answer.</summary>
     private async Task<T> UntilAsync<T>(Func<Task<T?>> ask, CancellationToken cancellationToken)
         where T : class
+    {
+        while (true)
+        {
+            T? answer = null;
+            await RetryAsync(async () => answer = await ask().ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+            if (answer is not null) return answer;
+            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Repeats failed requests. The load balancer and the API servers behind it may still be starting.</summary>
+    private async Task RetryAsync(Func<Task> request, CancellationToken cancellationToken)
     {
         while (true)
         {
             RequireProcesses();
             try
             {
-                if (await ask().ConfigureAwait(false) is { } answer) return answer;
+                await request().ConfigureAwait(false);
+                return;
             }
             catch (Exception e) when (e is HttpRequestException or StatusException or IOException)
             {
-                // Not yet.
+                await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
             }
-
-            await Task.Delay(PollInterval, time, cancellationToken).ConfigureAwait(false);
         }
     }
 
