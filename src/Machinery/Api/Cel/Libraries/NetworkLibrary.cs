@@ -86,13 +86,12 @@ internal static class NetworkLibrary
     {
         var text = address.ToString();
         if (IsV4(address) || !text.Contains('.', StringComparison.Ordinal)) return text;
-        text = $":{string.Join(':', address.GetAddressBytes().Chunk(2).Select(b => $"{(b[0] << 8) | b[1]:x}"))}:";
-        for (var zeros = ":0:0:0:0:0:0:0:"; zeros.Length >= ":0:0:".Length; zeros = zeros[2..])
-        {
-            if (text.Split(zeros, 2) is [var head, var tail]) return $"{head.TrimStart(':')}::{tail.TrimEnd(':')}";
-        }
+        string[] groups = [.. address.GetAddressBytes().Chunk(2).Select(b => $"{(b[0] << 8) | b[1]:x}")];
+        var start = Enumerable.Range(0, groups.Length).MaxBy(ZerosAt);
+        var zeros = ZerosAt(start);
+        return zeros < 2 ? string.Join(':', groups) : $"{string.Join(':', groups[..start])}::{string.Join(':', groups[(start + zeros)..])}";
 
-        return text.Trim(':');
+        int ZerosAt(int index) => groups.Skip(index).TakeWhile(g => g == "0").Count();
     }
 
     private static CelValue IsCanonical(CelCall call)
