@@ -30,7 +30,8 @@ public sealed class ResourceRequests(
     public async Task HandleAsync(HttpContext http, RequestInfo info, UserInfo user, RequestTrace trace)
     {
         string verb = RequestVerbs.Of(http.Request, info);
-        if (FindAggregated(info) is { } api)
+        RequireKnown(info);
+        if (aggregated.Find(info) is { } api)
         {
             await ForwardAsync(http, info, user, verb, api, trace);
             return;
@@ -71,10 +72,11 @@ public sealed class ResourceRequests(
     }
 
     /// <exception cref="StatusException">503: the server has just started, and does not know yet who serves the resource.</exception>
-    private AggregatedApi? FindAggregated(RequestInfo info) =>
-        resources.IsComplete() || resources.Current.Find(info.Group, info.Version, info.ResourceName) is not null
-            ? aggregated.Find(info)
-            : throw ServedResources.Incomplete();
+    private void RequireKnown(RequestInfo info)
+    {
+        if (!resources.IsComplete() && resources.Current.Find(info.Group, info.Version, info.ResourceName) is null)
+            throw ServedResources.Incomplete();
+    }
 
     private async Task WriteAsync(ApiRequest request, WriteQuery? query)
     {
