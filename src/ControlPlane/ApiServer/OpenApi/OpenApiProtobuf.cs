@@ -5,7 +5,8 @@ namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
 /// <summary>An OpenAPI v2 document in the protobuf form that kubectl reads (gnostic's <c>openapi.v2.Document</c>): version, title and all
 /// definitions with their vendor extensions. Paths and bounds of values are left to the JSON form: only kubectl before 1.27 reads paths
-/// from this one. So are defaults: clients reject the whole document if their YAML parser refuses one, such as an escaped emoji.</summary>
+/// from this one. Defaults are left out too, because clients reject the whole document if their YAML parser refuses one, such as an
+/// escaped emoji.</summary>
 public static class OpenApiProtobuf
 {
     public const string MediaType = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";

@@ -42,7 +42,8 @@ public sealed class RouteController : KeyedController
     {
         try
         {
-            var nodes = _nodes.List(); // also for the report: nodes that change meanwhile have no route yet
+            // Report on the same list: a node that got its CIDR meanwhile has no route yet.
+            var nodes = _nodes.List();
             var plan = RoutePlan.For(nodes, await _routes.ListAsync(cancellationToken), _clusterCidrs);
             foreach (var route in plan.Delete) await DeleteAsync(route, cancellationToken);
             var failed = new HashSet<string>(StringComparer.Ordinal);

@@ -18,7 +18,7 @@ public static class CelDocument
     /// <summary>A parsed document would decode a text whenever it is read, and each list made of such texts would have copies.</summary>
     private static readonly ConditionalWeakTable<JsonValue, string> LongTexts = [];
 
-    /// <summary>A duration can have any number of parts, and one in words is slow to parse, but reading it costs 1.</summary>
+    /// <summary>Durations can be slow to parse, but reading one costs only 1.</summary>
     private static readonly ConditionalWeakTable<JsonNode, StrongBox<CelValue>> SlowValues = [];
 
     /// <summary>A document without a schema: numbers are of the type that fits them, and all strings are strings.</summary>
