@@ -143,6 +143,20 @@ public sealed class NodeRestrictionTests
     public async Task It_evicts_its_own_pods(string pod, string? refusal) =>
         await CheckAsync(Write(_objects, "pods", "{}", name: pod, user: Node, subresource: "eviction"), refusal);
 
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(30, null)]
+    [InlineData(31, "a grace period longer than the pod's own")]
+    public async Task It_cannot_extend_the_grace_period_of_a_pod(int seconds, string? refusal)
+    {
+        var delete = Write(_objects, "pods", null, operation: AdmissionOperation.Delete, name: "near", user: Node);
+        delete.Context.DeleteOptions = new() { GracePeriodSeconds = seconds };
+        string eviction = $$"""{"deleteOptions":{"gracePeriodSeconds":{{seconds}} } }""";
+
+        await CheckAsync(delete, refusal);
+        await CheckAsync(Write(_objects, "pods", eviction, name: "near", user: Node, subresource: "eviction"), refusal);
+    }
+
     [Fact]
     public async Task It_cannot_evict_a_pod_that_is_created_after_the_check()
     {

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Certificates;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Policy;
 
 namespace MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 
@@ -134,6 +135,10 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
                 ?? throw ApiErrors.NotFound(new GroupResource("", "pods"), a.Name);
         if (pod.As<Pod>().Spec?.NodeName != node)
             throw a.Forbidden($"node \"{node}\" can only {verb} pods with spec.nodeName set to itself");
+        // A deleted pod counts toward quotas, and its tokens are valid, until its grace period is over.
+        var options = a.Subresource.Length == 0 ? a.Context.DeleteOptions : a.Object!.As<Eviction>().DeleteOptions;
+        if (options?.GracePeriodSeconds > pod.As<Pod>().SpecGracePeriodSeconds)
+            throw a.Forbidden($"node \"{node}\" cannot {verb} a pod with a grace period longer than the pod's own");
         a.Context.AdmittedUid = pod.Metadata.Uid;
     }
 
