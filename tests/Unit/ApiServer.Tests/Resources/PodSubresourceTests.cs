@@ -106,6 +106,15 @@ public sealed class PodSubresourceTests
             errors);
     }
 
+    [Theory]
+    [InlineData("ephemeralcontainers",
+        """{"ephemeralContainers": [{"name": "d", "image": "x", "securityContext": {"seccompProfile": {"type": "runtimedefault"}}}]}""",
+        "spec.ephemeralContainers[0].securityContext.seccompProfile.type: Unsupported value")]
+    [InlineData("ephemeralcontainers", """{"ephemeralContainers": [{"name": "d", "image": "x", "imagePullPolicy": "always"}]}""",
+        "spec.ephemeralContainers[0].imagePullPolicy: Unsupported value")]
+    public async Task The_schema_applies_to_a_changed_spec(string subresource, string spec, string expected) =>
+        Assert.StartsWith(expected, (await UpdateAsync(subresource, $$"""{"spec": {{spec}} }""")).Errors, StringComparison.Ordinal);
+
     [Fact]
     public async Task A_resize_changes_resources_only()
     {

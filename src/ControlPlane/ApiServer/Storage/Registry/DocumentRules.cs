@@ -162,12 +162,14 @@ public static class DocumentRules
         ResourceStrategy strategy = c.Resource.Strategy;
         List<FieldError> errors = Common(c, obj, _ => null); // the name cannot change
         errors.AddRange(ObjectMetaValidator.ValidateUpdate(obj.Document, old.Document));
+        // The schema of a built-in kind checks neither metadata nor status, and errors in an unchanged body would be dropped.
+        // A binding sets only the node. The strategy of a custom resource applies the schema to its subresources.
+        bool needsSchema = c.Resource.Schema.IsStructural
+            ? c.Subresource.Length == 0
+            : c.Subresource is not ("status" or "binding") && !obj.HasSameBody(old);
+        IReadOnlyList<FieldError> ofSchema = needsSchema ? ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema) : [];
         if (c.Subresource.Length == 0)
         {
-            // The schema of a built-in kind checks neither metadata nor status, and errors in an unchanged body would be dropped.
-            IReadOnlyList<FieldError> ofSchema = !c.Resource.Schema.IsStructural && obj.HasSameBody(old)
-                ? []
-                : ExpensiveSchemas.Validate(obj.Document, old.Document, c.Resource.Schema);
             FieldError[] ofUpdate = [.. Join(c, ofSchema, strategy.ValidateUpdate(c, obj, old))];
             if (ofUpdate.Length > 0 && strategy.ValidatesUpdateAsNew)
                 errors.AddRange(Join(c, ofSchema, strategy.Validate(c, obj)));
@@ -175,7 +177,7 @@ public static class DocumentRules
         }
         else
         {
-            errors.AddRange(strategy.ValidateSubresourceUpdate(c, c.Subresource, obj, old));
+            errors.AddRange(Join(c, ofSchema, strategy.ValidateSubresourceUpdate(c, c.Subresource, obj, old)));
         }
         return errors;
     }
