@@ -116,6 +116,23 @@ public sealed class PodSubresourceTests
         Assert.StartsWith(expected, (await UpdateAsync(subresource, $$"""{"spec": {{spec}} }""")).Errors, StringComparison.Ordinal);
 
     [Fact]
+    public async Task A_debug_container_can_target_a_sidecar_but_has_no_resources_or_subpaths()
+    {
+        (_, string errors) = await UpdateAsync("ephemeralcontainers", """
+            {"spec": {"ephemeralContainers": [{"name": "d", "image": "x", "targetContainerName": "s", "resources": {"limits": {"cpu": "1"}},
+              "restartPolicy": "Always", "volumeMounts": [{"name": "v", "mountPath": "/v", "subPath": "a"}]}]}}
+            """, """{"spec": {"initContainers": [{"name": "s", "image": "x", "restartPolicy": "Always"}], "volumes": [{"name": "v"}]}}""");
+
+        Assert.Equal(
+            """
+            spec.ephemeralContainers[0].resources: Forbidden: cannot be set for an Ephemeral Container
+            spec.ephemeralContainers[0].restartPolicy: Forbidden: cannot be set for an Ephemeral Container
+            spec.ephemeralContainers[0].volumeMounts[0].subPath: Forbidden: cannot be set for an Ephemeral Container
+            """,
+            errors);
+    }
+
+    [Fact]
     public async Task A_resize_changes_resources_only()
     {
         (JsonObject obj, string errors) = await UpdateAsync(
