@@ -21,6 +21,8 @@ public sealed class UpdateRulesTests
     private const string Class = "{metadata: {annotations: {volume.beta.kubernetes.io/storage-class: a}}}";
     private const string Cost = "{metadata: {annotations: {controller.kubernetes.io/pod-deletion-cost: x}}}";
     private const string Pages = "resources: {limits: {cpu: 1, hugepages-2Mi: 3Mi}}}]}}";
+    private const string Suspended = "{spec: {suspend: true}}";
+    private const string Required = "requiredDuringSchedulingIgnoredDuringExecution";
     private const string Day1 = "startTime: '2020-01-01T00:00:00Z'";
     private const string Day2 = "startTime: '2020-01-02T00:00:00Z'";
 
@@ -58,6 +60,11 @@ public sealed class UpdateRulesTests
     [InlineData("jobs", "{}", "{status: {active: 1, ready: 2, completedIndexes: 0-2}}", "status.completedIndexes status.ready")]
     [InlineData("jobs", "{status: {" + Day1 + "}}", "{status: {" + Day2 + "}}", "status.startTime")]
     [InlineData("jobs", "{status: {conditions: [{type: Suspended, status: 'True'}], " + Day1 + "}}", "{status: {" + Day2 + "}}", "")]
+    [InlineData("jobs", Suspended, "{spec: {template: {metadata: {labels: {batch.kubernetes.io/controller-uid: x}}}}}",
+        "spec.template.metadata.labels spec.template.metadata.labels")]
+    [InlineData("jobs", Suspended, "{spec: {template: {spec: {affinity: {podAffinity: {" + Required + ": [{topologyKey: a}]}}}}}}",
+        "spec.template")]
+    [InlineData("jobs", Suspended, "{spec: {template: {spec: {affinity: {nodeAffinity: {}}}}}}", "")]
     public async Task A_change_is_accepted_unless_a_rule_forbids_it(string resource, string stored, string change, string refused)
     {
         ResourceDescriptor kind = ResourceTable.All.Single(r => r.Resource == resource);

@@ -86,6 +86,7 @@ public sealed class JobStrategy : DefaultingStrategy<Job>
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
         JobRules.Check(now, Spec, errors);
+        JobRules.CheckSelector(obj, Spec, errors);
         if (!(now.CompletionMode == "Indexed" && now.Completions == now.Parallelism) && now.Completions != was.Completions)
             errors.Invalid(Spec.Child("completions"), now.Completions,
                 now.CompletionMode == "Indexed" ? "can only be modified in tandem with spec.parallelism" : FieldErrors.Immutable);

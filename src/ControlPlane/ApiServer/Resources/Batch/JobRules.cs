@@ -57,7 +57,7 @@ internal static class JobRules
             {
                 NodeSelector = now.Spec.NodeSelector,
                 Tolerations = now.Spec.Tolerations,
-                Affinity = now.Spec.Affinity,
+                Affinity = PodUpdateRules.WithNodeAffinity(old.Spec.Affinity, now.Spec.Affinity),
                 SchedulingGates = now.Spec.SchedulingGates,
                 Containers = WithResources(old.Spec.Containers, now.Spec.Containers),
                 InitContainers = old.Spec.InitContainers is { } init ? WithResources(init, now.Spec.InitContainers ?? []) : null,
