@@ -18,7 +18,8 @@ public sealed class UpdateRulesTests
     private const string Stable = "{spec: {nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{operator: Exists, key: ";
     private const string Os = "kubernetes.io/os}]}]}}}}";
     private const string Secret = "{spec: {csi: {controllerExpandSecretRef: {name: a, namespace: b}}}}";
-    private const string Class = "{metadata: {annotations: {volume.beta.kubernetes.io/storage-class: a}}}";
+    private const string ClassKey = "volume.beta.kubernetes.io/storage-class";
+    private const string Class = "{metadata: {annotations: {" + ClassKey + ": a}}}";
     private const string Cost = "{metadata: {annotations: {controller.kubernetes.io/pod-deletion-cost: x}}}";
     private const string Pages = "resources: {limits: {cpu: 1, hugepages-2Mi: 3Mi}}}]}}";
     private const string Suspended = "{spec: {suspend: true}}";
@@ -45,6 +46,10 @@ public sealed class UpdateRulesTests
         "spec.volumeAttributesClassName")]
     [InlineData("persistentvolumeclaims", Class, "{spec: {storageClassName: a}}", "")]
     [InlineData("persistentvolumeclaims", Class, "{spec: {storageClassName: b}}", "spec")]
+    [InlineData("persistentvolumeclaims", "{spec: {storageClassName: ''}}", Class, "metadata.annotations." + ClassKey)]
+    [InlineData("persistentvolumeclaims", "{metadata: {annotations: {" + ClassKey + ": ''}}, spec: {storageClassName: a}}",
+        "{metadata: {annotations: null}}", "metadata.annotations." + ClassKey)]
+    [InlineData("persistentvolumeclaims", Class, "{metadata: {annotations: null}, spec: {storageClassName: a}}", "")]
     [InlineData("persistentvolumeclaims",
         "{spec: {volumeAttributesClassName: a}, status: {phase: Bound, currentVolumeAttributesClassName: a}}",
         "{spec: {volumeAttributesClassName: null}}", "spec.volumeAttributesClassName")]

@@ -55,8 +55,8 @@ public sealed class PersistentVolumeClaimStrategy : DefaultingStrategy<Persisten
         Validate(c, obj, errors);
         if (obj.Spec is not { } now || old.Spec is not { } was)
             return;
-        if (old.StorageClass.Length > 0 && obj.StorageClass != old.StorageClass && (HasAnnotation(old) || HasAnnotation(obj)))
-            errors.Invalid(FieldPath.Of("metadata", "annotations").Key(VolumeAnnotations.StorageClassBeta), obj.StorageClass,
+        if (obj.StorageClass != old.StorageClass && (HasAnnotation(old) || HasAnnotation(obj)))
+            errors.Invalid(FieldPath.Of("metadata", "annotations", VolumeAnnotations.StorageClassBeta), obj.StorageClass,
                 FieldErrors.Immutable);
         PersistentVolumeClaimSpec allowed = was;
         if (string.IsNullOrEmpty(was.VolumeName))
