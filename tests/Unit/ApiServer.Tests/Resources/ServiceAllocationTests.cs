@@ -214,6 +214,18 @@ public sealed class ServiceAllocationTests
         }
     }
 
+    [Fact]
+    public async Task An_update_with_too_many_ports_is_not_compared_with_the_old_ones()
+    {
+        JsonObject old = await CreateAsync(Service("a", new JsonObject { ["type"] = "NodePort" }));
+        var ports = new JsonArray([.. Enumerable.Range(0, 1001).Select(_ => Port("http", 80, "TCP"))]);
+        var service = new ApiObject(Service("a", new JsonObject { ["type"] = "NodePort", ["ports"] = ports }));
+
+        await ServiceResource.Descriptor.Strategy.BeginUpdateAsync(Context("a"), service, new ApiObject(old), CancellationToken.None);
+
+        Assert.Null(SpecOf(service.Document).Ports![0].NodePort);
+    }
+
     private static ServiceNetwork DualStack => ServiceNetwork.Parse("10.96.0.0/16,fd00::/112", "30000-32767");
 
     private static ServiceSpec SpecOf(JsonObject service) => new ApiObject(service).As<Service>().Spec!;

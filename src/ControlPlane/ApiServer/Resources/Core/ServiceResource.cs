@@ -52,8 +52,8 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         CancellationToken cancellationToken)
     {
         Service service = obj.As<Service>();
-        if (service.Spec is null || old.As<Service>().Spec is not { } before)
-            return null;
+        if (service.Spec is null or { Ports.Count: > ServiceRules.MaxPorts } || old.As<Service>().Spec is not { } before)
+            return null; // validation refuses it
         ServiceSpec spec = ServiceDefaults.Of(ServiceCarryOver.Apply(service.Spec, before));
         return await FillAsync(c, obj, service, spec, before, cancellationToken);
     }
