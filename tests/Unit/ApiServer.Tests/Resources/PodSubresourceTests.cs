@@ -132,6 +132,18 @@ public sealed class PodSubresourceTests
             errors);
     }
 
+    [Theory]
+    [InlineData("""{"cpu": "200m"}""", "")]
+    [InlineData("""{"cpu": "50m"}""", "spec.resources.requests: Invalid value")]
+    [InlineData("""{"cpu": "200m", "hugepages-2Mi": "2Mi"}""", "spec: Forbidden: only cpu and memory resources are mutable")]
+    public async Task A_resize_can_limit_the_whole_pod_above_its_requests(string limits, string expected)
+    {
+        (_, string errors) = await UpdateAsync("resize", $$"""{"spec": {"resources": {"limits": {{limits}} } } }""");
+
+        Assert.StartsWith(expected, errors, StringComparison.Ordinal);
+        Assert.Equal(expected.Length == 0, errors.Length == 0);
+    }
+
     [Fact]
     public async Task A_resize_changes_resources_only()
     {
