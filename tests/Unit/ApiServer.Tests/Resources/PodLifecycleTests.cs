@@ -3,6 +3,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
+using MiniKube.ControlPlane.ApiServer.Resources.Pods;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -96,6 +97,18 @@ public sealed class PodLifecycleTests
         Assert.Null(await _objects.GetFreshAsync(PodResource.Descriptor, "default", "p", CancellationToken.None));
         PodCondition target = Assert.Single(_objects.LastDeleted!.As<Pod>().Status!.Conditions!, c => c.Type == "DisruptionTarget");
         Assert.Equal(("True", "EvictionByEvictionAPI"), (target.Status, target.Reason));
+    }
+
+    [Fact]
+    public async Task The_options_of_an_eviction_are_checked_like_those_of_a_delete()
+    {
+        RequestContext context = Requests.Context(_objects, "", "pods", name: "p", subresource: "eviction");
+        var request = new SubresourceRequest(context, context.Resource, context.Resource.Subresource("eviction")!, null!,
+            new ApiObject(Requests.Json("""{"deleteOptions": {"propagationPolicy": "orphan"}}""")));
+
+        StatusException refused = await Assert.ThrowsAsync<StatusException>(() => new PodEviction().HandleAsync(request, default).AsTask());
+
+        Assert.Equal(422, refused.Code);
     }
 
     [Fact]

@@ -56,7 +56,8 @@ public static class DeleteOptionsBody
         ? null
         : new Preconditions { Uid = uid.Length > 0 ? uid : null, ResourceVersion = version.Length > 0 ? version : null };
 
-    private static void Check(DeleteOptions options)
+    /// <exception cref="StatusException">422.</exception>
+    public static void Check(DeleteOptions options)
     {
         var errors = new List<FieldError>();
         if (options.OrphanDependents is not null && options.PropagationPolicy is not null)

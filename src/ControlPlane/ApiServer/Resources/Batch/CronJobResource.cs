@@ -59,6 +59,8 @@ public sealed class CronJobStrategy : DefaultingStrategy<CronJob>
         if (spec.JobTemplate?.Spec is not { } template)
             return;
         JobRules.Check(template, job, errors);
+        if (template.Selector is { } selector)
+            errors.Invalid(job.Child("selector"), InternalValue.Of(selector), "`selector` will be auto-generated");
         if (template.ManualSelector == true)
             errors.NotSupported(job.Child("manualSelector"), "true", "nil", "false");
     }

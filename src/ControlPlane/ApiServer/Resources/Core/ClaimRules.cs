@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
@@ -41,6 +42,8 @@ public static class ClaimRules
             Source(source.ApiGroup, source.Kind, source.Name, path.Child("dataSource"), errors);
         if (spec.DataSourceRef is { } reference)
             Source(reference.ApiGroup, reference.Kind, reference.Name, path.Child("dataSourceRef"), errors);
+        if (spec is { DataSource: { } a, DataSourceRef: { } b } && (a.ApiGroup, a.Kind, a.Name) != (b.ApiGroup, b.Kind, b.Name))
+            errors.Invalid(path, new JsonObject(), "must match dataSourceRef");
     }
 
     public static IEnumerable<string> Warnings(PersistentVolumeClaimSpec? spec, string path)

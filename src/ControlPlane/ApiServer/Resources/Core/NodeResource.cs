@@ -44,10 +44,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     {
         var errors = new FieldErrors();
         NodeStatus? status = obj.As<Node>().Status;
-        CountResources(status, errors);
-        foreach (var (member, amounts) in ResourceLists(status))
-            foreach (var (name, amount) in amounts?.Where(amount => amount.Value.Sign < 0) ?? [])
-                errors.Invalid(FieldPath.Of("status", member, name), amount, "must be greater than or equal to 0");
+        CheckResources(status, errors);
         var seen = new HashSet<(string, string)>();
         foreach (var (i, address) in (status?.Addresses ?? []).Index().Where(a => !seen.Add((a.Item.Type, a.Item.Address))))
             errors.Duplicate(FieldPath.Of("status", "addresses").Index(i), InternalValue.Of(address));
@@ -78,7 +75,7 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     {
         Taints(obj.Spec?.Taints ?? [], FieldPath.Of("metadata", "taints"), errors); // the path that Kubernetes reports
         ObsoleteAnnotations.CheckNode(obj.Annotations, FieldPath.Of("metadata", "annotations"), errors);
-        CountResources(obj.Status, errors);
+        CheckResources(obj.Status, errors);
         IReadOnlyList<string> ranges = obj.Spec?.PodCIDRs ?? [];
         for (int i = 0; i < ranges.Count; i++)
             errors.RuleIfNew(Spec.Child("podCIDRs").Index(i), ranges[i], AddressRules.Cidr);
@@ -98,10 +95,13 @@ public sealed class NodeStrategy : DefaultingStrategy<Node>
     private static (string Member, IReadOnlyDictionary<string, Quantity>? Amounts)[] ResourceLists(NodeStatus? status) =>
         [("capacity", status?.Capacity), ("allocatable", status?.Allocatable)];
 
-    private static void CountResources(NodeStatus? status, FieldErrors errors)
+    private static void CheckResources(NodeStatus? status, FieldErrors errors)
     {
         foreach (var (member, amounts) in ResourceLists(status).Where(list => list.Amounts?.Count > MostResources))
             errors.Add(FieldError.TooMany(FieldPath.Of("status", member), amounts!.Count, MostResources));
+        foreach (var (member, amounts) in ResourceLists(status))
+            foreach (var (name, amount) in amounts?.Where(amount => amount.Value.Sign < 0) ?? [])
+                errors.InvalidIfNew(FieldPath.Of("status", member, name), amount, "must be greater than or equal to 0");
     }
 
     internal static void Taints(IReadOnlyList<Taint> taints, FieldPath path, FieldErrors errors)

@@ -39,9 +39,12 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
         if (obj.Spec is not { } spec)
             return;
         CheckScopes(spec, spec.Scopes, Spec.Child("scopes"), spec.Scopes, errors);
-        if (spec.ScopeSelector is { } selector)
-            CheckScopes(spec, selector.MatchExpressions?.Select(e => e.ScopeName), Spec.Child("scopeSelector").Child("matchExpressions"),
-                InternalValue.Of(selector), errors);
+        if (spec.ScopeSelector is not { MatchExpressions: { } expressions } selector)
+            return;
+        FieldPath path = Spec.Child("scopeSelector").Child("matchExpressions");
+        CheckScopes(spec, expressions.Select(e => e.ScopeName), path, InternalValue.Of(selector), errors);
+        foreach (ScopedResourceSelectorRequirement expression in expressions)
+            CheckExpression(expression, path, errors);
     }
 
     protected override void ValidateUpdate(RequestContext c, ResourceQuota obj, ResourceQuota old, FieldErrors errors)
@@ -61,6 +64,22 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
             errors.Invalid(path, shown, "unsupported scope applied to resource");
         if (scopes.Any(scope => scopes.Contains($"Not{scope}")))
             errors.Invalid(path, shown, "conflicting scopes");
+    }
+
+    /// <param name="path">Of the list: Kubernetes reports no index.</param>
+    private static void CheckExpression(ScopedResourceSelectorRequirement e, FieldPath path, FieldErrors errors)
+    {
+        if (!QuotaScopes.Names.Contains(e.ScopeName, StringComparer.Ordinal))
+            errors.Invalid(path.Child("scopeName"), e.ScopeName, "unsupported scope");
+        else if (e.ScopeName is not ("PriorityClass" or "VolumeAttributesClass") && e.Operator != "Exists")
+            errors.Invalid(path.Child("operator"), e.Operator, "must be 'Exists' when scope is any of ResourceQuotaScopeTerminating, "
+                + "ResourceQuotaScopeNotTerminating, ResourceQuotaScopeBestEffort, ResourceQuotaScopeNotBestEffort or "
+                + "ResourceQuotaScopeCrossNamespacePodAffinity");
+        if (e is { Operator: "In" or "NotIn", Values: null or [] })
+            errors.Required(path.Child("values"), "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector");
+        if (e is { Operator: "Exists" or "DoesNotExist", Values.Count: > 0 })
+            errors.Invalid(path.Child("values"), e.Values,
+                "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector");
     }
 
     private static bool Applies(string scope, string resource) => scope switch
