@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using MiniKube.ControlPlane.ApiServer.Admission;
 using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Audit;
@@ -90,4 +92,12 @@ public sealed record ApiServerOptions
 
     [FlagGroup]
     public LoggingFlags Logging { get; init; } = new();
+
+    /// <exception cref="FlagException">The server could not work with these flags.</exception>
+    public void Validate()
+    {
+        if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
+            && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
+            throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
+    }
 }

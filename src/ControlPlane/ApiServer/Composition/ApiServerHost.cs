@@ -28,6 +28,7 @@ public static class ApiServerHost
 
     public static async Task RunAsync(ApiServerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
     {
+        options.Validate();
         TimeProvider time = TimeProvider.System;
         using var storage = new StorageParts(options, time, logs);
         ILogger log = logs.CreateLogger("apiserver");

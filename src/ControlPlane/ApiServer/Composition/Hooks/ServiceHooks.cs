@@ -9,7 +9,6 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 /// <summary>The startup tasks for Services.</summary>
 public static class ServiceHooks
 {
-    /// <exception cref="FormatException"><c>--control-plane-endpoint</c> is not of the form IP:PORT.</exception>
     public static IReadOnlyList<IStartupTask> All(ApiServerOptions options, IServiceProvider services, ServiceRepair repair)
     {
         IObjectReader reader = services.GetRequiredService<IObjectReader>();
