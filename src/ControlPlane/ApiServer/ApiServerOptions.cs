@@ -96,6 +96,7 @@ public sealed record ApiServerOptions
     /// <exception cref="FlagException">The server could not work with these flags.</exception>
     public void Validate()
     {
+        SecureServingFlags.CheckPair(TlsCertFile.Length > 0 ? TlsCertFile : null, TlsPrivateKeyFile.Length > 0 ? TlsPrivateKeyFile : null);
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
