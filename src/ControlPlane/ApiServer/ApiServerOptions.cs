@@ -14,11 +14,14 @@ namespace MiniKube.ControlPlane.ApiServer;
 /// <summary>The flags of <c>mk-apiserver</c>, with the names of kube-apiserver.</summary>
 public sealed record ApiServerOptions
 {
+    private static readonly Lazy<string> HostAddress = new(AddressOfDefaultRoute);
+
     [Flag("bind-address", "The IP address on which to listen for the --secure-port port.")]
     public string BindAddress { get; init; } = "0.0.0.0";
 
     [Flag("advertise-address",
-        "The IP address on which to advertise the API server to members of the cluster. If empty, the --bind-address is used.")]
+        "The IP address on which to advertise the API server to members of the cluster. If empty, the --bind-address is used. "
+        + "If that is unspecified, the address of the host's default interface is used.")]
     public string AdvertiseAddress { get; init; } = "";
 
     [Flag("secure-port", "The port on which to serve HTTPS with authentication and authorization.")]
@@ -67,7 +70,7 @@ public sealed record ApiServerOptions
 
     /// <summary>The address that other components use.</summary>
     public string Advertised =>
-        AdvertiseAddress.Length > 0 ? AdvertiseAddress : BindAddress is "0.0.0.0" or "::" ? "127.0.0.1" : BindAddress;
+        AdvertiseAddress.Length > 0 ? AdvertiseAddress : BindAddress is "0.0.0.0" or "::" ? HostAddress.Value : BindAddress;
 
     [FlagGroup]
     public StoreOptions Store { get; init; } = new();
@@ -100,5 +103,20 @@ public sealed record ApiServerOptions
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
+    }
+
+    private static string AddressOfDefaultRoute()
+    {
+        try
+        {
+            // Connecting a UDP socket selects a route, and sends nothing. This address is reserved for documentation.
+            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(IPAddress.Parse("203.0.113.1"), 9);
+            return ((IPEndPoint)socket.LocalEndPoint!).Address.ToString();
+        }
+        catch (SocketException)
+        {
+            return IPAddress.Loopback.ToString();
+        }
     }
 }

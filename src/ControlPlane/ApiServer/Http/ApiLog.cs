@@ -58,4 +58,8 @@ internal static partial class ApiLog
 
     [LoggerMessage(118, LogLevel.Error, "Services {First} and {Second} both use {Claim}; please recreate one of them")]
     public static partial void ClaimShared(ILogger log, string claim, string first, string second);
+
+    [LoggerMessage(119, LogLevel.Warning,
+        "This server is not an endpoint of the kubernetes service, because pods cannot reach {Address}; set --advertise-address")]
+    public static partial void NotAnEndpoint(ILogger log, string address);
 }

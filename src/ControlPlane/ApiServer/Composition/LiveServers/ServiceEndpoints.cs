@@ -1,3 +1,4 @@
+using System.Net;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Http;
@@ -18,6 +19,12 @@ public sealed class ServiceEndpoints(ServerAddress self, ServerLeases leases, Ku
     {
         try
         {
+            if (IPAddress.TryParse(self.Ip, out IPAddress? ip) && IPAddress.IsLoopback(ip))
+            {
+                // Endpoints with this address are invalid, so its lease would keep the other servers from updating them.
+                ApiLog.NotAnEndpoint(log, self.Ip);
+                await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
+            }
             await ready.WaitAsync(cancellationToken);
             using var timer = new PeriodicTimer(Interval, time);
             do
