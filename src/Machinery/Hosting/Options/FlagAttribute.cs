@@ -14,6 +14,9 @@ public sealed class FlagAttribute(string name, string help) : Attribute
 
     /// <summary>Kept out of <c>--help</c>: accepted because the original has it.</summary>
     public bool Hidden { get; set; }
+
+    /// <summary>For a list: each use of the flag is one item, which may contain commas.</summary>
+    public bool NoSplit { get; set; }
 }
 
 /// <summary>The property's record carries flags of its own, which belong to this component too.</summary>

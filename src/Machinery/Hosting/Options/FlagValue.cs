@@ -8,7 +8,7 @@ internal static class FlagValue
     /// <exception cref="FlagException">A text does not fit the flag's type, or is out of range.</exception>
     public static object? Convert(FlagDefinition flag, IReadOnlyList<string> texts)
     {
-        if (flag.IsList) return List(flag.Type, texts);
+        if (flag.IsList) return List(flag, texts);
         var text = texts[^1];
         var value = Scalar(Nullable.GetUnderlyingType(flag.Type) ?? flag.Type, text);
         var problem = value switch
@@ -43,10 +43,10 @@ internal static class FlagValue
         return type == typeof(bool) ? "" : "string";
     }
 
-    private static object List(Type type, IReadOnlyList<string> texts)
+    private static object List(FlagDefinition flag, IReadOnlyList<string> texts)
     {
-        string[] items = [.. texts.SelectMany(t => t.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))];
-        return type.IsAssignableFrom(typeof(string[])) ? items : throw new InvalidOperationException($"{type} cannot be a flag");
+        string[] items = [.. texts.SelectMany(t => flag.Flag.NoSplit ? [t] : t.Split(',')).Select(t => t.Trim()).Where(t => t.Length > 0)];
+        return flag.Type.IsAssignableFrom(typeof(string[])) ? items : throw new InvalidOperationException($"{flag.Type} cannot be a flag");
     }
 
     private static object? Scalar(Type type, string text)

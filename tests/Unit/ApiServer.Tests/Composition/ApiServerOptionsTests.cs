@@ -36,5 +36,9 @@ public sealed class ApiServerOptionsTests
         Assert.Null(await Record.ExceptionAsync(() => running));
     }
 
+    [Fact]
+    public void A_required_claim_may_contain_commas() => Assert.Equal(["dn=ou=eng,dc=corp", "a=b"],
+        Bind("--oidc-required-claim=dn=ou=eng,dc=corp", "--oidc-required-claim=a=b").Authentication.Oidc.RequiredClaims);
+
     private static ApiServerOptions Bind(params string[] args) => FlagBinder.Bind<ApiServerOptions>("test", args, "MK_TEST").Options!;
 }

@@ -34,7 +34,7 @@ public sealed record OidcOptions
     public string GroupsPrefix { get; init; } = "";
 
     [Flag("oidc-required-claim",
-        "A key=value pair that describes a required claim in the ID Token. Repeat this flag to specify multiple claims.")]
+        "A key=value pair that describes a required claim in the ID Token. Repeat this flag to specify multiple claims.", NoSplit = true)]
     public string[] RequiredClaims { get; init; } = [];
 
     [Flag("oidc-signing-algs", "Comma-separated list of allowed JOSE asymmetric signing algorithms.")]
