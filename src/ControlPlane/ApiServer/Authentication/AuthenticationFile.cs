@@ -15,6 +15,7 @@ public sealed class AuthenticationFile
     private readonly AuthenticationOptions _options;
     private readonly Instruments _instruments;
     private AuthenticationConfiguration? _first;
+    private JwtIssuer[] _issuers = [];
 
     /// <exception cref="IOException">A flag or the file has a mistake.</exception>
     public AuthenticationFile(AuthenticationOptions options, Instruments instruments)
@@ -58,16 +59,16 @@ public sealed class AuthenticationFile
             "changing it requires a restart");
         Require(file.Jwt.Length <= 64, "jwt", "must have at most 64 items");
         RequireUnique(file.Jwt.Select(j => j.Issuer.Url), "jwt.issuer.url");
-        JwtIssuer[] issuers = [.. file.Jwt.Select((j, i) => Issuer(j, $"jwt[{i}]", JwtIssuer.Algorithms))];
+        _issuers = [.. file.Jwt.Select((j, i) => Issuer(j, $"jwt[{i}]", JwtIssuer.Algorithms))];
         _first ??= file;
-        return issuers;
+        return _issuers;
     }
 
     private JwtIssuer Issuer(JwtConfiguration settings, string field, string[] algorithms)
     {
         Require(!_options.ServiceAccountIssuers.Contains(settings.Issuer.Url), $"{field}.issuer.url",
             "URL must not overlap with --service-account-issuer");
-        return new JwtIssuer(settings, field, algorithms, _instruments.Time);
+        return new JwtIssuer(settings, field, algorithms, _issuers, _instruments.Time);
     }
 }
 

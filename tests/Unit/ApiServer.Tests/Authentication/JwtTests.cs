@@ -162,6 +162,18 @@ public sealed class JwtTests : IAsyncLifetime
         Assert.Equal(["/livez"], new[] { "/livez", "/livez/ping", "/readyz", "/api" }.Where(p => file.AllowsAnonymous(p)));
     }
 
+    [Fact]
+    public async Task A_reload_keeps_the_keys_of_an_issuer_that_is_down()
+    {
+        AuthenticationFile file = Load(BySubject);
+        await AskAsync(file, Token());
+        _issuer.Answer = _ => "down";
+
+        Write("claimMappings: {username: {claim: sub, prefix: 'new:'}}", "");
+
+        Assert.Equal("new:ann", (await AskAsync(file, Token())).User?.Name);
+    }
+
     private static void AssertRefused(TokenResult result, string error)
     {
         Assert.Null(result.User);

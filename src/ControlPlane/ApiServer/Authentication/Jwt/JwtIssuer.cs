@@ -43,12 +43,14 @@ internal sealed class JwtIssuer
 
     private readonly string[] _audiences;
     private readonly string[] _algorithms;
+    private readonly (string Url, Uri Discovery, string Authority) _keySource;
     private readonly IssuerKeys _keys;
     private readonly ClaimMapping _mapping;
     private readonly TimeProvider _time;
 
+    /// <param name="earlier">Those before a reload. The keys of an issuer are kept, because it may be down.</param>
     /// <exception cref="IOException">The settings have a mistake.</exception>
-    public JwtIssuer(JwtConfiguration settings, string field, string[] algorithms, TimeProvider time)
+    public JwtIssuer(JwtConfiguration settings, string field, string[] algorithms, JwtIssuer[] earlier, TimeProvider time)
     {
         IssuerConfiguration issuer = settings.Issuer;
         Require(issuer.Audiences is { Length: > 0 } && !issuer.Audiences.Contains(""), $"{field}.issuer.audiences",
@@ -59,7 +61,9 @@ internal sealed class JwtIssuer
         string standard = issuer.Url.TrimEnd('/') + "/.well-known/openid-configuration";
         Uri discovery = Https(issuer.DiscoveryURL.Length > 0 ? issuer.DiscoveryURL : standard, $"{field}.issuer.discoveryURL");
         (Url, _audiences, _algorithms, _time) = (issuer.Url, issuer.Audiences, algorithms, time);
-        _keys = new IssuerKeys(Url, new ConfiguredServer(discovery, issuer.CertificateAuthority, null, time), time);
+        _keySource = (Url, discovery, issuer.CertificateAuthority);
+        _keys = Array.Find(earlier, e => e._keySource == _keySource)?._keys
+            ?? new IssuerKeys(Url, new ConfiguredServer(discovery, issuer.CertificateAuthority, null, time), time);
         _mapping = new ClaimMapping(settings, field);
     }
 
