@@ -176,6 +176,14 @@ public class ServiceAccountTokensTests
     public async Task A_bad_request_is_refused(string body, string words) =>
         Assert.Contains(words, (await Assert.ThrowsAsync<StatusException>(() => Request(body))).Message, StringComparison.Ordinal);
 
+    [Fact]
+    public async Task The_answer_has_the_shortened_lifetime()
+    {
+        var answer = await Request("""{"spec":{"expirationSeconds":100000}}""", TimeSpan.FromHours(2));
+
+        Assert.Equal("7200", answer.Body!.Document["spec"]!["expirationSeconds"]!.ToJsonString());
+    }
+
     private static TokenKey NewRsa()
     {
         using var rsa = RSA.Create(2048);
@@ -197,11 +205,11 @@ public class ServiceAccountTokensTests
     private async Task<ControlPlane.ApiServer.Authentication.TokenResult> Check(string token, TokenKey key) =>
         await Tokens(key).AuthenticateTokenAsync(token, [Issuer], default);
 
-    private async Task<SubresourceResult> Request(string body)
+    private async Task<SubresourceResult> Request(string body, TimeSpan maxLifetime = default)
     {
         var context = Requests.Context(
             _objects, "", "serviceaccounts", name: "web", subresource: "token",
-            services: s => s.AddSingleton(new TokenIssuer(Rsa, Issuer, [Issuer], TimeSpan.Zero, _time)));
+            services: s => s.AddSingleton(new TokenIssuer(Rsa, Issuer, [Issuer], maxLifetime, _time)));
         var request = new SubresourceRequest(context, context.Resource, context.Resource.Subresource("token")!, new DefaultHttpContext(),
             new ApiObject(Requests.Json(body)));
         return await new TokenRequestHandler().HandleAsync(request, default);

@@ -39,7 +39,8 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
         return new IssuedToken(SignedToken.Write(bound.ToJson(now), key), claims.Expires, claims.Id);
     }
 
-    private TimeSpan Limited(TimeSpan lifetime) => maxLifetime > TimeSpan.Zero && lifetime > maxLifetime ? maxLifetime : lifetime;
+    /// <summary>The lifetime, or the server's maximum if that is shorter.</summary>
+    public TimeSpan Limited(TimeSpan lifetime) => maxLifetime > TimeSpan.Zero && lifetime > maxLifetime ? maxLifetime : lifetime;
 }
 
 /// <summary>A new token. It is returned to the client and never stored or logged.</summary>

@@ -38,13 +38,15 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
             bind);
+        var granted = (long)issuer.Limited(TimeSpan.FromSeconds(seconds)).TotalSeconds;
+        if (granted < seconds) context.AddWarning($"requested expiration of {seconds} seconds shortened to {granted} seconds");
         context.Audit?.Annotate("authentication.kubernetes.io/issued-credential-id", $"JTI={issued.Id}");
         return SubresourceResult.Created(ApiObject.Of(asked with
         {
             ApiVersion = "authentication.k8s.io/v1",
             Kind = "TokenRequest",
             Metadata = new ObjectMeta { Name = account.Name, Namespace = account.Namespace, CreationTimestamp = context.Time.GetUtcNow() },
-            Spec = (asked.Spec ?? new TokenRequestSpec()) with { Audiences = audiences, ExpirationSeconds = seconds },
+            Spec = (asked.Spec ?? new TokenRequestSpec()) with { Audiences = audiences, ExpirationSeconds = granted },
             Status = new TokenRequestStatus { Token = issued.Token, ExpirationTimestamp = issued.Expires },
         }));
     }
