@@ -31,7 +31,7 @@ public static class SecurityServices
         services.AddSingleton(s => Authenticators(s, authentication));
         if (authentication.ServiceAccountSigningKeyFile.Length > 0 && authentication.ServiceAccountIssuers.Length > 0)
         {
-            var key = TokenKey.FromFile(authentication.ServiceAccountSigningKeyFile)[0];
+            var key = TokenKey.PrivateFromFile(authentication.ServiceAccountSigningKeyFile);
             services.AddSingleton(
                 s => new TokenIssuer(key, authentication.ServiceAccountIssuers[0], authentication.Audiences,
                     authentication.MaxTokenExpiration, s.GetRequiredService<TimeProvider>())

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
@@ -182,6 +183,21 @@ public class ServiceAccountTokensTests
         var answer = await Request("""{"spec":{"expirationSeconds":100000}}""", TimeSpan.FromHours(2));
 
         Assert.Equal("7200", answer.Body!.Document["spec"]!["expirationSeconds"]!.ToJsonString());
+    }
+
+    [Fact]
+    public void A_key_file_may_contain_certificates_and_other_blocks()
+    {
+        using var files = new TestFiles();
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate =
+            new CertificateRequest("CN=a", key, HashAlgorithmName.SHA256).CreateSelfSigned(Requests.Now, Requests.Now.AddDays(1));
+        string path = files.Write("sa.pem", string.Join('\n', certificate.ExportCertificatePem(),
+            PemEncoding.WriteString("EC PARAMETERS", Convert.FromHexString("06082A8648CE3D030107")), key.ExportECPrivateKeyPem()));
+
+        byte[] signature = TokenKey.PrivateFromFile(path).Sign("text"u8);
+
+        Assert.Equal([true, true], TokenKey.FromFile(path).Select(k => k.Verify("text"u8, signature)));
     }
 
     private static TokenKey NewRsa()

@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 
 namespace MiniKube.ControlPlane.ApiServer.Authentication.ServiceAccounts;
@@ -21,7 +22,7 @@ public sealed class TokenKey
 
     public string Algorithm => _key is RSA ? "RS256" : "ES256";
 
-    /// <summary>Reads a PEM private or public key, or a certificate's public key.</summary>
+    /// <summary>Reads a PEM private or public key.</summary>
     /// <exception cref="CryptographicException">The text does not contain a key of a supported type.</exception>
     public static TokenKey FromPem(ReadOnlySpan<char> pem)
     {
@@ -30,18 +31,32 @@ public sealed class TokenKey
         throw new CryptographicException("no RSA or P-256 key in the PEM text");
     }
 
-    /// <summary>Every key of a PEM file, in order.</summary>
-    public static IReadOnlyList<TokenKey> FromFile(string path)
+    /// <summary>Every key of a PEM file, in order, including those of certificates. Other blocks are skipped.</summary>
+    public static IReadOnlyList<TokenKey> FromFile(string path) => Read(path, onlyPrivate: false);
+
+    /// <summary>The first private key of a PEM file.</summary>
+    public static TokenKey PrivateFromFile(string path) => Read(path, onlyPrivate: true)[0];
+
+    private static List<TokenKey> Read(string path, bool onlyPrivate)
     {
         var keys = new List<TokenKey>();
         var rest = File.ReadAllText(path).AsSpan();
         while (PemEncoding.TryFind(rest, out var block))
         {
-            keys.Add(FromPem(rest[block.Location]));
+            if (rest[block.Label].EndsWith(onlyPrivate ? "PRIVATE KEY" : " KEY", StringComparison.Ordinal))
+            {
+                keys.Add(FromPem(rest[block.Location]));
+            }
+            else if (!onlyPrivate && rest[block.Label] is "CERTIFICATE")
+            {
+                using var certificate = X509Certificate2.CreateFromPem(rest[block.Location]);
+                keys.Add(FromPem(PemEncoding.Write("PUBLIC KEY", certificate.PublicKey.ExportSubjectPublicKeyInfo())));
+            }
+
             rest = rest[block.Location.End..];
         }
 
-        return keys.Count > 0 ? keys : throw new CryptographicException($"no key in {path}");
+        return keys.Count > 0 ? keys : throw new CryptographicException($"no {(onlyPrivate ? "private " : "")}key in {path}");
     }
 
     /// <summary>The public half as a JSON Web Key (RFC 7517).</summary>
