@@ -113,10 +113,12 @@ public sealed class ClusterLayoutTests
             StringComparison.Ordinal);
 
     [Fact]
-    public void Load_balancer_keeps_API_servers_whose_store_has_no_quorum()
+    public void Load_balancer_keeps_API_servers_without_the_store_unless_another_one_reaches_it()
     {
         var config = LoadBalancerProcess.Config(new ClusterSpec { ApiServers = 3 });
-        Assert.Contains("exclude=etcd", config, StringComparison.Ordinal);
+        Assert.Contains("nbsrv(with-store),bool,sub(check.has_store),bool,iif(none,etcd)", config, StringComparison.Ordinal);
+        Assert.Contains("backend apiserver-3\n  server apiserver-3 10.89.0.1:6446 track with-store/apiserver-3\n", config,
+            StringComparison.Ordinal);
         Assert.Contains("server apiserver-3 10.89.0.1:6446", config, StringComparison.Ordinal);
     }
 

@@ -10,7 +10,7 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 /// store does not answer, <c>informer-sync</c> while caches are not filled, <c>watch-cache</c> when the store answers but this server's
 /// watch on it has failed. A load balancer requests
 /// <c>/readyz?exclude=etcd</c>: without the store every server still serves people and open watches, and must stay in service; a
-/// server whose own watch has failed must not.
+/// server whose own watch has failed must not, nor one that has lost the store while another one reaches it.
 /// </summary>
 public static class ServerHealth
 {

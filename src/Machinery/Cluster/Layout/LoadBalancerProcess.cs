@@ -1,11 +1,11 @@
-using System.Text;
 using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Machinery.Cluster.Layout;
 
-/// <summary>HAProxy in TCP mode in front of the API servers. Its health check leaves out the store and KMS plugins, because an API server
-/// still serves reads without them. A server that fails the check loses all its connections, so a busy one has time to respond: the TLS
-/// handshake of the check must be complete within both <c>timeout connect</c> and <c>inter</c>.</summary>
+/// <summary>HAProxy in TCP mode in front of the API servers. Its health check leaves out KMS plugins and the store, because an API server
+/// still serves reads without them, unless another server reaches the store. A server that fails the check loses all its connections, so a
+/// busy one has time to respond: the TLS handshake of the check must be complete within both <c>timeout connect</c> and <c>inter</c>.
+/// </summary>
 public static class LoadBalancerProcess
 {
     public static ProcessSpec Of(ClusterSpec spec, ClusterPaths paths) => new()
@@ -21,52 +21,69 @@ public static class LoadBalancerProcess
 
     public static string ConfigFile(ClusterPaths paths) => Path.Combine(paths.Conf, "haproxy.cfg");
 
-    public static string Config(ClusterSpec spec)
+    public static string Config(ClusterSpec spec) => $"""
+        global
+          nbthread 1
+          maxconn 4000
+
+        defaults
+          mode tcp
+          timeout connect 4s
+          timeout client 2h
+          timeout server 2h
+          timeout client-fin 10s
+          timeout server-fin 10s
+          timeout check 5s
+          option clitcpka
+          clitcpka-idle 20s
+          option srvtcpka
+          option redispatch 1
+          retries 3
+
+        frontend kubernetes
+          bind {spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}
+          bind 127.0.0.1:{ClusterNetwork.LoadBalancerPort}
+          stick-table type ip size 100k expire 1m store conn_cur
+          # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
+          tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
+          tcp-request connection track-sc0 src
+          acl greedy sc0_conn_cur gt 1000
+          tcp-request connection reject if greedy
+          default_backend apiservers
+
+        backend pods
+          stick-table type ip size 100k expire 1m store conn_cur
+
+        {Backends(spec)}
+
+        """;
+
+    /// <summary>Only <c>apiservers</c> gets connections. Its check asks the other backends which servers reach the store. Backup servers
+    /// would be simpler, but all connections would be closed whenever the store loses or regains its quorum.</summary>
+    private static string Backends(ClusterSpec spec)
     {
-        var text = new StringBuilder();
-        text.Append($"""
-            global
-              nbthread 1
-              maxconn 4000
-
-            defaults
-              mode tcp
-              timeout connect 4s
-              timeout client 2h
-              timeout server 2h
-              timeout client-fin 10s
-              timeout server-fin 10s
-              timeout check 5s
-              option clitcpka
-              clitcpka-idle 20s
-              option srvtcpka
-              option redispatch 1
-              retries 3
-
-            frontend kubernetes
-              bind {spec.Network.ControlPlane}:{ClusterNetwork.LoadBalancerPort}
-              bind 127.0.0.1:{ClusterNetwork.LoadBalancerPort}
-              stick-table type ip size 100k expire 1m store conn_cur
-              # Pods come from the address of their node, which gives them low ports. They must not use up its own connections.
-              tcp-request connection track-sc0 src table pods if {"{ src_port lt 32768 }"}
-              tcp-request connection track-sc0 src
-              acl greedy sc0_conn_cur gt 1000
-              tcp-request connection reject if greedy
-              default_backend apiservers
-
-            backend pods
-              stick-table type ip size 100k expire 1m store conn_cur
-
+        const string Check = "check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1";
+        return $"""
             backend apiservers
               balance leastconn
               option httpchk
-              http-check send meth GET uri "/readyz?exclude=etcd&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
+              http-check set-var(check.has_store) srv_name,nbsrv
+              http-check set-var(check.exclude) nbsrv(with-store),bool,sub(check.has_store),bool,iif(none,etcd)
+              http-check send meth GET uri-lf "/readyz?exclude=%[var(check.exclude)]&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
               http-check expect status 200
-              default-server check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1 observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
+              default-server {Check} observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
+            {ForEach((name, address) => $"  server {name} {address}")}
 
-            """);
-        for (var n = 1; n <= spec.ApiServers; n++)
-            text.Append($"  server apiserver-{n} {spec.Addresses.ApiServer(n).Host}:{spec.Addresses.ApiServer(n).Port}\n");
-        return text.ToString();
+            backend with-store
+              option httpchk
+              http-check send meth GET uri "/readyz?exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
+              http-check expect status 200
+            {ForEach((name, address) => $"  server {name} {address} {Check}")}
+
+            {ForEach((name, address) => $"backend {name}\n  server {name} {address} track with-store/{name}")}
+            """;
+
+        string ForEach(Func<string, string, string> line) => string.Join('\n', Enumerable.Range(1, spec.ApiServers)
+            .Select(n => line($"apiserver-{n}", $"{spec.Addresses.ApiServer(n).Host}:{spec.Addresses.ApiServer(n).Port}")));
     }
 }
