@@ -65,15 +65,37 @@ public sealed class AttachDetachTests
         await world.PatchAsync(pod, """{"status":{"phase":"Failed"}}""", "status");
         await world.UntilCachedAsync<Pod>(p => p.IsTerminal);
 
-        // The controller has one worker, so it is done with the first node when it detaches something from the second.
-        var marker = VolumeAttachments.NameOf("marker", Driver, "node-2");
-        await AttachAsync(world, marker, "node-2");
-        await world.Api.UntilAsync(() => !Attachments(world).Contains(marker), "the deletion of the marker");
+        await UntilReconciledAsync(world);
         Assert.Single(Attachments(world));
 
         await world.PatchAsync(node, """{"status":{"volumesInUse":null}}""", "status");
         world.Api.Lagging = null;
         await world.Api.UntilAsync(() => !Attachments(world).Any(), "no attachment");
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ADiskWithoutItsPersistentVolumeStaysAttachedWhileItIsMountedOrClaimed(bool isMounted)
+    {
+        await using var world = new ControllerWorld();
+        string[] inUse = isMounted ? [VolumeAttachments.UniqueNameOf("disk-1", Driver)] : [];
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Status = new() { VolumesInUse = inUse } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
+        await world.CreateAsync(new PersistentVolumeClaim
+        {
+            Metadata = new() { Namespace = "default", Name = "data" },
+            Spec = new() { VolumeName = isMounted ? "other" : "unknown" },
+        });
+        await world.CreateAsync(User("first", "node-1"));
+        await world.UntilCachedAsync<Node>(n => n.Name == "node-2");
+        await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
+        await world.UntilCachedAsync<Pod>(_ => true);
+
+        await AttachAsync(world, VolumeAttachments.NameOf("disk-1", Driver, "node-1"), "node-1");
+        await UntilReconciledAsync(world);
+
+        Assert.Single(Attachments(world));
     }
 
     [Fact]
@@ -128,16 +150,25 @@ public sealed class AttachDetachTests
     {
         var attachment = new VolumeAttachment
         {
-            Spec = new VolumeAttachmentSpec { Source = new VolumeAttachmentSource { PersistentVolumeName = "v" } },
+            Metadata = new() { Name = VolumeAttachments.NameOf("disk-1", Driver, "") },
+            Spec = new VolumeAttachmentSpec { Attacher = Driver, Source = new VolumeAttachmentSource { PersistentVolumeName = "v" } },
         };
-        var mounting = new Node { Status = new NodeStatus { VolumesInUse = ["name"] } };
+        var mounting = new Node { Status = new NodeStatus { VolumesInUse = [VolumeAttachments.UniqueNameOf("disk-1", Driver)] } };
         Assert.Equal([attachment], For(null).Mounted);
         Assert.Equal([attachment], For(mounting).Mounted);
         Assert.Equal([attachment], For(new Node()).Detach);
         var off = new Taint { Key = "node.kubernetes.io/out-of-service", Effect = "NoExecute" };
         Assert.Equal([attachment], For(mounting with { Spec = new NodeSpec { Taints = [off] } }).Detach);
 
-        AttachmentPlan For(Node? node) => AttachmentPlan.For(node, [], [attachment], _ => false, _ => "name");
+        AttachmentPlan For(Node? node) => AttachmentPlan.For(node, [], [attachment], _ => false);
+    }
+
+    /// <summary>The controller has one worker, so it is done with the first node when it detaches something from the second.</summary>
+    private static async Task UntilReconciledAsync(ControllerWorld world)
+    {
+        var marker = VolumeAttachments.NameOf("marker", Driver, "node-2");
+        await AttachAsync(world, marker, "node-2");
+        await world.Api.UntilAsync(() => !Attachments(world).Contains(marker), "the deletion of the marker");
     }
 
     private static IEnumerable<string?> Attachments(ControllerWorld world) =>

@@ -80,9 +80,15 @@ public sealed class AttachDetachController : KeyedController
             if (!await TryAttachAsync(volume, key, cancellationToken)) blocked.Add(volume);
         ReportBlocked(key, blocked);
 
-        AttachmentPlan PlanFor(Node? state) => AttachmentPlan.For(state, needed, attached,
-            v => _attachments.ByIndex(ByVolume, v.Name).Any(a => a.Spec?.NodeName != key), NameInUse);
+        AttachmentPlan PlanFor(Node? state) => AttachmentPlan.For(state, needed, [.. attached.Where(a => !IsLostButClaimed(a, key))],
+            v => _attachments.ByIndex(ByVolume, v.Name).Any(a => a.Spec?.NodeName != key));
     }
+
+    /// <summary>Whether a pod still needs the attachment although its PersistentVolume is missing, as while that is replaced.</summary>
+    private bool IsLostButClaimed(VolumeAttachment attachment, string node) =>
+        AttachmentPlan.VolumeOf(attachment) is { Length: > 0 } volume && _volumes.Get(volume) is null
+        && _pods.OnNode(node).Any(pod => !pod.IsTerminal
+            && PodClaim.Of(pod).Any(c => _claims.Get(pod.Namespace, c.Name)?.Spec?.VolumeName == volume));
 
     /// <summary>The volumes of a pod that must be attached.</summary>
     private IEnumerable<PersistentVolume> VolumesOf(Pod pod) => PodClaim.Of(pod)

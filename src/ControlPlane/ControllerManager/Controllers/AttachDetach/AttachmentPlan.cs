@@ -17,14 +17,13 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     /// <param name="needed">The volumes of the node's pods.</param>
     /// <param name="attached">The attachments to this node.</param>
     /// <param name="isElsewhere">Whether a volume is attached to another node.</param>
-    /// <param name="nameInUse">The name that an attached volume has in the node's <c>volumesInUse</c>.</param>
     public static AttachmentPlan For(Node? node, IReadOnlyList<PersistentVolume> needed, IReadOnlyCollection<VolumeAttachment> attached,
-        Func<PersistentVolume, bool> isElsewhere, Func<VolumeAttachment, string> nameInUse)
+        Func<PersistentVolume, bool> isElsewhere)
     {
         // An attachment that is being deleted must be gone before there can be a new one of the same name.
         var missing = needed.Where(v => attached.All(a => VolumeOf(a) != v.Name)).ToLookup(v => IsExclusive(v) && isElsewhere(v));
         var surplus = attached.Where(a => !a.IsBeingDeleted && needed.All(v => v.Name != VolumeOf(a)))
-            .ToLookup(a => node is null || (!node.IsOutOfService && node.Status?.VolumesInUse?.Contains(nameInUse(a)) == true));
+            .ToLookup(a => node is null || (!node.IsOutOfService && IsInUse(a, node)));
         return new AttachmentPlan([.. missing[false]], [.. missing[true]], [.. surplus[false]], [.. surplus[true]]);
     }
 
@@ -38,4 +37,13 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     /// <summary>Whether the volume can be attached to one node only.</summary>
     public static bool IsExclusive(PersistentVolume volume) =>
         volume.Spec?.AccessModes?.Any(m => m is "ReadWriteMany" or "ReadOnlyMany") != true;
+
+    /// <summary>Compares by the name of the attachment, because its PersistentVolume may have been deleted.</summary>
+    private static bool IsInUse(VolumeAttachment attachment, Node node)
+    {
+        var driver = attachment.Spec?.Attacher ?? "";
+        var prefix = VolumeAttachments.UniqueNameOf("", driver);
+        return (node.Status?.VolumesInUse ?? []).Any(name => name.StartsWith(prefix, StringComparison.Ordinal)
+            && VolumeAttachments.NameOf(name[prefix.Length..], driver, node.Name) == attachment.Name);
+    }
 }
