@@ -52,6 +52,15 @@ public sealed class VolumeBindingTests
             Status = new PersistentVolumeStatus { Phase = phase },
         };
 
+    private static PersistentVolume Local(string name, string uid) => Volume(name, uid) with
+    {
+        Metadata = new ObjectMeta
+        {
+            Name = name,
+            Annotations = new Dictionary<string, string> { [VolumeAnnotations.ProvisionedBy] = VolumeAnnotations.LocalProvisioner },
+        },
+    };
+
     private static StorageClass Class(string name, string provisioner, string mode = "Immediate") =>
         new() { Metadata = new ObjectMeta { Name = name }, Provisioner = provisioner, VolumeBindingMode = mode };
 
@@ -172,7 +181,7 @@ public sealed class VolumeBindingTests
     {
         _classes.Set(Class("", "example.com/disk", Waits));
         _nodes.Set(new Node { Metadata = new ObjectMeta { Name = "yes" } });
-        var volume = Volume("pvc-u1-" + node, uid: "u1", annotations: VolumeAnnotations.ProvisionedBy);
+        var volume = Local("pvc-u1-" + node, "u1");
         var term = new NodeSelectorTerm { MatchFields = [new() { Key = "metadata.name", Operator = "In", Values = [node] }] };
         _volumes.Set(volume with
         {
@@ -183,13 +192,21 @@ public sealed class VolumeBindingTests
     }
 
     [Theory]
-    [InlineData("yes", true)]
+    [InlineData(VolumeAnnotations.LocalProvisioner, true)]
     [InlineData("example.com/disk", false)]
     public void A_claim_gets_no_volume_that_another_provisioner_has_created_for_it(string provisioner, bool isBound)
     {
         _classes.Set(Class("", provisioner));
-        _volumes.Set(Volume("pvc-u1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy));
+        _volumes.Set(Local("pvc-u1", "u1"));
         Assert.Equal(isBound, Plan(Claim()).Claim?.Spec?.VolumeName == "pvc-u1");
+    }
+
+    [Fact]
+    public void A_claim_gets_the_volume_of_a_CSI_driver_although_the_selected_node_is_gone()
+    {
+        _classes.Set(Class("", "yes", Waits));
+        _volumes.Set(Volume("pvc-u1", uid: "u1", annotations: VolumeAnnotations.ProvisionedBy));
+        Assert.Equal("pvc-u1", Plan(Claim(annotations: VolumeAnnotations.SelectedNode)).Claim?.Spec?.VolumeName);
     }
 
     [Theory]
@@ -199,7 +216,7 @@ public sealed class VolumeBindingTests
     public void A_volume_that_was_provisioned_for_an_earlier_claim_can_be_reserved(string mode, string uid)
     {
         _classes.Set(Class("", "example.com/disk", mode));
-        _volumes.Set(Volume("pvc-u0", uid, annotations: VolumeAnnotations.ProvisionedBy));
+        _volumes.Set(Local("pvc-u0", uid));
         Assert.Equal("pvc-u0", Plan(Claim()).Claim?.Spec?.VolumeName);
     }
 

@@ -34,11 +34,12 @@ public static class VolumeMatch
         /// <summary>Whether a provisioner has created the volume.</summary>
         public bool IsProvisioned => volume.Annotations.ContainsKey(VolumeAnnotations.ProvisionedBy);
 
-        /// <summary>Whether a provisioner has created the volume for this claim, and not for an earlier one. This includes every volume
+        /// <summary>Whether our provisioner has created the volume for this claim, and not for an earlier one. This includes every volume
         /// that a stolen node can reserve for the claim: the policy <c>mk-local-provisioner</c> enforces the annotation and the name.
         /// </summary>
         public bool IsProvisionedFor(PersistentVolumeClaim claim) =>
-            volume.IsProvisioned && volume.Name.StartsWith($"pvc-{claim.Uid}", StringComparison.Ordinal);
+            volume.Annotations.GetValueOrDefault(VolumeAnnotations.ProvisionedBy) == VolumeAnnotations.LocalProvisioner
+            && volume.Name.StartsWith($"pvc-{claim.Uid}", StringComparison.Ordinal);
 
         /// <summary>
         /// Whether the volume names this claim. A reference without a UID was written by a user, for any claim of that name.

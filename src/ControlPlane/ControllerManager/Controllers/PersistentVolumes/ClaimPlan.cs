@@ -43,8 +43,7 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
 
     /// <summary>The same goes for a volume that names the claim, but was created by another provisioner than that of its class.</summary>
     private static bool IsUnrequested(PersistentVolumeClaim claim, PersistentVolume volume, StorageClass? storageClass) =>
-        volume.IsReservedFor(claim) && volume.IsProvisionedFor(claim)
-        && volume.Annotations[VolumeAnnotations.ProvisionedBy] != storageClass?.Provisioner;
+        volume.IsReservedFor(claim) && volume.IsProvisionedFor(claim) && storageClass?.Provisioner != VolumeAnnotations.LocalProvisioner;
 
     private static BindingPlan Explain(BindingEvent why) => new() { Event = why };
 
