@@ -99,6 +99,23 @@ public sealed class AttachDetachTests
     }
 
     [Fact]
+    public async Task AVolumeIsDetachedOnlyIfTheNodeHasNotChangedSinceItWasRead()
+    {
+        await using var world = new ControllerWorld(paused: true);
+        var status = new NodeStatus { VolumesAttached = [new() { Name = "disk" }] };
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" }, Status = status });
+        await AttachAsync(world, VolumeAttachments.NameOf("disk-1", Driver, "node-1"), "node-1");
+        await world.UntilCachedAsync<Node>(_ => true);
+        await world.UntilCachedAsync<VolumeAttachment>(_ => true);
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => !Attachments(world).Any(), "no attachment");
+        var write = world.Api.Writes.First(w => w.Contains("\"volumesAttached\":null", StringComparison.Ordinal));
+        Assert.Contains("resourceVersion", write, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task TwoVolumesOfOneDiskAreNotAttachedToDifferentNodes()
     {
         await using var world = new ControllerWorld();

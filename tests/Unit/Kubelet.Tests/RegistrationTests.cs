@@ -43,6 +43,28 @@ public sealed class RegistrationTests : IAsyncLifetime
             names.ToDictionary(name => name, _ => Quantity.FromValue(amount));
     }
 
+    [Fact]
+    public async Task A_volume_is_safe_to_mount_if_it_is_attached_after_its_use_was_reported()
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var agent = new NodeAgent(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
+            new NodeRoomReader("/", new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
+            _world.Time, NullLogger.Instance);
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.VolumesInUse is null) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        Assert.False(agent.HasReported("disk"));
+
+        foreach (var (version, isSafe) in new[] { ("1", false), ("1000", true) })
+        {
+            var status = new NodeStatus { VolumesAttached = [new() { Name = "disk" }] };
+            agent.Observe(new() { Metadata = new() { ResourceVersion = version }, Status = status });
+            Assert.Equal(isSafe, agent.HasReported("disk"));
+        }
+    }
+
     private async Task<IReadOnlyDictionary<string, string>> RegisterAsync(string architecture, params string[] labels)
     {
         await using var client = _api.Client("kubelet");

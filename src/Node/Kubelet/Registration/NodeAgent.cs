@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using MiniKube.Machinery.Api;
@@ -24,6 +25,7 @@ public sealed class NodeAgent(
     private IReadOnlyList<ContainerImage> _images = [];
     private volatile IReadOnlyList<string> _volumes = [];
     private IReadOnlyList<NodeRuntimeHandler> _handlers = [];
+    private long _reportedVersion;
     private DateTimeOffset _reported;
     private bool? _ready;
     private volatile bool _isShuttingDown;
@@ -34,14 +36,22 @@ public sealed class NodeAgent(
     /// <summary>Whether runtime and network were ready at the last look.</summary>
     public bool IsReady => _ready == true;
 
-    /// <summary>Whether the Node's status lists the volume as in use, and no pending update removes it.</summary>
+    /// <summary>Whether the Node's status lists the volume as in use, no pending update removes it, and it was listed as attached
+    /// since then. The controller removes a volume from that list before it detaches it, and only while it is not in use.</summary>
     public bool HasReported(string volume)
     {
-        lock (_volumesGate) return _volumes.Contains(volume);
+        lock (_volumesGate)
+        {
+            return _volumes.Contains(volume) && _node is { Status.VolumesAttached: { } attached } node
+                && VersionOf(node) >= _reportedVersion && attached.Any(v => v.Name == volume);
+        }
     }
 
     /// <summary>The API server's Node object changed.</summary>
-    public void Observe(KubeNode node) => _node = node;
+    public void Observe(KubeNode node)
+    {
+        lock (_volumesGate) _node = node;
+    }
 
     /// <summary>Something happened that the status may have to tell: look now.</summary>
     public void Wake() => _wake.Writer.TryWrite(true);
@@ -165,9 +175,10 @@ public sealed class NodeAgent(
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
             var patch = new JsonObject { ["status"] = status };
-            _node = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
+            var written = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);
-            (_conditions, _volumes, _handlers, _reported) = (conditions, volumes, readiness.Handlers, time.GetUtcNow());
+            EndVolumeReport(written, volumes);
+            (_conditions, _handlers, _reported) = (conditions, readiness.Handlers, time.GetUtcNow());
             if (flipped) Tell(readiness);
             return true;
         }
@@ -194,6 +205,19 @@ public sealed class NodeAgent(
             return volumes;
         }
     }
+
+    private void EndVolumeReport(KubeNode written, IReadOnlyList<string> volumes)
+    {
+        lock (_volumesGate)
+        {
+            (_volumes, _reportedVersion) = (volumes, VersionOf(written));
+            // The watch may have delivered a later change already, and does not repeat it.
+            if (_node is null || VersionOf(_node) < _reportedVersion) _node = written;
+        }
+    }
+
+    private static long VersionOf(KubeNode node) =>
+        long.TryParse(node.ResourceVersion, CultureInfo.InvariantCulture, out var version) ? version : 0;
 
     private void Tell(RuntimeReadiness readiness)
     {

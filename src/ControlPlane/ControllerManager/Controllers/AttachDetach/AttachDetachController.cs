@@ -73,7 +73,7 @@ public sealed class AttachDetachController : KeyedController
         // A volume that a pod needs again gets the whole time when the pod has gone.
         foreach (var attachment in attached.Except(plan.Mounted)) _unneeded.TryRemove(attachment.Uid, out _);
         VolumeAttachment[] detach = [.. plan.Detach, .. plan.Mounted.Where(a => HasTimedOut(key, node, a))];
-        if (node is not null) await ReportAsync(node, attached.Except(detach), cancellationToken);
+        if (node is not null) await ReportAsync(node, attached.Except(detach), isDetaching: detach.Length > 0, cancellationToken);
         foreach (var attachment in detach) await DetachAsync(attachment, cancellationToken);
         var blocked = plan.Blocked.ToList();
         foreach (var volume in node is null ? [] : plan.Attach)
@@ -158,8 +158,10 @@ public sealed class AttachDetachController : KeyedController
         return false;
     }
 
-    /// <summary>Writes the node's <c>volumesAttached</c>, for which the kubelet of Kubernetes waits.</summary>
-    private async Task ReportAsync(Node node, IEnumerable<VolumeAttachment> attachments, CancellationToken cancellationToken)
+    /// <summary>Writes the node's <c>volumesAttached</c>, for which the kubelet waits.</summary>
+    /// <param name="isDetaching">If so, the write fails if the node has changed, because the kubelet may have begun to mount.</param>
+    private async Task ReportAsync(Node node, IEnumerable<VolumeAttachment> attachments, bool isDetaching,
+        CancellationToken cancellationToken)
     {
         string[] names = [.. attachments.Where(a => a is { IsBeingDeleted: false, Status.Attached: true })
             .Select(NameInUse)
@@ -172,6 +174,7 @@ public sealed class AttachDetachController : KeyedController
             ["metadata"] = new JsonObject { ["uid"] = node.Uid },
             ["status"] = new JsonObject { ["volumesAttached"] = names.Length > 0 ? list : null },
         };
+        if (isDetaching) patch["metadata"]!["resourceVersion"] = node.ResourceVersion;
         await Client.Resource<Node>().PatchAsync(null, node.Name, PatchKind.Merge, patch, "status", cancellationToken);
     }
 

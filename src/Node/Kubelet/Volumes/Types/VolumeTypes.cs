@@ -30,7 +30,7 @@ public sealed record VolumeServices
 
     public required string NodeName { get; init; }
 
-    /// <summary>Whether a volume is among the <c>volumesInUse</c> of the Node.</summary>
+    /// <summary>Whether a volume is among the <c>volumesInUse</c> and <c>volumesAttached</c> of the Node.</summary>
     public required Func<string, bool> IsReportedInUse { get; init; }
 
     public required TimeProvider Time { get; init; }

@@ -6,7 +6,8 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 /// <summary>Waits until the control plane has attached a volume to this node. Nodes may only read single attachments, not watch them.
 /// </summary>
-/// <param name="isReported">Whether the status of the node says that a volume is in use. Until then, the controller may detach it.</param>
+/// <param name="isReported">Whether the status of the node says that a volume is in use and attached. Until then, the controller may
+/// detach it.</param>
 public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Func<string, bool> isReported, TimeProvider time)
 {
     private static readonly TimeSpan Longest = TimeSpan.FromSeconds(15);
@@ -19,21 +20,20 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
     public async Task<IReadOnlyDictionary<string, string>> WaitAsync(string driver, string handle, CancellationToken cancellationToken)
     {
         var end = time.GetUtcNow() + Longest;
-        while (!isReported(VolumeAttachments.UniqueNameOf(handle, driver)))
-        {
-            if (time.GetUtcNow() >= end)
-                throw new ObjectUnavailableException("volume has not been added to the list of VolumesInUse in the node's volume status");
-            await Task.Delay(FirstPause, time, cancellationToken);
-        }
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
+            var isProtected = isReported(VolumeAttachments.UniqueNameOf(handle, driver));
             var attachment = await FindAsync(VolumeAttachments.NameOf(handle, driver, nodeName), cancellationToken);
             // The controller may have begun to detach the volume before it saw the pod. It attaches it again afterwards.
             if (attachment is { IsBeingDeleted: true }) throw new VolumeException("volume attachment is being deleted");
             var status = attachment?.Status;
-            if (status?.Attached == true) return status.AttachmentMetadata ?? new Dictionary<string, string>();
-            if (status?.AttachError is { } error) throw new VolumeException(error.Message ?? "the volume cannot be attached");
-            if (time.GetUtcNow() + pause > end)
+            if (isProtected && status?.Attached == true) return status.AttachmentMetadata ?? new Dictionary<string, string>();
+            if (status is { Attached: not true, AttachError: { } error })
+                throw new VolumeException(error.Message ?? "the volume cannot be attached");
+            var isLate = time.GetUtcNow() + pause > end;
+            if (isLate && status?.Attached == true)
+                throw new ObjectUnavailableException("volume is not yet in use and attached according to the node's status");
+            if (isLate)
                 throw new VolumeException($"timed out waiting for external-attacher of {driver} CSI driver to attach volume {handle}");
             await Task.Delay(pause, time, cancellationToken);
         }
