@@ -180,7 +180,7 @@ public class ServiceAccountTokensTests
     [Fact]
     public async Task The_answer_has_the_shortened_lifetime()
     {
-        var answer = await Request("""{"spec":{"expirationSeconds":100000}}""", TimeSpan.FromHours(2));
+        var answer = await Request("""{"spec":{"expirationSeconds":100000}}""", longest: TimeSpan.FromHours(2));
 
         Assert.Equal("7200", answer.Body!.Document["spec"]!["expirationSeconds"]!.ToJsonString());
     }
@@ -198,6 +198,18 @@ public class ServiceAccountTokensTests
         byte[] signature = TokenKey.PrivateFromFile(path).Sign("text"u8);
 
         Assert.Equal([true, true], TokenKey.FromFile(path).Select(k => k.Verify("text"u8, signature)));
+    }
+
+    [Theory]
+    [InlineData("system:kube-controller-manager", "Secret", "02")]
+    [InlineData("system:kube-controller-manager", "Pod", "01")]
+    [InlineData("alice", "Secret", "01")]
+    public async Task Only_the_token_that_is_stored_in_a_Secret_outlasts_the_maximum(string user, string kind, string hour)
+    {
+        _objects.With("", "secrets", """{"metadata":{"name":"p","namespace":"default","uid":"secret-1"}}""");
+        var body = $$"""{"spec":{"expirationSeconds":7200,"boundObjectRef":{"kind":"{{kind}}","apiVersion":"v1","name":"p"} } }""";
+        var answer = await Request(body, user, TimeSpan.FromHours(1));
+        Assert.Equal($"2026-01-01T{hour}:00:00Z", (string)answer.Body!.Document["status"]!["expirationTimestamp"]!);
     }
 
     private static TokenKey NewRsa()
@@ -221,11 +233,11 @@ public class ServiceAccountTokensTests
     private async Task<ControlPlane.ApiServer.Authentication.TokenResult> Check(string token, TokenKey key) =>
         await Tokens(key).AuthenticateTokenAsync(token, [Issuer], default);
 
-    private async Task<SubresourceResult> Request(string body, TimeSpan maxLifetime = default)
+    private async Task<SubresourceResult> Request(string body, string user = "alice", TimeSpan longest = default)
     {
         var context = Requests.Context(
-            _objects, "", "serviceaccounts", name: "web", subresource: "token",
-            services: s => s.AddSingleton(new TokenIssuer(Rsa, Issuer, [Issuer], maxLifetime, _time)));
+            _objects, "", "serviceaccounts", name: "web", user: Requests.User(user), subresource: "token",
+            services: s => s.AddSingleton(new TokenIssuer(Rsa, Issuer, [Issuer], longest, _time)));
         var request = new SubresourceRequest(context, context.Resource, context.Resource.Subresource("token")!, new DefaultHttpContext(),
             new ApiObject(Requests.Json(body)));
         return await new TokenRequestHandler().HandleAsync(request, default);

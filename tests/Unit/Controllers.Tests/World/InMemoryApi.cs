@@ -184,11 +184,12 @@ internal sealed class InMemoryApi : HttpMessageHandler
         var parts = key.Split('|');
         return parts[0] == path.Kind.Plural && (path.Namespace.Length == 0 || parts[1] == path.Namespace)
             && labels.Matches(o["metadata"]!["labels"] as JsonObject)
-            && fields.Matches(f => f == "metadata.name" ? parts[2] : parts[1]);
+            && fields.Matches(f => f == "metadata.name" ? parts[2] : f == "type" ? (string?)o[f] ?? "" : parts[1]);
     }
 
     private JsonObject Create(ApiPath path, JsonObject o)
     {
+        if (path.Subresource == "token") OnWrite(path.Kind, o);
         if (path.Subresource.Length > 0 || path.Kind.Kind == "Event" && path.Name.Length > 0) return o;
         var metadata = Object(o, "metadata");
         var uid = Guid.NewGuid().ToString();

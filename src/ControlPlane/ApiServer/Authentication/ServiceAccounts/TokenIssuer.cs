@@ -19,15 +19,16 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
 
     /// <param name="lifetime">The requested lifetime; limited to the server's maximum.</param>
     /// <param name="fill">Adds the object that the token is bound to.</param>
+    /// <param name="isUnlimited">Whether the maximum does not apply.</param>
     public IssuedToken Issue(string ns, BoundRef account, IReadOnlyList<string> audiences, TimeSpan lifetime,
-        Func<TokenClaims, TokenClaims>? fill = null)
+        Func<TokenClaims, TokenClaims>? fill = null, bool isUnlimited = false)
     {
         var now = time.GetUtcNow();
         var claims = new TokenClaims
         {
             Issuer = issuer,
             Audiences = audiences.Count > 0 ? audiences : defaultAudiences,
-            Expires = now + Limited(lifetime),
+            Expires = now + (isUnlimited ? lifetime : Limited(lifetime)),
             NotBefore = now,
             Namespace = ns,
             ServiceAccount = account,

@@ -36,9 +36,11 @@ public sealed class TokenRequestHandler : ISubresourceHandler
                 $"the UID in the token request ({asked.Uid}) does not match the UID of the service account ({account.Uid})");
         var bind = asked.Spec?.BoundObjectRef is { } reference ? await BindAsync(context, reference, cancellationToken) : null;
         var audiences = asked.Spec?.Audiences is { Count: > 0 } given ? given : issuer.DefaultAudiences;
+        // As in Kubernetes, the token that the controller manager writes into a Secret lasts as long as the Secret.
+        var isUnlimited = context.User.Name == "system:kube-controller-manager" && asked.Spec?.BoundObjectRef?.Kind == "Secret";
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
-            bind);
-        var granted = (long)issuer.Limited(TimeSpan.FromSeconds(seconds)).TotalSeconds;
+            bind, isUnlimited);
+        var granted = isUnlimited ? seconds : (long)issuer.Limited(TimeSpan.FromSeconds(seconds)).TotalSeconds;
         if (granted < seconds) context.AddWarning($"requested expiration of {seconds} seconds shortened to {granted} seconds");
         context.Audit?.Annotate("authentication.kubernetes.io/issued-credential-id", $"JTI={issued.Id}");
         return SubresourceResult.Created(ApiObject.Of(asked with

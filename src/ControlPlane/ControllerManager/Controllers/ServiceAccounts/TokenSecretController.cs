@@ -1,4 +1,7 @@
+using System.Buffers.Text;
 using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Authentication;
@@ -74,12 +77,28 @@ public sealed class TokenSecretController : KeyedController
         if (_authorityFile.Length > 0)
             changed |= Put(data, "ca.crt", await File.ReadAllBytesAsync(_authorityFile, cancellationToken));
         changed |= Put(data, "namespace", Encoding.UTF8.GetBytes(secret.Namespace));
-        if (data.GetValueOrDefault("token") is not { Length: > 0 })
+        if (data.GetValueOrDefault("token") is not { Length: > 0 } token || IsOfAnotherSecret(token, secret))
             changed |= Put(data, "token", Encoding.ASCII.GetBytes(await IssueAsync(secret, account, cancellationToken)));
         if (!changed)
             return null;
         var annotations = new Dictionary<string, string>(secret.Annotations, StringComparer.Ordinal) { [AccountUid] = account.Uid };
         return secret with { Data = data, Metadata = secret.Metadata! with { Annotations = annotations } };
+    }
+
+    /// <summary>A Secret that was created from an export has the token of the original, which the API server refuses.</summary>
+    private static bool IsOfAnotherSecret(byte[] token, Secret secret)
+    {
+        try
+        {
+            return Encoding.ASCII.GetString(token).Split('.') is [_, var claims, _]
+                && (string?)JsonNode.Parse(Base64Url.DecodeFromChars(claims))?["kubernetes.io"]?["secret"]?["uid"] is { } uid
+                && uid != secret.Uid;
+        }
+        catch (Exception e) when (e is FormatException or JsonException or InvalidOperationException or ArgumentException)
+        {
+            // Users can store anything as the token.
+            return false;
+        }
     }
 
     private static bool Put(Dictionary<string, byte[]> data, string key, byte[] value)
