@@ -22,6 +22,15 @@ public sealed class TokenSecretTests
         Assert.Equal(isReplaced ? "new" : token, await FillAsync(world, token));
     }
 
+    [Fact]
+    public async Task ATokenIsRequestedOnlyForTheAccountThatTheSecretWillName()
+    {
+        await using var world = new ControllerWorld();
+        await FillAsync(world, "");
+        var request = world.Api.Writes.First(w => w.Contains("/ci/token", StringComparison.Ordinal));
+        Assert.Contains(world.All<ServiceAccount>()[0].Uid, request, StringComparison.Ordinal);
+    }
+
     private static async Task<string> FillAsync(ControllerWorld world, string token)
     {
         world.Api.OnWrite += (_, o) =>

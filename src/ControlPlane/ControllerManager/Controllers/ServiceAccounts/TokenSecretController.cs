@@ -115,6 +115,8 @@ public sealed class TokenSecretController : KeyedController
         {
             ApiVersion = "authentication.k8s.io/v1",
             Kind = "TokenRequest",
+            // The cached account may have been replaced. With its UID, the Secret would be deleted.
+            Metadata = new ObjectMeta { Uid = account.Uid },
             Spec = new TokenRequestSpec
             {
                 ExpirationSeconds = Forever,
