@@ -93,6 +93,44 @@ public sealed class StaleEndpointsTests
         }
     }
 
+    [Fact]
+    public async Task EndpointsThatAUserWritesBeforeRemovingTheSelectorAreKept()
+    {
+        await using var world = new ControllerWorld();
+        var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
+        await world.UntilCachedAsync<Endpoints>(_ => true);
+        await UntilReconciledAsync(world, "first");
+
+        await world.PatchAsync(new Endpoints { Metadata = Named("web") }, """{"subsets":[{"addresses":[{"ip":"192.0.2.1"}]}]}""");
+        await world.UntilCachedAsync<Endpoints>(e => e.Subsets is { Count: > 0 });
+        await UntilReconciledAsync(world, "second");
+        await world.PatchAsync(service, """{"spec":{"selector":null}}""");
+
+        Assert.Single(world.All<Endpoints>().Single(e => e.Name == "web").Subsets ?? []);
+    }
+
+    [Fact]
+    public async Task EndpointsAreDeletedOnlyAsTheCacheHasThem()
+    {
+        await using var world = new ControllerWorld();
+        var service = await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = App } });
+        await world.UntilCachedAsync<Endpoints>(_ => true);
+        var uid = world.All<Endpoints>()[0].Uid;
+
+        await world.DeleteAsync(service);
+
+        await world.Api.UntilAsync(() => world.All<Endpoints>().Count == 0, "the deletion");
+        var deletion = world.Api.Writes.First(w => w.Contains("DELETE /api/v1/namespaces/default/endpoints", StringComparison.Ordinal));
+        Assert.Contains(uid, deletion, StringComparison.Ordinal);
+    }
+
+    /// <summary>Waits for the Endpoints of another Service, which is queued after all earlier work.</summary>
+    private static async Task UntilReconciledAsync(ControllerWorld world, string marker)
+    {
+        await world.CreateAsync(new Service { Metadata = Named(marker), Spec = new ServiceSpec { Selector = App } });
+        await world.UntilCachedAsync<Endpoints>(e => e.Name == marker);
+    }
+
     private static ObjectMeta Named(string name) => new() { Namespace = "default", Name = name, Labels = App };
 
     private static Task UntilEndpointsAsync(ControllerWorld world, params string[] pods) => world.Api.UntilAsync(

@@ -62,7 +62,7 @@ internal sealed class StaleEndpoints(ILister<Pod> pods)
         return endpoints with { Subsets = [.. subsets.Where(s => s.Addresses?.Count + s.NotReadyAddresses?.Count > 0)] };
     }
 
-    private static IEnumerable<EndpointAddress> Addresses(Endpoints endpoints) =>
+    public static IEnumerable<EndpointAddress> Addresses(Endpoints endpoints) =>
         (endpoints.Subsets ?? []).SelectMany(s => (s.Addresses ?? []).Concat(s.NotReadyAddresses ?? []));
 
     private EndpointAddress[] Current(IReadOnlyList<EndpointAddress>? all) => [.. (all ?? []).Where(a => IsCurrent(a.TargetRef, a.Ip))];

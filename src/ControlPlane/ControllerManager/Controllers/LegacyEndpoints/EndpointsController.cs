@@ -24,7 +24,8 @@ public sealed class EndpointsController : KeyedController
         endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _endpoints, _pods) = (services.Lister, endpoints.Lister, pods.Lister);
         EnqueueOnChange(services);
-        EnqueueOnChange(endpoints);
+        endpoints.AddHandler(EndpointsWritten, (_, now) => EndpointsWritten(now), e => Queue.Add(e.Key));
+        Resync(endpoints, e => Queue.Add(e.Key));
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
     }
 
@@ -66,12 +67,20 @@ public sealed class EndpointsController : KeyedController
     {
         try
         {
-            await Client.Resource<Endpoints>().DeleteAsync(endpoints.Namespace, endpoints.Name, null, cancellationToken);
+            await Client.Resource<Endpoints>().DeleteAsync(endpoints.Namespace, endpoints.Name,
+                new DeleteOptions { Preconditions = new() { Uid = endpoints.Uid, ResourceVersion = endpoints.ResourceVersion } },
+                cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
             // Already gone.
         }
+    }
+
+    /// <summary>Addresses that a user has written are no reason to act: the selector of the Service may be about to be removed.</summary>
+    private void EndpointsWritten(Endpoints endpoints)
+    {
+        if (StaleEndpoints.Addresses(endpoints).All(a => a.TargetRef?.Kind == "Pod")) Queue.Add(endpoints.Key);
     }
 
     private void PodUpdated(Pod old, Pod now)
