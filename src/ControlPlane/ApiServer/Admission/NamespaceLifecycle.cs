@@ -50,14 +50,15 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
         return attributes.Operation == AdmissionOperation.Create && IsTerminating(ns) ? throw Terminating(attributes) : ns;
     }
 
-    // A namespace that was just created through another server may not be in this cache yet.
+    // A namespace that was just created through another server may not be in this cache yet, which may still have its predecessor.
     private static async ValueTask<Namespace?> FindAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         var objects = attributes.Context.Objects;
         var descriptor = objects.Resource("", "namespaces");
-        var cached = await objects.FindAsync(descriptor, "", attributes.Namespace, cancellationToken);
-        return cached?.As<Namespace>()
-            ?? (await objects.GetFreshAsync(descriptor, "", attributes.Namespace, cancellationToken))?.As<Namespace>();
+        var cached = (await objects.FindAsync(descriptor, "", attributes.Namespace, cancellationToken))?.As<Namespace>();
+        return cached is not null && !(attributes.Operation == AdmissionOperation.Create && IsTerminating(cached))
+            ? cached
+            : (await objects.GetFreshAsync(descriptor, "", attributes.Namespace, cancellationToken))?.As<Namespace>();
     }
 
     private static bool IsTerminating(Namespace ns) => ns.IsBeingDeleted || ns.Status?.Phase == "Terminating";

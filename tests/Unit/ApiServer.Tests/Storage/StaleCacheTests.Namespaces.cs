@@ -39,17 +39,7 @@ public sealed partial class StaleCacheTests
             _app.Services.GetRequiredService<SilentWatch>().Responses.Writer.TryWrite(new() { Header = new() { Revision = 100 } });
             throw new RpcException(new(StatusCode.Unavailable, "etcdserver: leader changed"));
         };
-        var context = new RequestContext
-        {
-            User = Context("create", "new", false).User,
-            Verb = "create",
-            Resource = StoredObjects.ConfigMaps,
-            Namespace = "default",
-            Time = TimeProvider.System,
-            Objects = new CacheReader(_storage.Caches, _storage.Registry),
-            Writer = new InMemoryObjects(),
-            Services = _app.Services,
-        };
+        var context = CreationContext();
         var obj = new ApiObject(Requests.Json("""{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"new"}}"""));
 
         var refusal = (StatusException?)await Record.ExceptionAsync(
@@ -83,4 +73,30 @@ public sealed partial class StaleCacheTests
         Assert.Equal(code, refusal?.Code);
         Assert.Equal(code is null, await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "new", default) is not null);
     }
+
+    [Fact]
+    public async Task A_namespace_that_was_created_again_is_not_taken_for_its_terminating_predecessor()
+    {
+        const string Key = "/registry/namespaces/default";
+        var (store, context) = (_app.Services.GetRequiredService<SilentStore>(), CreationContext());
+        store.Set(Key, """{"metadata":{"uid":"old","deletionTimestamp":"2020-01-01T00:00:00Z"}}""");
+        await _storage.Caches.LoadAsync(_storage.Caches.For(context.Objects.Resource("", "namespaces")), default);
+        store.Set(Key, ActiveNamespace);
+
+        await _storage.Registry.CreateAsync(context, Named("new"), new AdmissionGate([new NamespaceLifecycle()], []), default);
+
+        Assert.NotNull(await _storage.Registry.GetAsync(StoredObjects.ConfigMaps, "default", "new", default));
+    }
+
+    private RequestContext CreationContext() => new()
+    {
+        User = Context("create", "new", false).User,
+        Verb = "create",
+        Resource = StoredObjects.ConfigMaps,
+        Namespace = "default",
+        Time = TimeProvider.System,
+        Objects = new CacheReader(_storage.Caches, _storage.Registry),
+        Writer = new InMemoryObjects(),
+        Services = _app.Services,
+    };
 }
