@@ -1,5 +1,9 @@
 using System.Net;
+using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControllerManager.Tests;
 
@@ -16,6 +20,25 @@ public sealed class CidrAllocatorTests
         Assert.Equal("10.244.3.0/24", allocator.Allocate());
         Assert.Equal("10.244.0.0/24", allocator.Allocate());
         Assert.Null(allocator.Allocate());
+    }
+
+    [Fact]
+    public async Task ACidrThatTwoNodesHadIsNotFreeWhenOneIsDeleted()
+    {
+        await using var world = new ControllerWorld(new ControllerManagerOptions { AllocateNodeCidrs = true, ClusterCidr = "10.0.0.0/23" });
+        var same = new NodeSpec { PodCIDR = "10.0.0.0/24", PodCIDRs = ["10.0.0.0/24"] };
+        await world.CreateAsync(new Node { Metadata = new() { Name = "a" }, Spec = same });
+        var deleted = await world.CreateAsync(new Node { Metadata = new() { Name = "b" }, Spec = same });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "c" } });
+        await world.Api.UntilAsync(() => CidrOf("c") is not null, "the last CIDR");
+
+        await world.DeleteAsync(deleted);
+        await world.CreateAsync(new Node { Metadata = new() { Name = "d" } });
+
+        await world.Api.UntilAsync(() => CidrOf("d") is not null || world.All<Event>().Any(e => e.Reason == "CIDRNotAvailable"), "an end");
+        Assert.Null(CidrOf("d"));
+
+        string? CidrOf(string node) => world.All<Node>().Single(n => n.Name == node).Spec?.PodCIDR;
     }
 
     [Fact]

@@ -14,7 +14,6 @@ public sealed class NodeIpamController : KeyedController
     private readonly ILister<Node> _nodes;
     private readonly IReadOnlyList<CidrAllocator> _allocators;
     private readonly Dictionary<string, IReadOnlyList<string>> _given = new(StringComparer.Ordinal);
-    private bool _occupied;
 
     /// <param name="allocators">One for each address family.</param>
     public NodeIpamController(ControllerContext context, IReadOnlyList<CidrAllocator> allocators)
@@ -32,7 +31,6 @@ public sealed class NodeIpamController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
-        OccupyKnown();
         var node = _nodes.Get(null, key);
         if (node is null || node.PodCidrs.Count > 0)
         {
@@ -47,6 +45,7 @@ public sealed class NodeIpamController : KeyedController
 
     private string[] Allocate(Node node)
     {
+        OccupyKnown();
         string[] cidrs = [.. _allocators.Select(a => a.Allocate()).OfType<string>()];
         Note(node.Name, cidrs);
         if (cidrs.Length == _allocators.Count) return cidrs;
@@ -55,12 +54,13 @@ public sealed class NodeIpamController : KeyedController
         throw new InvalidOperationException($"no pod CIDR is left for node {node.Name}");
     }
 
-    /// <summary>Marks the CIDRs of all nodes as allocated before the first allocation, so that no two nodes get the same one.</summary>
+    /// <summary>Marks the CIDRs of all nodes as allocated before each allocation, because a CIDR that one node has released may
+    /// belong to another, as after a restore.</summary>
     private void OccupyKnown()
     {
-        if (_occupied) return;
-        foreach (var node in _nodes.List()) Note(node.Name, node.PodCidrs);
-        _occupied = true;
+        foreach (var node in _nodes.List().Where(n => n.PodCidrs.Count > 0)) Note(node.Name, node.PodCidrs);
+        foreach (var cidr in _given.Values.SelectMany(cidrs => cidrs))
+            foreach (var allocator in _allocators) allocator.Occupy(cidr);
     }
 
     /// <summary>Releases the CIDRs that a node had, and occupies those that it has.</summary>
