@@ -1,3 +1,4 @@
+using System.Net;
 using MiniKube.ControlPlane.ControllerManager.Controllers;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeIpam;
 using MiniKube.Machinery.Api.Rules;
@@ -21,8 +22,7 @@ public sealed record ControllerManagerOptions
     [Flag("cluster-cidr", "CIDR range for pods in the cluster. For dual stack, an IPv6 range follows after a comma.")]
     public string ClusterCidr { get; init; } = "10.244.0.0/16";
 
-    [Flag("service-cluster-ip-range",
-        "CIDR range for Services in the cluster. Accepted for compatibility; the API server allocates from its own flag.")]
+    [Flag("service-cluster-ip-range", "CIDR range for Services in the cluster. No node gets a CIDR that overlaps it.")]
     public string ServiceClusterIpRange { get; init; } = "";
 
     [Flag("allocate-node-cidrs", "Allocate a CIDR for the pods of each node.")]
@@ -79,15 +79,24 @@ public sealed record ControllerManagerOptions
     /// <exception cref="FormatException">The cluster CIDR is invalid.</exception>
     /// <exception cref="ArgumentException">A mask size does not fit it.</exception>
     public IReadOnlyList<CidrAllocator> NodeCidrAllocators() => [.. IpFamily.ParseNetworks(ClusterCidr)
-        .Zip([NodeCidrMaskSizeIPv4 ?? NodeCidrMaskSize, NodeCidrMaskSizeIPv6], (network, size) => new CidrAllocator(network, size))];
+        .Zip([NodeCidrMaskSizeIPv4 ?? NodeCidrMaskSize, NodeCidrMaskSizeIPv6], NodeCidrAllocator)];
 
     /// <summary>The first error in the options, or null.</summary>
     public string? Validate()
     {
         if (AllocateNodeCidrs && IpFamily.ValidateCidrs(ClusterCidr) is { } invalid) return $"--cluster-cidr: {invalid}";
+        if (AllocateNodeCidrs && ServiceClusterIpRange.Length > 0 && IpFamily.ValidateCidrs(ServiceClusterIpRange) is { } problem)
+            return $"--service-cluster-ip-range: {problem}";
         if (RootCaFile.Length > 0 && !File.Exists(RootCaFile)) return $"--root-ca-file: {RootCaFile} does not exist";
         if (MaxEndpointsPerSlice is < 1 or > 1000) return "--max-endpoints-per-slice must be between 1 and 1000";
         if (Signing.Validate() is { } error) return error;
         return Process.Validate([.. ControllerTable.For(this).Select(c => c.Name)]);
+    }
+
+    private CidrAllocator NodeCidrAllocator(IPNetwork network, int maskSize)
+    {
+        var allocator = new CidrAllocator(network, maskSize);
+        foreach (var services in ServiceClusterIpRange.Split(',')) allocator.Occupy(services);
+        return allocator;
     }
 }

@@ -42,6 +42,10 @@ public sealed class CidrAllocatorTests
     }
 
     [Fact]
+    public void NoNodeGetsAPartOfTheServiceRange() => Assert.Equal("10.244.2.0/24",
+        new ControllerManagerOptions { ServiceClusterIpRange = "10.244.0.0/23,fd00::/108" }.NodeCidrAllocators()[0].Allocate());
+
+    [Fact]
     public void ForeignAndLargerNetworksAreUnderstood()
     {
         var allocator = new CidrAllocator(IPNetwork.Parse("10.244.0.0/22"), 24);
