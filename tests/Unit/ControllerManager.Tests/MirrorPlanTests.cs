@@ -62,6 +62,13 @@ public sealed class MirrorPlanTests
     }
 
     [Fact]
+    public void AServiceThatIsBeingDeletedKeepsItsSlices()
+    {
+        var deleting = Service with { Metadata = Service.Metadata! with { DeletionTimestamp = DateTimeOffset.UnixEpoch } };
+        Assert.Empty(MirrorPlan.For(Endpoints("10.1.2.3"), deleting, MirrorPlan.For(Endpoints("10.1.2.3"), Service, []).Create).Delete);
+    }
+
+    [Fact]
     public void SlicesGoWithTheObjectOrWhenAnotherControllerProvidesThem()
     {
         EndpointSlice[] slices = [.. MirrorPlan.For(Endpoints("10.1.2.3"), Service, []).Create];

@@ -37,6 +37,22 @@ public sealed class StaleEndpointsTests
     }
 
     [Fact]
+    public async Task AServiceThatIsBeingDeletedGetsNewPods()
+    {
+        await using var world = new ControllerWorld();
+        var metadata = Named("web") with { Finalizers = ["example.com/keep"] };
+        var service = await world.CreateAsync(new Service { Metadata = metadata, Spec = new ServiceSpec { Selector = App } });
+        await world.CreateAsync(new Pod { Metadata = Named("old"), Spec = Template("v1").Spec });
+        await UntilEndpointsAsync(world, "old");
+        await world.DeleteAsync(service);
+        await world.UntilCachedAsync<Service>(s => s.IsBeingDeleted);
+
+        await world.CreateAsync(new Pod { Metadata = Named("new"), Spec = Template("v1").Spec });
+
+        await UntilEndpointsAsync(world, "old", "new");
+    }
+
+    [Fact]
     public async Task AMirroredSliceLosesOldAddressesEvenIfItsUpdateIsRefused()
     {
         await using var world = new ControllerWorld();

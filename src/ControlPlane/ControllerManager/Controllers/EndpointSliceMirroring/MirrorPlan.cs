@@ -22,7 +22,7 @@ public static class MirrorPlan
 
     /// <summary>Whether nobody else provides slices: the Service has no selector, and the object does not refuse to be mirrored.</summary>
     public static bool IsMirrored(Endpoints? endpoints, Service? service) =>
-        endpoints is { IsBeingDeleted: false } && service is { IsBeingDeleted: false, Spec.Selector: null or { Count: 0 } }
+        endpoints is { IsBeingDeleted: false } && service is { Spec.Selector: null or { Count: 0 } }
         && endpoints.Labels.GetValueOrDefault(SkipLabel) != "true" && !endpoints.Annotations.ContainsKey(LeaderAnnotation);
 
     /// <param name="existing">The slices of the Service that this controller manages.</param>

@@ -42,7 +42,7 @@ public sealed class EndpointSliceController : KeyedController
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
         // Slices of a deleted Service are garbage collected.
-        if (_services.Get(key) is not { } service || service.IsBeingDeleted || !ServicePods.IsManaged(service))
+        if (_services.Get(key) is not { } service || !ServicePods.IsManaged(service))
         {
             await RemoveStaleAsync(key, cancellationToken);
             return;
@@ -51,6 +51,8 @@ public sealed class EndpointSliceController : KeyedController
         var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
         var client = Client.Resource<EndpointSlice>();
+        // A finalizer can keep a Service in use for long, but the garbage collector may be waiting for its slices to go.
+        if (service.IsBeingDeleted) plan = plan with { Create = [] };
         if (plan.Create.Count > 0)
         {
             var current = await ListAsync(client, service, EndpointSlicePlan.ManagedBy, cancellationToken);

@@ -37,14 +37,14 @@ public sealed class EndpointsController : KeyedController
             if (existing is not null && EndpointsPlan.IsGenerated(existing)) await DeleteAsync(existing, cancellationToken);
             return;
         }
-        if (service.IsBeingDeleted || !ServicePods.IsManaged(service))
+        if (!ServicePods.IsManaged(service))
         {
             await RemoveStaleAsync(existing, cancellationToken);
             return;
         }
         var selector = Selector.From(service.Spec!.Selector);
         var wanted = EndpointsPlan.For(service, _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels)), existing);
-        if (wanted is null) return;
+        if (wanted is null || (existing is null && service.IsBeingDeleted)) return;
         var client = Client.Resource<Endpoints>();
         var write = existing is null ? client.CreateAsync(wanted, cancellationToken) : client.UpdateAsync(wanted, cancellationToken);
         await StaleEndpoints.RemoveIfRefusedAsync(write, () => RemoveStaleAsync(existing, cancellationToken), Report);
