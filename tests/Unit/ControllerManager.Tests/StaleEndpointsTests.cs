@@ -52,6 +52,25 @@ public sealed class StaleEndpointsTests
         await UntilEndpointsAsync(world, "old", "new");
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ASliceThatIsMovedToAnotherServiceIsReplaced(bool isMirrored)
+    {
+        await using var world = new ControllerWorld();
+        var subset = new EndpointSubset { Addresses = [new() { Ip = "10.0.0.1" }] };
+        if (isMirrored) await world.CreateAsync(new Endpoints { Metadata = Named("web"), Subsets = [subset] });
+        await world.CreateAsync(new Service { Metadata = Named("web"), Spec = new ServiceSpec { Selector = isMirrored ? null : App } });
+        await world.UntilCachedAsync<EndpointSlice>(_ => true);
+        await UntilReconciledAsync(world, "marker");
+
+        await world.PatchAsync(OfWeb()!, """{"metadata":{"labels":{"kubernetes.io/service-name":"other"}}}""");
+
+        await world.Api.UntilAsync(() => OfWeb() is not null, "a new slice");
+
+        EndpointSlice? OfWeb() => world.All<EndpointSlice>().FirstOrDefault(s => s.Labels[EndpointSlicePlan.ServiceNameLabel] == "web");
+    }
+
     [Fact]
     public async Task AMirroredSliceLosesOldAddressesEvenIfItsUpdateIsRefused()
     {

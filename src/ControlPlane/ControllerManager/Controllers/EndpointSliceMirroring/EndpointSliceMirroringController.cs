@@ -23,7 +23,7 @@ public sealed class EndpointSliceMirroringController : KeyedController
         (_endpoints, _services, _slices) = (endpoints.Lister, services.Lister, slices.Lister);
         EnqueueOnChange(endpoints);
         EnqueueOnChange(services);
-        slices.AddHandler(Enqueue, (_, now) => Enqueue(now), Enqueue);
+        slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)

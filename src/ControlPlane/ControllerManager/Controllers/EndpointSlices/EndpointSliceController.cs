@@ -34,7 +34,7 @@ public sealed class EndpointSliceController : KeyedController
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
         _maxPerSlice = maxPerSlice;
         EnqueueOnChange(services);
-        slices.AddHandler(s => Queue.Add(KeyOfService(s)), (_, s) => Queue.Add(KeyOfService(s)), s => Queue.Add(KeyOfService(s)));
+        slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
         nodes.AddHandler(node => NodeChanged(null, node), NodeChanged);
     }
@@ -107,6 +107,8 @@ public sealed class EndpointSliceController : KeyedController
         foreach (var pod in _pods.OnNode(now.Name)) EnqueueServices(pod);
     }
 
+    private void Enqueue(EndpointSlice slice) => Queue.Add(KeyOfService(slice));
+
     private void PodUpdated(Pod old, Pod now)
     {
         if (!ServicePods.Differ(old, now)) return;
@@ -116,7 +118,7 @@ public sealed class EndpointSliceController : KeyedController
 
     private void EnqueueServices(Pod pod)
     {
-        foreach (var slice in _slices.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Queue.Add(KeyOfService(slice));
+        foreach (var slice in _slices.ByIndex(StaleEndpoints.ByPod, pod.Uid)) Enqueue(slice);
         foreach (var service in _services.InNamespace(pod.Namespace))
         {
             if (ServicePods.IsManaged(service) && Selector.Matches(service.Spec!.Selector!, pod.Labels)) Queue.Add(service.Key);
