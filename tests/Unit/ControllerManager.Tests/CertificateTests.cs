@@ -114,7 +114,7 @@ public sealed class CertificateTests
     }
 
     [Fact]
-    public void An_undecided_request_is_kept_for_a_day_and_a_decided_one_for_an_hour()
+    public void An_undecided_or_unsigned_request_is_kept_for_a_day_and_a_decided_one_for_an_hour()
     {
         var request = new CertificateSigningRequest { Metadata = new ObjectMeta { CreationTimestamp = new Time(Now) } };
         Assert.Equal(Now.AddDays(1), CleanerController.ExpiryOf(request)!.Value, TimeSpan.FromSeconds(1));
@@ -124,7 +124,7 @@ public sealed class CertificateTests
         var late = denied with { LastUpdateTime = DateTimeOffset.MaxValue };
         Assert.Equal(DateTimeOffset.MaxValue, CleanerController.ExpiryOf(request with { Status = new() { Conditions = [late] } }));
         request = request with { Status = new CertificateSigningRequestStatus { Conditions = [denied with { Type = "Approved" }] } };
-        Assert.Null(CleanerController.ExpiryOf(request));
+        Assert.Equal(Now.AddDays(1), CleanerController.ExpiryOf(request)!.Value, TimeSpan.FromSeconds(1));
     }
 
     private static X509Certificate2 Issue(CertificateSigningRequestSpec spec, CertificateAuthority authority) =>

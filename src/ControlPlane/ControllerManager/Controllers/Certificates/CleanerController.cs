@@ -7,7 +7,8 @@ using MiniKube.Machinery.Controllers;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.Certificates;
 
-/// <summary>Deletes certificate signing requests an hour after they were decided, and those that nobody decided after a day.</summary>
+/// <summary>Deletes certificate signing requests an hour after they were decided, and those that nobody decided or signed after a
+/// day.</summary>
 public sealed class CleanerController : KeyedController
 {
     private static readonly TimeSpan Decided = TimeSpan.FromHours(1);
@@ -22,14 +23,14 @@ public sealed class CleanerController : KeyedController
         requests.AddHandler(r => Queue.Add(r.Key), (_, r) => Queue.Add(r.Key));
     }
 
-    /// <summary>When the request can be deleted. Null if it has been approved and the signer has not responded yet.</summary>
+    /// <summary>When the request can be deleted.</summary>
     public static DateTimeOffset? ExpiryOf(CertificateSigningRequest request)
     {
         var decision = request.Find(SigningRequestState.Denied) ?? request.Find(SigningRequestState.Failed)
             ?? (request.IsIssued ? request.Find(SigningRequestState.Approved) : null);
         if (decision is not null)
             return decision.LastUpdateTime?.Value.Plus(Decided);
-        return request.Status?.Conditions is { Count: > 0 } ? null : request.Metadata?.CreationTimestamp?.Value + Pending;
+        return (request.Find(SigningRequestState.Approved)?.LastUpdateTime ?? request.Metadata?.CreationTimestamp)?.Value.Plus(Pending);
     }
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
