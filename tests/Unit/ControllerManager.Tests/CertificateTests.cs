@@ -104,6 +104,23 @@ public sealed class CertificateTests
     }
 
     [Fact]
+    public void An_authority_without_a_key_identifier_signs()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=own", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(true, false, 0, true));
+        using var own = request.CreateSelfSigned(Now.AddDays(-1), Now.AddDays(1));
+        var file = Path.GetTempFileName();
+        File.WriteAllLines(file, [own.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem()]);
+        using var authority = CertificateAuthority.Load(file, file);
+        File.Delete(file);
+
+        using var issued = Issue(Spec(CertificateSigners.Client, "CN=alice", ClientUsages), authority);
+
+        Assert.True(TlsTrust.IsIssuedBy(issued, [own], CertificateUsage.Client));
+    }
+
+    [Fact]
     public void A_serving_certificate_has_the_requested_names()
     {
         using var authority = CertificateAuthority.Create("test");

@@ -70,7 +70,8 @@ public sealed class CertificateAuthority : IDisposable
     public string Sign(CertificateRequest request, DateTimeOffset end)
     {
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(false, false, 0, true));
-        request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_certificate, true, false));
+        if (_certificate.Extensions.OfType<X509SubjectKeyIdentifierExtension>().Any())
+            request.CertificateExtensions.Add(X509AuthorityKeyIdentifierExtension.CreateFromCertificate(_certificate, true, false));
         var last = new DateTimeOffset(_certificate.NotAfter.ToUniversalTime());
         using var ecdsa = _certificate.GetECDsaPrivateKey();
         using var rsa = _certificate.GetRSAPrivateKey();
