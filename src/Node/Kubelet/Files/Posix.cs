@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using System.Text;
 using static MiniKube.Machinery.Hosting.Files.FolderCalls;
 
 namespace MiniKube.Node.Kubelet.Files;
@@ -76,6 +77,17 @@ internal static partial class Posix
         return CompareTasks(RuntimeInformation.ProcessArchitecture == Architecture.X64 ? kcmpX64 : kcmpArm64, thread, other, files) > 0;
     }
 
+    /// <summary>The absolute path without links, as the mount table has it. The last components do not have to exist.</summary>
+    public static string RealPath(string path)
+    {
+        const int pathMax = 4096;
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path));
+        var resolved = new byte[pathMax];
+        return RealPathCall(full, ref resolved[0]) != 0
+            ? Encoding.UTF8.GetString(resolved).Split('\0', 2)[0]
+            : Path.Join(RealPath(Path.GetDirectoryName(full)!), Path.GetFileName(full));
+    }
+
     public static bool IsMountPoint(string path) => MountTable.Read().Any(m => m.Point == path);
 
     /// <summary>Every mount at or below the folder, deepest first.</summary>
@@ -115,6 +127,9 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "statfs", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int StatFs(string path, ref byte answer);
+
+    [LibraryImport("libc", EntryPoint = "realpath", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint RealPathCall(string path, ref byte resolved);
 
     [LibraryImport("libc", EntryPoint = "rename", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
     private static partial int RenameCall(string from, string to);
