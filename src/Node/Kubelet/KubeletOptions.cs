@@ -112,7 +112,7 @@ public sealed record KubeletOptions
         "IDs for pods with hostUsers: false, as first:count. The default is the range of kubelet in /etc/subuid, or all above 65535.")]
     public string? UserNamespaceIds { get; init; }
 
-    [Flag("eviction-hard", "Thresholds below which the node is under pressure: memory.available<100Mi,…")]
+    [Flag("eviction-hard", "Thresholds below which the node is under pressure: memory.available<100Mi,… 0% and 100% turn a signal off.")]
     public string[]? EvictionHard { get; init; }
 
     [Flag("container-log-max-size", "The size at which the log of a container is rotated.")]

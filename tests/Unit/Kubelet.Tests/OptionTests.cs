@@ -24,4 +24,18 @@ public sealed class OptionTests : IDisposable
         var relative = Path.GetRelativePath(".", link) + "/new/kubelet";
         Assert.Equal(data + "/new/kubelet", KubeletSettings.From(Flags with { RootDir = relative }, "m").RootDir);
     }
+
+    [Theory]
+    [InlineData("0%")]
+    [InlineData("100%")]
+    public void A_threshold_can_be_turned_off(string limit) =>
+        Assert.Null(EvictionThresholds.Parse(["nodefs.available<" + limit]).NodeDisk.Text);
+
+    [Theory]
+    [InlineData("101%")]
+    [InlineData("-1%")]
+    [InlineData("NaN%")]
+    [InlineData("-1Gi")]
+    public void A_threshold_out_of_range_is_refused(string limit) =>
+        Assert.Throws<FlagException>(() => EvictionThresholds.Parse(["nodefs.available<" + limit]));
 }

@@ -45,8 +45,15 @@ public sealed record EvictionThresholds(Threshold Memory, Threshold NodeDisk, Th
     {
         if (text.EndsWith('%')
             && double.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.Float, CultureInfo.InvariantCulture, out var percent))
-            return new Threshold(null, percent / 100);
-        return Quantity.TryParse(text, out var quantity) ? new Threshold(quantity.Value, null) : throw Invalid(item);
+        {
+            return percent switch
+            {
+                0 or 100 => default,
+                > 0 and < 100 => new Threshold(null, percent / 100),
+                _ => throw Invalid(item),
+            };
+        }
+        return Quantity.TryParse(text, out var quantity) && quantity.Value >= 0 ? new Threshold(quantity.Value, null) : throw Invalid(item);
     }
 
     private static FlagException Invalid(string item) =>
