@@ -44,7 +44,8 @@ public sealed class KubeletParts : IAsyncDisposable
         Cgroups = new PodCgroups();
         Node = Describe(settings, Facts, Pids);
         _podLimits = new CgroupLimits(CgroupLimits.SharesFor(Amount.Milli(Node.Allocatable["cpu"])), null, PodMemory, pids.AllPods);
-        Room = new NodeRoomReader(settings.RootDir, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
+        Room = new NodeRoomReader(
+            settings.RootDir, Node.MemoryBytes, _podLimits, () => Cgroups.Measure(CgroupPath.Kubepods(settings.CgroupRoot)));
     }
 
     public KubeletSettings Settings { get; }
@@ -82,7 +83,7 @@ public sealed class KubeletParts : IAsyncDisposable
     public NodeRoomReader Room { get; }
 
     /// <summary>What all pods together may use, and what is kept free of it before pods are ended.</summary>
-    private long PodMemory => Amount.Units(Node.Allocatable["memory"]) + (Settings.Thresholds.Memory.Units ?? 0);
+    private long PodMemory => Amount.Units(Node.Allocatable["memory"]) + Settings.Thresholds.Memory.Of(Node.MemoryBytes);
 
     public MetricRegistry Metrics { get; } = new();
 

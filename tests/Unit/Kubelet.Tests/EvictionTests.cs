@@ -83,7 +83,7 @@ public sealed class EvictionTests
     [InlineData(2730, true)]
     public void Pods_that_fill_the_share_of_their_node_are_pressure(long tasks, bool isPressure)
     {
-        var room = new NodeRoomReader("/", new CgroupLimits(2, null, null, Pids: 2730), () => new CgroupUsage(0, tasks, [])).Read();
+        var room = new NodeRoomReader("/", 0, new CgroupLimits(2, null, null, Pids: 2730), () => new CgroupUsage(0, tasks, [])).Read();
         Assert.Equal(isPressure, NodePressures.Judge(room with { PidsUsed = tasks }, EvictionThresholds.Default).Pids);
     }
 

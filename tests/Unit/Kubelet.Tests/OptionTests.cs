@@ -38,4 +38,23 @@ public sealed class OptionTests : IDisposable
     [InlineData("-1Gi")]
     public void A_threshold_out_of_range_is_refused(string limit) =>
         Assert.Throws<FlagException>(() => EvictionThresholds.Parse(["nodefs.available<" + limit]));
+
+    [Theory]
+    [InlineData("25%")]
+    [InlineData("1Gi")]
+    public void Both_forms_of_a_threshold_lower_what_is_allocatable(string limit)
+    {
+        var settings = KubeletSettings.From(Flags with { EvictionHard = ["memory.available<" + limit, "nodefs.available<" + limit] }, "m");
+        var allocatable = NodeBuilder.Allocatable(settings, new MachineFacts { MemoryBytes = 4L << 30, DiskBytes = 4L << 30 });
+        Assert.Equal((3L << 30, 3L << 30), (allocatable["memory"].Value, allocatable["ephemeral-storage"].Value));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1_000_001, true)]
+    public void A_percentage_of_memory_refers_to_the_capacity_of_the_node(long used, bool isPressure)
+    {
+        var reader = new NodeRoomReader("/", 1_000_000, new CgroupLimits(2, null, 1_050_000), () => new CgroupUsage(used, 0, []));
+        Assert.Equal(isPressure, NodePressures.Judge(reader.Read(), EvictionThresholds.Parse(["memory.available<5%"])).Memory);
+    }
 }

@@ -71,8 +71,8 @@ public sealed class RegistrationTests : IAsyncLifetime
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", NodeLabels = labels }, "node");
         var agent = new NodeAgent(client, settings, MachineFacts.Read("/") with { Architecture = architecture },
-            new NodeRoomReader("/", new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => [], _world, _world.Time,
-            NullLogger.Instance);
+            new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => [], _world,
+            _world.Time, NullLogger.Instance);
         var running = agent.RunAsync(stop.Token);
         while (agent.Node is null) await Task.Delay(10, stop.Token);
         await stop.CancelAsync();

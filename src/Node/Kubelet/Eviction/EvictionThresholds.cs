@@ -6,8 +6,10 @@ namespace MiniKube.Node.Kubelet.Eviction;
 /// <summary>A limit in units or as a share of the whole.</summary>
 public readonly record struct Threshold(long? Units, double? Share)
 {
-    public bool IsUnder(long available, long total) =>
-        Units is { } units ? available < units : Share is { } share && available < share * total;
+    /// <summary>How much of the total is kept free; 0 if the threshold is off.</summary>
+    public long Of(long total) => Units ?? (long)((Share ?? 0) * total);
+
+    public bool IsUnder(long available, long total) => this != default && available < Of(total);
 
     /// <summary>As in a flag; null if it is off.</summary>
     public string? Text => Units?.ToString(CultureInfo.InvariantCulture) ?? Share?.ToString("0.##%", CultureInfo.InvariantCulture);

@@ -63,9 +63,10 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
 }
 
 /// <summary>Measures the machine: /proc and the file system below the kubelet's root.</summary>
+/// <param name="memoryCapacity">The memory of the node, which can be less than that of the machine.</param>
 /// <param name="podLimits">What all pods may use together.</param>
 /// <param name="podUsage">Measures what they use.</param>
-public sealed class NodeRoomReader(string rootDir, CgroupLimits podLimits, Func<CgroupUsage> podUsage)
+public sealed class NodeRoomReader(string rootDir, long memoryCapacity, CgroupLimits podLimits, Func<CgroupUsage> podUsage)
 {
     public NodeRoom Read()
     {
@@ -75,7 +76,7 @@ public sealed class NodeRoomReader(string rootDir, CgroupLimits podLimits, Func<
         var pods = podUsage();
         var podMemory = (podLimits.MemoryBytes ?? long.MaxValue) - pods.MemoryBytes;
         return new NodeRoom(
-            Math.Min(memory.GetValueOrDefault("MemAvailable", long.MaxValue), podMemory), memory.GetValueOrDefault("MemTotal"),
+            Math.Min(memory.GetValueOrDefault("MemAvailable", long.MaxValue), podMemory), memoryCapacity,
             disk.AvailableFreeSpace, disk.TotalSize, PidsUsed(), PidsMax())
         {
             FilesAvailable = freeFiles,

@@ -1,3 +1,4 @@
+using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Resources;
 
 namespace MiniKube.Node.Kubelet.Registration;
@@ -23,15 +24,19 @@ public static class NodeBuilder
         return capacity;
     }
 
-    /// <summary>Capacity without what is kept free before pods are ended for lack of memory.</summary>
+    /// <summary>Capacity without the eviction thresholds. What <c>--capacity</c> sets is allocatable in full.</summary>
     public static IReadOnlyDictionary<string, Quantity> Allocatable(KubeletSettings settings, MachineFacts facts)
     {
         var allocatable = new Dictionary<string, Quantity>(Capacity(settings, facts), StringComparer.Ordinal);
-        if (!settings.Capacity.ContainsKey("memory") && settings.Thresholds.Memory.Units is { } reserve)
-            allocatable["memory"] = Amount.FromBytes(Math.Max(0, facts.MemoryBytes - reserve));
-        if (settings.Thresholds.NodeDisk.Share is { } share)
-            allocatable["ephemeral-storage"] = Amount.FromUnits((long)(Amount.Units(allocatable["ephemeral-storage"]) * (1 - share)));
+        Reserve("memory", facts.MemoryBytes, settings.Thresholds.Memory);
+        Reserve("ephemeral-storage", facts.DiskBytes, settings.Thresholds.NodeDisk);
         return allocatable;
+
+        void Reserve(string resource, long total, Threshold threshold)
+        {
+            if (!settings.Capacity.ContainsKey(resource))
+                allocatable[resource] = Amount.FromBytes(Math.Max(0, total - threshold.Of(total)));
+        }
     }
 
     /// <summary>The changes to <c>allocatable</c> for the extended resources that an administrator has set in <c>capacity</c>. Null removes
