@@ -55,6 +55,7 @@ public sealed partial class KubeletConfiguration
             ["nodefs.available"] = s.Thresholds.NodeDisk.Text,
             ["nodefs.inodesFree"] = s.Thresholds.Inodes.Text,
             ["imagefs.available"] = s.Thresholds.ImageDisk.Text,
+            ["imagefs.inodesFree"] = s.Thresholds.ImageInodes.Text,
         }.Where(t => t.Value is not null))),
     ];
 }

@@ -91,6 +91,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             .Add("node status", _agent.RunAsync)
             .Add("pod CIDR", cidr.RunAsync)
             .AddTask("first list of pods", _source.RunAsync)
+            .AddTask("disk of images", token => _parts.Room.FindImagesAsync(_parts.Runtime, _parts.Time, token))
             .Add("plugins", Plugins().RunAsync)
             .Add("subPaths", _subPaths.RunAsync)
             .Add("node lease", Lease().RunAsync)

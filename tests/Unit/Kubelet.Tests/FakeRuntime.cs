@@ -250,8 +250,10 @@ internal sealed class FakeRuntime(TimeProvider time) : IContainerCommands, ICont
     public Task<IReadOnlyList<Cri.ContainerStats>> ListContainerStatsAsync(CancellationToken cancellationToken) =>
         StatsError is null ? Task.FromResult<IReadOnlyList<Cri.ContainerStats>>([]) : throw StatsError;
 
+    public string ImageFolder { get; set; } = "";
+
     public Task<IReadOnlyList<Cri.FilesystemUsage>> ImageFileSystemsAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<Cri.FilesystemUsage>>([]);
+        Task.FromResult<IReadOnlyList<Cri.FilesystemUsage>>([new() { FsId = new() { Mountpoint = ImageFolder } }]);
 
     public Task<Cri.Image?> ImageStatusAsync(string image, CancellationToken cancellationToken) =>
         Task.FromResult(Images.Contains(image) ? new Cri.Image { Id = "sha256:1", RepoTags = { image }, RepoDigests = { Digests } } : null);

@@ -57,4 +57,29 @@ public sealed class OptionTests : IDisposable
         var reader = new NodeRoomReader("/", 1_000_000, new CgroupLimits(2, null, 1_050_000), () => new CgroupUsage(used, 0, []));
         Assert.Equal(isPressure, NodePressures.Judge(reader.Read(), EvictionThresholds.Parse(["memory.available<5%"])).Memory);
     }
+
+    [Theory]
+    [InlineData("/dev/shm", true)]
+    [InlineData("/", false)]
+    [InlineData("/only/the/runtime/sees/this", false)]
+    public async Task The_disk_of_the_images_is_measured_if_it_is_another_one(string folder, bool isSeparate)
+    {
+        var reader = new NodeRoomReader("/", 0, new CgroupLimits(2, null, null), () => new CgroupUsage(0, 0, []));
+        await reader.FindImagesAsync(new FakeRuntime(TimeProvider.System) { ImageFolder = folder }, TimeProvider.System, default);
+        Assert.Equal(isSeparate ? new DriveInfo(folder).TotalSize : -1, reader.Read().Images?.Total ?? -1);
+    }
+
+    [Fact]
+    public void Each_disk_has_its_own_thresholds()
+    {
+        const long gib = 1L << 30;
+        var thresholds = EvictionThresholds.Parse(["nodefs.available<1Gi", "imagefs.available<5Gi", "imagefs.inodesFree<5%"]);
+        var images = new DiskRoom(10 * gib, 100 * gib, 1_000_000, 1_000_000);
+        var room = new NodeRoom(gib, gib, gib + 1, 100 * gib, 1, 1000) { FilesAvailable = 1, FilesTotal = 100, Images = images };
+
+        Assert.True(NodePressures.HasRoomForImages(room, thresholds, new DiskUsage(0, 0)));
+        Assert.False(NodePressures.HasRoomForImages(room, thresholds, new DiskUsage(5 * gib, 0)));
+        Assert.True(NodePressures.Judge(room with { Images = images with { Available = 4 * gib } }, thresholds).Disk);
+        Assert.True(NodePressures.Judge(room with { Images = images with { FilesAvailable = 1 } }, thresholds).Files);
+    }
 }

@@ -13,7 +13,8 @@ public static class KubeletProcess
 
     /// <summary>All nodes share the disk of this machine. That it is nearly full of other things must not end pods, as a share of it would.
     /// </summary>
-    private const string EvictionThresholds = "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k";
+    private const string EvictionThresholds =
+        "memory.available<100Mi,nodefs.available<1Gi,imagefs.available<1Gi,nodefs.inodesFree<100k,imagefs.inodesFree<100k";
 
     private const string ControlPlaneTaint = "--register-with-taints=node-role.kubernetes.io/control-plane:NoSchedule";
 

@@ -16,17 +16,17 @@ public readonly record struct Threshold(long? Units, double? Share)
 }
 
 /// <summary>Below which of these the node is under pressure.</summary>
-public sealed record EvictionThresholds(Threshold Memory, Threshold NodeDisk, Threshold ImageDisk, Threshold Inodes)
+public sealed record EvictionThresholds(Threshold Memory, Threshold NodeDisk, Threshold ImageDisk, Threshold Inodes, Threshold ImageInodes)
 {
     public static EvictionThresholds Default { get; } = new(new Threshold(100L << 20, null), new Threshold(null, 0.10),
-        new Threshold(null, 0.15), new Threshold(null, 0.05));
+        new Threshold(null, 0.15), new Threshold(null, 0.05), new Threshold(null, 0.05));
 
     /// <param name="items"><c>memory.available&lt;100Mi</c>, …; null for the defaults. Signals not named are off.</param>
     /// <exception cref="FlagException">An item is not a threshold.</exception>
     public static EvictionThresholds Parse(IReadOnlyCollection<string>? items)
     {
         if (items is null) return Default;
-        var result = new EvictionThresholds(default, default, default, default);
+        var result = new EvictionThresholds(default, default, default, default, default);
         foreach (var item in items)
         {
             if (item.Split('<', 2) is not [var signal, var text]) throw Invalid(item);
@@ -36,7 +36,8 @@ public sealed record EvictionThresholds(Threshold Memory, Threshold NodeDisk, Th
                 "memory.available" => result with { Memory = threshold },
                 "nodefs.available" => result with { NodeDisk = threshold },
                 "imagefs.available" => result with { ImageDisk = threshold },
-                "nodefs.inodesFree" or "imagefs.inodesFree" => result with { Inodes = threshold },
+                "nodefs.inodesFree" => result with { Inodes = threshold },
+                "imagefs.inodesFree" => result with { ImageInodes = threshold },
                 _ => throw Invalid(item),
             };
         }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Node.Kubelet.Resources;
+using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.Eviction;
 
@@ -14,6 +15,20 @@ public sealed record NodeRoom(long MemoryAvailable, long MemoryTotal, long DiskA
 
     /// <summary>The processes and threads of all pods, as a fraction of their limit.</summary>
     public double PodPidsUsed { get; init; }
+
+    /// <summary>The disk of the runtime's images and writable layers; null if they are on the kubelet's disk.</summary>
+    public DiskRoom? Images { get; init; }
+}
+
+/// <summary>The free and total bytes and files of a disk.</summary>
+public sealed record DiskRoom(long Available, long Total, long FilesAvailable, long FilesTotal)
+{
+    public static DiskRoom Read(string folder)
+    {
+        var disk = new DriveInfo(folder);
+        var (_, files, freeFiles) = Posix.FileSystem(folder);
+        return new DiskRoom(disk.AvailableFreeSpace, disk.TotalSize, freeFiles, files);
+    }
 }
 
 /// <summary>Which pressures the node is under.</summary>
@@ -36,21 +51,29 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     public NodePressures WithoutDisk() => this with { Disk = false, Files = false };
 
     /// <summary>Pure: the verdict on what was measured.</summary>
-    public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds) => new(
-        thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
-        thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || thresholds.ImageDisk.IsUnder(room.DiskAvailable, room.DiskTotal),
-        (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure) || room.PodPidsUsed > PidLimits.UnderPressure,
-        room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal))
+    public static NodePressures Judge(NodeRoom room, EvictionThresholds thresholds)
     {
-        IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
-    };
+        var images = room.Images ?? new DiskRoom(room.DiskAvailable, room.DiskTotal, room.FilesAvailable, room.FilesTotal);
+        return new NodePressures(
+            thresholds.Memory.IsUnder(room.MemoryAvailable, room.MemoryTotal),
+            thresholds.NodeDisk.IsUnder(room.DiskAvailable, room.DiskTotal) || thresholds.ImageDisk.IsUnder(images.Available, images.Total),
+            (room.PidsMax > 0 && room.PidsUsed > room.PidsMax * PidLimits.UnderPressure) || room.PodPidsUsed > PidLimits.UnderPressure,
+            (room.FilesTotal > 0 && thresholds.Inodes.IsUnder(room.FilesAvailable, room.FilesTotal))
+                || (images.FilesTotal > 0 && thresholds.ImageInodes.IsUnder(images.FilesAvailable, images.FilesTotal)))
+        {
+            IsDiskScarce = IsScarce(room.DiskAvailable, room.DiskTotal),
+        };
+    }
 
     /// <summary>Pulls stop a little before the thresholds, so that a huge image does not get pods evicted.</summary>
-    public static bool HasRoomForImages(NodeRoom room, EvictionThresholds thresholds, DiskUsage reserve) => !Judge(room with
+    public static bool HasRoomForImages(NodeRoom room, EvictionThresholds thresholds, DiskUsage reserve)
     {
-        DiskAvailable = room.DiskAvailable - PullMarginBytes - reserve.Bytes,
-        FilesAvailable = room.FilesAvailable - PullMarginFiles - reserve.Files,
-    }, thresholds).HasFullDisk;
+        var (bytes, files) = (PullMarginBytes + reserve.Bytes, PullMarginFiles + reserve.Files);
+        var after = room.Images is { } images
+            ? room with { Images = images with { Available = images.Available - bytes, FilesAvailable = images.FilesAvailable - files } }
+            : room with { DiskAvailable = room.DiskAvailable - bytes, FilesAvailable = room.FilesAvailable - files };
+        return !Judge(after, thresholds).HasFullDisk;
+    }
 
     /// <summary>Whether the disk of a folder is so full that volumes must not exceed the size of their claims.</summary>
     public static bool IsScarceAt(string folder)
@@ -62,25 +85,46 @@ public sealed record NodePressures(bool Memory, bool Disk, bool Pids, bool Files
     private static bool IsScarce(long available, long total) => available < Math.Min(total / 5, EnoughDisk);
 }
 
-/// <summary>Measures the machine: /proc and the file system below the kubelet's root.</summary>
+/// <summary>Measures the machine: /proc, and the file systems of the kubelet's root and of the images.</summary>
 /// <param name="memoryCapacity">The memory of the node, which can be less than that of the machine.</param>
 /// <param name="podLimits">What all pods may use together.</param>
 /// <param name="podUsage">Measures what they use.</param>
 public sealed class NodeRoomReader(string rootDir, long memoryCapacity, CgroupLimits podLimits, Func<CgroupUsage> podUsage)
 {
+    private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(1);
+    private volatile string? _imageFolder;
+
+    /// <summary>Asks the runtime where its images are, until it responds. A folder that the kubelet cannot see is ignored.</summary>
+    public async Task FindImagesAsync(IContainerRuntime runtime, TimeProvider time, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                _imageFolder = (await runtime.ImageFileSystemsAsync(cancellationToken)).Select(disk => disk.FsId?.Mountpoint)
+                    .FirstOrDefault(folder => Directory.Exists(folder) && !Posix.AreOnSameDevice(folder, rootDir));
+                return;
+            }
+            catch (RuntimeException)
+            {
+                await Task.Delay(RetryPause, time, cancellationToken);
+            }
+        }
+    }
+
     public NodeRoom Read()
     {
         var memory = MemoryInfo();
-        var disk = new DriveInfo(rootDir);
-        var (_, files, freeFiles) = Posix.FileSystem(rootDir);
+        var disk = DiskRoom.Read(rootDir);
         var pods = podUsage();
         var podMemory = (podLimits.MemoryBytes ?? long.MaxValue) - pods.MemoryBytes;
         return new NodeRoom(
             Math.Min(memory.GetValueOrDefault("MemAvailable", long.MaxValue), podMemory), memoryCapacity,
-            disk.AvailableFreeSpace, disk.TotalSize, PidsUsed(), PidsMax())
+            disk.Available, disk.Total, PidsUsed(), PidsMax())
         {
-            FilesAvailable = freeFiles,
-            FilesTotal = files,
+            FilesAvailable = disk.FilesAvailable,
+            FilesTotal = disk.FilesTotal,
+            Images = Directory.Exists(_imageFolder) ? DiskRoom.Read(_imageFolder) : null,
             PodPidsUsed = (double)pods.Tasks / (podLimits.Pids ?? long.MaxValue),
         };
     }

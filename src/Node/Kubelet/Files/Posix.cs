@@ -45,6 +45,13 @@ internal static partial class Posix
         return (BitConverter.ToInt64(answer) == overlay, BitConverter.ToInt64(answer[40..]), BitConverter.ToInt64(answer[48..]));
     }
 
+    public static bool AreOnSameDevice(string folder, string other)
+    {
+        using var first = OpenPath(RealPath(folder));
+        using var second = OpenPath(RealPath(other));
+        return Identify(first).Device == Identify(second).Device;
+    }
+
     /// <summary>Renames over whatever bears the new name, links themselves and not what they point to.</summary>
     public static void Rename(string from, string to) => Check(RenameCall(CheckPath(from), CheckPath(to)), "rename", from);
 
