@@ -3,13 +3,15 @@ using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
+using MiniKube.Node.Kubelet.Registration;
 
 var flags = FlagBinder.Bind<KubeletOptions>("mk-kubelet", args, "MK_KUBELET");
 if (flags.Options is not { } options) return flags.Report();
 KubeletSettings settings;
 try
 {
-    settings = KubeletSettings.From(options, Environment.MachineName);
+    var addresses = NodeIps.Complete(options.NodeIp, NodeIps.OfDefaultRoute);
+    settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
 }
 catch (FlagException e)
 {

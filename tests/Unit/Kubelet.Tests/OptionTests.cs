@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Eviction;
@@ -81,5 +82,17 @@ public sealed class OptionTests : IDisposable
         Assert.False(NodePressures.HasRoomForImages(room, thresholds, new DiskUsage(5 * gib, 0)));
         Assert.True(NodePressures.Judge(room with { Images = images with { Available = 4 * gib } }, thresholds).Disk);
         Assert.True(NodePressures.Judge(room with { Images = images with { FilesAvailable = 1 } }, thresholds).Files);
+    }
+
+    [Fact]
+    public void A_node_has_an_address_or_does_not_start()
+    {
+        static string Detect(AddressFamily family) => family == AddressFamily.InterNetwork ? "10.0.0.1" : "fd00::1";
+
+        Assert.Equal("10.0.0.1", Assert.Single(NodeIps.Complete([], Detect)));
+        Assert.Equal("fd00::1,10.0.0.2", string.Join(',', NodeIps.Complete(["::", "10.0.0.2"], Detect)));
+        Assert.Throws<FlagException>(() => NodeIps.Complete([], _ => null));
+        Assert.Throws<FlagException>(() => NodeIps.Complete(["node-1"], Detect));
+        Assert.NotEqual("0.0.0.0", NodeIps.OfDefaultRoute(AddressFamily.InterNetwork));
     }
 }
