@@ -59,7 +59,7 @@ public sealed record KubeletOptions
     public string? CertDir { get; init; }
 
     [Flag("bootstrap-kubeconfig",
-        "Path to a kubeconfig file that is used to get a client certificate if the file of --kubeconfig does not exist. That file is then written.")]
+        "Path to a kubeconfig file for getting a client certificate if --kubeconfig is missing or has expired. That file is then written.")]
     public string? BootstrapKubeconfig { get; init; }
 
     [Flag("client-ca-file", "File with the authorities whose clients may use the kubelet's port.")]

@@ -1,6 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Tls;
+using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
 
 namespace MiniKube.Kubelet.Tests;
@@ -75,5 +78,47 @@ public sealed class CertificateTests : IDisposable
         Assert.Equal(("system:node:n1", "system:nodes"), (request.CommonName, Assert.Single(request.Organizations)));
         Assert.Equal(("n1", "10.0.0.1"), (Assert.Single(request.DnsNames), Assert.Single(request.IpAddresses).ToString()));
         Assert.Null(CertificateSigners.Refuse(template.Signer, request, [CertificateUsages.DigitalSignature, template.Purpose]));
+    }
+
+    [Fact]
+    public async Task ANodeBootstrapsAgainOnlyWhenItsCertificateHasExpired()
+    {
+        var time = new TestTime();
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        var settings = KubeletSettings.From(new KubeletOptions
+        {
+            Kubeconfig = await WriteKubeconfigAsync("kubeconfig", "{client-certificate: old.pem, client-key: old.pem}"),
+            BootstrapKubeconfig = await WriteKubeconfigAsync("bootstrap", "{token: t}"),
+            CertDir = Path.GetRelativePath(".", _folder),
+        }, "n1");
+        Issue(new CertificateFile(Path.Combine(_folder, "old.pem")), days: 1);
+        Issue(NodeIdentity.Client(settings), days: 30); // so that the bootstrap needs no API server
+
+        await NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, default);
+        Assert.Equal(Path.Combine(_folder, "old.pem"), KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
+
+        time.Advance(TimeSpan.FromDays(2).TotalSeconds);
+        await NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, default);
+        var written = KubeConfigFile.Load(settings.Kubeconfig);
+        Assert.Equal(Path.Combine(_folder, "kubelet-client-current.pem"), written.ClientCertificate!.Path);
+        Assert.Equal("api", written.TlsServerName);
+
+        void Issue(CertificateFile file, int days)
+        {
+            var issued = authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(days) });
+            file.Save(issued.CertificatePem, issued.PrivateKeyPem);
+        }
+    }
+
+    private async Task<string> WriteKubeconfigAsync(string name, string user)
+    {
+        var path = Path.Combine(_folder, name);
+        await File.WriteAllTextAsync(path, $$$"""
+            clusters: [{name: c, cluster: {server: "https://127.0.0.1:9", tls-server-name: api}}]
+            users: [{name: u, user: {{{user}}} }]
+            contexts: [{name: c, context: {cluster: c, user: u}}]
+            current-context: c
+            """);
+        return path;
     }
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.Machinery.Client.Rest;
@@ -35,12 +36,14 @@ public static class NodeIdentity
             file.Offer(certificate.Read(), key.Read(), time.GetUtcNow());
     }
 
-    /// <summary>Writes the kubeconfig if there is none: requests a client certificate with the credentials of the bootstrap kubeconfig, and
-    /// waits until it is issued.</summary>
+    /// <summary>Writes the kubeconfig if there is none, or if its certificate has expired: requests a client certificate with the
+    /// credentials of the bootstrap kubeconfig, and waits until it is issued.</summary>
     /// <exception cref="KubeConfigException">The bootstrap kubeconfig cannot be read.</exception>
     public static async Task BootstrapAsync(KubeletSettings settings, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
-        if (settings.BootstrapKubeconfig is not { Length: > 0 } bootstrap || File.Exists(settings.Kubeconfig)) return;
+        if (settings.BootstrapKubeconfig is not { Length: > 0 } bootstrap) return;
+        // kubeadm deletes the bootstrap kubeconfig when the node has joined, but keeps the flag.
+        if (File.Exists(settings.Kubeconfig) && !(File.Exists(bootstrap) && HasExpired(Load(settings, time), time))) return;
         var config = KubeConfigFile.Load(bootstrap);
         var options = new KubeClientOptions { UserAgent = "kubelet-bootstrap", TimeProvider = time };
         await using var client = KubeClient.FromConfig(config, options);
@@ -50,7 +53,14 @@ public static class NodeIdentity
             var template = CertificateTemplate.Client(settings.NodeName);
             await new CertificateRotation(client, file, template, time, log).RenewAsync(cancellationToken);
         }
-        PemFiles.WritePrivate(settings.Kubeconfig, Kubeconfig(config, file.Path));
+        PemFiles.WritePrivate(settings.Kubeconfig, Kubeconfig(config, Path.GetFullPath(file.Path)));
+    }
+
+    private static bool HasExpired(ClientConfig config, TimeProvider time)
+    {
+        if (config.ClientCertificate is not { } pem) return false;
+        using var certificate = X509Certificate2.CreateFromPem(pem.Read());
+        return certificate.NotAfter.ToUniversalTime() < time.GetUtcNow();
     }
 
     // YAML contains JSON.
@@ -61,6 +71,8 @@ public static class NodeIdentity
         - name: default-cluster
           cluster:
             server: {{Quote(config.Server.ToString())}}
+            {{Optional("tls-server-name", config.TlsServerName)}}
+            {{Optional("proxy-url", config.ProxyUrl)}}
             insecure-skip-tls-verify: {{(config.InsecureSkipTlsVerify ? "true" : "false")}}
             certificate-authority-data: {{Quote(Convert.ToBase64String(Encoding.UTF8.GetBytes(config.CertificateAuthority?.Read() ?? "")))}}
         users:
@@ -76,6 +88,8 @@ public static class NodeIdentity
         current-context: default-context
 
         """;
+
+    private static string Optional(string field, string? value) => value is null ? "" : $"{field}: {Quote(value)}";
 
     private static string Quote(string text) => JsonValue.Create(text).ToJsonString();
 }
