@@ -86,7 +86,7 @@ public sealed record KubeletOptions
     [Flag("resolv-conf", "Resolver configuration file for pods with dnsPolicy Default. The default is /etc/resolv.conf.")]
     public string? ResolvConf { get; init; }
 
-    [Flag("max-pods", "Number of pods that can run on this node.")]
+    [Flag("max-pods", "Number of pods that can run on this node. 0 stands for the default, 110.")]
     public int? MaxPods { get; init; }
 
     [Flag("pod-max-pids",

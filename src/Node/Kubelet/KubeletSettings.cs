@@ -10,6 +10,8 @@ public sealed record KubeletSettings
 {
     public const string DefaultRoot = "/var/lib/kubelet";
 
+    private const string DefaultResolvConf = "/etc/resolv.conf";
+
     public required string NodeName { get; init; }
 
     public required string Kubeconfig { get; init; }
@@ -62,7 +64,7 @@ public sealed record KubeletSettings
 
     public string ClusterDomain { get; init; } = "cluster.local";
 
-    public string ResolvConf { get; init; } = "/etc/resolv.conf";
+    public string ResolvConf { get; init; } = DefaultResolvConf;
 
     public int MaxPods { get; init; }
 
@@ -98,6 +100,8 @@ public sealed record KubeletSettings
         if (flags.Kubeconfig.Length == 0) throw new FlagException("--kubeconfig is required");
         var settings = Of(WithFile(flags), machineName);
         SecureServingFlags.CheckPair(settings.TlsCertFile, settings.TlsKeyFile);
+        if (settings.ResolvConf is not ("" or DefaultResolvConf) && !File.Exists(settings.ResolvConf))
+            throw new FlagException($"--resolv-conf: {settings.ResolvConf} does not exist");
         return settings.ShutdownCriticalGrace <= settings.ShutdownGrace && settings.ShutdownCriticalGrace >= TimeSpan.Zero
             ? settings
             : throw new FlagException("shutdownGracePeriodCriticalPods must be between 0 and shutdownGracePeriod");
@@ -132,12 +136,12 @@ public sealed record KubeletSettings
             HealthzPort = flags.HealthzPort ?? 10248,
             ClusterDns = flags.ClusterDns ?? [],
             ClusterDomain = flags.ClusterDomain ?? "cluster.local",
-            ResolvConf = flags.ResolvConf ?? "/etc/resolv.conf",
-            MaxPods = flags.MaxPods ?? 110,
+            ResolvConf = flags.ResolvConf ?? DefaultResolvConf,
+            MaxPods = Positive("max-pods", flags.MaxPods, 110),
             PodMaxPids = flags.PodMaxPids is > 0 and var pids ? pids : null,
             NodesOnMachine = flags.NodesOnMachine > 0 ? flags.NodesOnMachine
                 : throw new FlagException("--nodes-on-machine must be positive"),
-            StatusFrequency = flags.NodeStatusUpdateFrequency ?? TimeSpan.FromSeconds(10),
+            StatusFrequency = Positive("node-status-update-frequency", flags.NodeStatusUpdateFrequency, TimeSpan.FromSeconds(10)),
             StaticPodPath = flags.PodManifestPath,
             Capacity = NodeFlags.Capacity(flags.Capacity),
             UserNamespaceIds = HostIds(flags.UserNamespaceIds),
@@ -148,6 +152,15 @@ public sealed record KubeletSettings
             ShutdownCriticalGrace = flags.ShutdownGracePeriodCriticalPods ?? TimeSpan.Zero,
         };
     }
+
+    /// <summary>As in a KubeletConfiguration, zero stands for the default.</summary>
+    private static T Positive<T>(string flag, T? value, T fallback)
+        where T : struct, IComparable<T> => value.GetValueOrDefault().CompareTo(default) switch
+        {
+            > 0 => value.GetValueOrDefault(),
+            0 => fallback,
+            _ => throw new FlagException($"--{flag} must not be negative"),
+        };
 
     private static HostIdRange HostIds(string? flag)
     {

@@ -95,4 +95,23 @@ public sealed class OptionTests : IDisposable
         Assert.Throws<FlagException>(() => NodeIps.Complete(["node-1"], Detect));
         Assert.NotEqual("0.0.0.0", NodeIps.OfDefaultRoute(AddressFamily.InterNetwork));
     }
+
+    [Fact]
+    public void Zero_stands_for_the_default_and_less_is_refused()
+    {
+        var settings = KubeletSettings.From(Flags with { MaxPods = 0, NodeStatusUpdateFrequency = TimeSpan.Zero }, "m");
+        Assert.Equal((110, TimeSpan.FromSeconds(10)), (settings.MaxPods, settings.StatusFrequency));
+        Assert.Throws<FlagException>(() => KubeletSettings.From(Flags with { MaxPods = -1 }, "m"));
+    }
+
+    [Fact]
+    public void A_resolver_configuration_must_exist_unless_it_is_turned_off()
+    {
+        Assert.Throws<FlagException>(() => KubeletSettings.From(Flags with { ResolvConf = Path.Combine(_folder, "missing") }, "m"));
+        Assert.All(["", "/dev/null"], path => Assert.Equal(path, KubeletSettings.From(Flags with { ResolvConf = path }, "m").ResolvConf));
+    }
+
+    [Fact]
+    public void Without_a_cluster_domain_pods_search_only_the_domains_of_the_node() =>
+        Assert.Equal(["example.com"], DnsConfig.For(new Pod(), ["10.96.0.10"], "", ResolverConfig.Parse("search example.com")).Searches);
 }

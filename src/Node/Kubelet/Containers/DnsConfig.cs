@@ -43,8 +43,11 @@ public static class DnsConfig
         return Merge(config, pod.Spec?.DnsConfig);
     }
 
-    private static ResolverConfig ClusterFirst(string ns, IReadOnlyList<string> clusterDns, string domain, ResolverConfig node) =>
-        new([.. clusterDns], [.. new[] { $"{ns}.svc.{domain}", $"svc.{domain}", domain }.Concat(node.Searches).Distinct()], ["ndots:5"]);
+    private static ResolverConfig ClusterFirst(string ns, IReadOnlyList<string> clusterDns, string domain, ResolverConfig node)
+    {
+        string[] searches = domain.Length > 0 ? [$"{ns}.svc.{domain}", $"svc.{domain}", domain] : [];
+        return new ResolverConfig([.. clusterDns], [.. searches.Concat(node.Searches).Distinct()], ["ndots:5"]);
+    }
 
     private static ResolverConfig Merge(ResolverConfig config, PodDNSConfig? extra)
     {
