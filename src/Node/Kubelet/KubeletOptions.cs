@@ -99,7 +99,7 @@ public sealed record KubeletOptions
     [Flag("node-status-update-frequency", "How often the status of the node is computed.")]
     public TimeSpan? NodeStatusUpdateFrequency { get; init; }
 
-    [Flag("pod-manifest-path", "Directory with the manifests of static pods.")]
+    [Flag("pod-manifest-path", "Directory with the manifests of static pods, or a single manifest.")]
     public string? PodManifestPath { get; init; }
 
     [Flag("cgroup-root", "The root cgroup of pods.")]

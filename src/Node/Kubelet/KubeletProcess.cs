@@ -213,8 +213,8 @@ public sealed class KubeletProcess : IAsyncDisposable
 
     private Task RunStaticPodsAsync(CancellationToken cancellationToken)
     {
-        if (_manifests is not { } source) return Task.CompletedTask;
-        var mirrors = new MirrorPods(source, _source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+        var mirrors = new MirrorPods(_manifests, _source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+        if (_manifests is not { } source) return mirrors.RunAsync(cancellationToken);
         return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync)
             .RunAsync(cancellationToken);
     }

@@ -1,6 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Client.Informers;
 using MiniKube.Node.Kubelet.StaticPods;
 
 namespace MiniKube.Kubelet.Tests;
@@ -111,6 +114,51 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         await _world.Ended;
 
         Assert.False(_world.HasEvent("Warning FailedPreStopHook: PreStopHook failed"));
+    }
+
+    [Fact]
+    public async Task The_path_can_name_a_single_manifest()
+    {
+        using var stop = new CancellationTokenSource();
+        var services = _world.Services();
+        var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+        pods.Start(stop.Token);
+        var file = Path.Combine(_folder, "pod.yaml");
+        await File.WriteAllTextAsync(file, Manifest);
+        var source = new StaticPodSource(file, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance);
+
+        var run = source.RunAsync(stop.Token);
+        await stop.CancelAsync();
+        await Task.WhenAll(run, pods.DrainAsync())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        Assert.Equal("st-node-1", Assert.Single(source.Wanted!).Name);
+    }
+
+    [Fact]
+    public async Task A_kubelet_without_manifests_deletes_the_mirror_pods_of_an_earlier_run()
+    {
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        using var api = new InMemoryApi();
+        await using var client = api.Client("kubelet");
+        var node = new Machinery.Api.Types.Core.Node { Metadata = new ObjectMeta { Name = "node-1", Uid = "n" } };
+        await client.Resource<Pod>().CreateAsync(StaticManifest.Mirror(StaticManifest.Parse(Manifest, "node-1"), node), stop.Token);
+        var services = _world.Services();
+        var checkpoint = new PodCheckpoint(services.Paths, NullLogger.Instance);
+        var pods = new PodManager(services, checkpoint, () => null);
+        pods.Start(stop.Token);
+        var informers = new InformerFactory(client, NullLoggerFactory.Instance, TimeProvider.System);
+        var source = new ApiPodSource(informers, "node-1", pods, checkpoint, TimeProvider.System, NullLogger.Instance);
+        source.Register();
+        var running = Task.WhenAll(informers.RunAsync(stop.Token), source.RunAsync(stop.Token));
+
+        await new MirrorPods(null, source, pods, client, () => node, TimeProvider.System, NullLogger.Instance).RunAsync(stop.Token);
+
+        var missing = await Assert.ThrowsAsync<StatusException>(() => client.Resource<Pod>().GetAsync("default", "st-node-1", stop.Token));
+        Assert.True(missing.IsNotFound);
+        await stop.CancelAsync();
+        await Task.WhenAll(running, pods.DrainAsync())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 
     private async Task PassUntilAsync(Func<bool> reached)

@@ -8,7 +8,8 @@ namespace MiniKube.Node.Kubelet.StaticPods;
 
 /// <summary>Shows each static pod to the API server as a mirror pod. A mirror pod that somebody deletes is created again, and one without a
 /// manifest is deleted.</summary>
-public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManager pods, KubeClient client, Func<KubeNode?> node,
+/// <param name="files">Null if the kubelet has no manifests. Then this ends when the mirror pods of earlier runs are deleted.</param>
+public sealed class MirrorPods(StaticPodSource? files, ApiPodSource api, PodManager pods, KubeClient client, Func<KubeNode?> node,
     TimeProvider time, ILogger log)
 {
     private const string LabelsRefused = "mk.dev/labels-refused";
@@ -22,7 +23,8 @@ public sealed class MirrorPods(StaticPodSource files, ApiPodSource api, PodManag
         await api.Synced.WaitAsync(cancellationToken);
         for (object?[] shown = []; ; await Task.Delay(Period, time, cancellationToken))
         {
-            if (files.Wanted is not { } manifests || node() is not { } owner) continue;
+            if (files is null && api.Mirrors().Count == 0) return;
+            if ((files is null ? [] : files.Wanted) is not { } manifests || node() is not { } owner) continue;
             var (mirrors, known) = (api.Mirrors(), pods.List());
             Pod[] wanted = [.. manifests.Select(pod => known.FirstOrDefault(p => p.Uid == pod.Uid) ?? pod)];
             object?[] state = [manifests, .. mirrors, .. wanted.Select(p => p.Status)];

@@ -4,7 +4,8 @@ using MiniKube.Node.Kubelet.Runtime;
 
 namespace MiniKube.Node.Kubelet.StaticPods;
 
-/// <summary>Runs the pods whose manifests are in a folder. It needs no API server, because these pods may be the control plane.</summary>
+/// <summary>Runs the pods whose manifests are in a folder, or the pod of a single file. It needs no API server, because these pods may be
+/// the control plane.</summary>
 public sealed class StaticPodSource(string folder, string nodeName, PodManager pods, IContainerRuntime runtime, TimeProvider time,
     ILogger log)
 {
@@ -68,7 +69,7 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
         }
         catch (Exception e) when (e is ArgumentException or IOException)
         {
-            return null; // the folder does not exist yet, or the machine has no watches left
+            return null; // it is not a folder yet, or the machine has no watches left
         }
     }
 
@@ -78,7 +79,8 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
         try
         {
             var manifests = new DirectoryInfo(folder);
-            var files = (manifests.Exists ? manifests.EnumerateFiles() : []).Where(f => !f.Name.StartsWith('.'))
+            var found = manifests.Exists ? manifests.EnumerateFiles().Where(f => !f.Name.StartsWith('.')) : [new FileInfo(folder)];
+            var files = found.Where(f => f.Exists)
                 .Select(f => f.ResolveLinkTarget(returnFinalTarget: true) as FileInfo ?? f).Where(f => f.Exists)
                 .Select(f => (f.FullName, f.LastWriteTimeUtc, f.Length)).OrderBy(f => f.FullName, StringComparer.Ordinal).ToList();
             if (_files?.SequenceEqual(files) != true) Read(files);

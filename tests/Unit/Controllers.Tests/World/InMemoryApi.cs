@@ -184,7 +184,13 @@ internal sealed class InMemoryApi : HttpMessageHandler
         var parts = key.Split('|');
         return parts[0] == path.Kind.Plural && (path.Namespace.Length == 0 || parts[1] == path.Namespace)
             && labels.Matches(o["metadata"]!["labels"] as JsonObject)
-            && fields.Matches(f => f == "metadata.name" ? parts[2] : f == "type" ? (string?)o[f] ?? "" : parts[1]);
+            && fields.Matches(field => field switch
+            {
+                "metadata.name" => parts[2],
+                "type" => (string?)o["type"] ?? "",
+                "spec.nodeName" => (string?)o["spec"]?["nodeName"] ?? "",
+                _ => parts[1],
+            });
     }
 
     private JsonObject Create(ApiPath path, JsonObject o)
