@@ -62,7 +62,8 @@ public sealed record KubeletOptions
         "Path to a kubeconfig file for getting a client certificate if --kubeconfig is missing or has expired. That file is then written.")]
     public string? BootstrapKubeconfig { get; init; }
 
-    [Flag("client-ca-file", "File with the authorities whose clients may use the kubelet's port.")]
+    [Flag("client-ca-file",
+        "File with the authorities of clients. These need CN=kube-apiserver-kubelet-client, O=system:masters or O=kubeadm:cluster-admins.")]
     public string? ClientCaFile { get; init; }
 
     [Flag("address", "The IP address on which to serve. The default is 0.0.0.0.")]

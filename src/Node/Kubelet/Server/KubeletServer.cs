@@ -91,7 +91,8 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
         }
         http.Response.StatusCode = StatusCodes.Status403Forbidden;
         await http.Response.WriteAsync(
-            $"Forbidden (user={user}, verb={http.Request.Method.ToLowerInvariant()}, resource=nodes, subresource=proxy)",
+            $"Forbidden (user={user}, verb={http.Request.Method.ToLowerInvariant()}, resource=nodes, subresource=proxy): "
+                + KubeletAuthorization.Requirement,
             http.RequestAborted);
     }
 }
