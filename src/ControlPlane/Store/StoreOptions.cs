@@ -164,6 +164,8 @@ public sealed record StoreOptions
         if (AuthTokenTtl <= 0) return "--auth-token-ttl must be positive";
         if (BcryptCost is < 4 or > 31) return "--bcrypt-cost must be from 4 to 31";
         if (AutoCompactionMode is not ("periodic" or "revision")) return $"unsupported compaction mode {AutoCompactionMode}";
+        if (Services.AutoCompaction.Retention(AutoCompactionRetention, AutoCompactionMode == "revision") is null)
+            return $"--auto-compaction-retention {AutoCompactionRetention} is not valid in the mode {AutoCompactionMode}";
         if (BackupInterval < TimeSpan.FromSeconds(1)) return "--backup-interval must be at least a second";
         if (Backups.BackupRetention.Parse(BackupRetention) is null)
             return $"--backup-retention {BackupRetention} is neither a count nor a duration";

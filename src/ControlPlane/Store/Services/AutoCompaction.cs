@@ -21,8 +21,7 @@ internal sealed class AutoCompaction(StoreOptions options, IConsensus consensus,
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         var byCount = options.AutoCompactionMode == "revision";
-        var retention = Retention(options.AutoCompactionRetention, byCount);
-        if (retention <= 0) return;
+        if (Retention(options.AutoCompactionRetention, byCount) is not { } retention || retention == 0) return;
         var age = TimeSpan.FromTicks(byCount ? 0 : retention);
         var pause = byCount || age > LongestInterval * MaxSamples ? LongestInterval : age / MaxSamples;
         if (!byCount && pause < TimeSpan.FromSeconds(1)) pause = TimeSpan.FromSeconds(1);
@@ -35,12 +34,13 @@ internal sealed class AutoCompaction(StoreOptions options, IConsensus consensus,
         }
     }
 
-    /// <summary>The number of revisions to keep, or the age in ticks; 0 to disable compaction.</summary>
-    internal static long Retention(string text, bool byCount)
+    /// <summary>The number of revisions to keep, or the age in ticks; 0 to disable compaction; null if the text is invalid.</summary>
+    internal static long? Retention(string text, bool byCount)
     {
+        if (text.Length == 0) return 0;
         if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-            return byCount ? number : TimeSpan.FromHours(number).Ticks;
-        return !byCount && GoDuration.TryParse(text, out var age) ? age.Ticks : 0;
+            return byCount ? number : number <= long.MaxValue / TimeSpan.TicksPerHour ? number * TimeSpan.TicksPerHour : null;
+        return !byCount && GoDuration.TryParse(text, out var age) && age >= TimeSpan.Zero ? age.Ticks : null;
     }
 
     /// <summary>
