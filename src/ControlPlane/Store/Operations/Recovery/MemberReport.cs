@@ -34,6 +34,9 @@ public sealed record MemberReport
     /// <summary>The names of the voting members, according to this one.</summary>
     public IReadOnlyList<string> Voters { get; init; } = [];
 
+    /// <summary>Whether this member is one of them.</summary>
+    public bool IsVoter { get; init; }
+
     public IReadOnlyList<string> PeerUrls { get; init; } = [];
 
     /// <summary>Reads a folder. Errors become part of the report.</summary>
@@ -67,6 +70,7 @@ public sealed record MemberReport
             Keys = LiveKeys(member.State.View),
             Voters = [.. member.Members.Members.Where(m => !m.IsLearner).Select(
                 m => m.Name.Length > 0 ? m.Name : m.Id.ToString("x", System.Globalization.CultureInfo.InvariantCulture))],
+            IsVoter = self is { IsLearner: false },
             PeerUrls = [.. self?.PeerUrls ?? []],
         };
     }

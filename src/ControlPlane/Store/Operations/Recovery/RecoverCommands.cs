@@ -68,7 +68,7 @@ internal static class RecoverCommands
         if (!options.ForceNewCluster || !Directory.Exists(Path.Combine(options.DataFolder, "member"))) return;
         var report = await MemberReport.OfAsync(options.DataFolder, cancellationToken);
         if (report.Unreadable is { } reason) throw new InvalidOperationException($"--force-new-cluster: {reason}");
-        if (report.Voters.Count == 1) return;
+        if (report is { IsVoter: true, Voters.Count: 1 }) return;
         StoreLog.ForcingNewCluster(log, report.LastIndex, report.Revision, report.Voters.Count);
         var made = await MemberRecovery.RunAsync(options.DataFolder, RestoreOptions.DefaultBump, cancellationToken);
         StoreLog.ForcedNewCluster(
