@@ -43,4 +43,7 @@ internal static partial class StoreLog
 
     [LoggerMessage(106, LogLevel.Warning, "{Member} is {State}")]
     public static partial void Leadership(ILogger log, string member, string state);
+
+    [LoggerMessage(112, LogLevel.Warning, "The scheme of {Url} is HTTP, so client certificates are not checked there")]
+    public static partial void UnprotectedUrl(ILogger log, string url);
 }

@@ -177,10 +177,25 @@ public sealed record StoreOptions
                 return $"expected IP in URL for binding ({url})";
         }
 
-        var needsCertificate = ListenClientUrls.Any(u => u.StartsWith("https:", StringComparison.Ordinal));
-        if (needsCertificate && (CertFile.Length == 0 || KeyFile.Length == 0))
-            return "--cert-file and --key-file must be set for https client URLs";
-        if (PeerClientCertAuth && PeerTrustedCaFile.Length == 0) return "--peer-client-cert-auth needs --peer-trusted-ca-file";
-        return ClientCertAuth && TrustedCaFile.Length == 0 ? "--client-cert-auth needs --trusted-ca-file" : null;
+        return ValidateTls("", ListenClientUrls, CertFile, KeyFile, ClientCertAuth, TrustedCaFile)
+            ?? ValidateTls("", ListenMetricsUrls, CertFile, KeyFile, checksClients: false, TrustedCaFile)
+            ?? ValidateTls("peer-", ListenPeerUrls, PeerCertFile, PeerKeyFile, PeerClientCertAuth, PeerTrustedCaFile);
+    }
+
+    /// <summary>The URLs without TLS among those for which an authority of clients is configured.</summary>
+    public IEnumerable<string> UnprotectedUrls() =>
+        (TrustedCaFile.Length > 0 ? ListenClientUrls : []).Concat(PeerTrustedCaFile.Length > 0 ? ListenPeerUrls : [])
+            .Where(url => !IsHttps(url));
+
+    private static bool IsHttps(string url) => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
+
+    private static string? ValidateTls(string prefix, string[] urls, string certificate, string key, bool checksClients, string authority)
+    {
+        var pair = $"--{prefix}cert-file and --{prefix}key-file";
+        if ((certificate.Length == 0) != (key.Length == 0)) return $"{pair} must be set together";
+        if (certificate.Length == 0 && urls.FirstOrDefault(IsHttps) is { } url) return $"{pair} must be set for {url}";
+        if (!checksClients) return null;
+        if (authority.Length == 0) return $"--{prefix}client-cert-auth needs --{prefix}trusted-ca-file";
+        return urls.Any(IsHttps) ? null : $"--{prefix}client-cert-auth needs an https URL to listen on";
     }
 }

@@ -94,6 +94,7 @@ internal sealed class StoreServer : IAsyncDisposable
     private static WebApplication Build(
         StoreOptions options, StoreParts parts, SpaceGuard? space, StartupGate startup, ILoggerFactory logs, TimeProvider time, ILogger log)
     {
+        foreach (var url in options.UnprotectedUrls()) StoreLog.UnprotectedUrl(log, url);
         var limits = new StoreLimits(
             options.MaxRequestBytes,
             options.MaxTxnOps,

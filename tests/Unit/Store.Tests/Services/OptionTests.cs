@@ -11,6 +11,12 @@ public sealed class OptionTests
     [InlineData("--auto-compaction-retention=-1h")]
     [InlineData("--auto-compaction-retention=99999999999")]
     [InlineData("--auto-compaction-retention=10k", "--auto-compaction-mode=revision")]
+    [InlineData("--key-file=k")]
+    [InlineData("--peer-cert-file=c")]
+    [InlineData("--cert-file=", "--listen-metrics-urls=https://127.0.0.1:2381")]
+    [InlineData("--peer-cert-file=", "--listen-peer-urls=https://127.0.0.1:2380")]
+    [InlineData("--client-cert-auth", "--trusted-ca-file=ca")]
+    [InlineData("--peer-client-cert-auth", "--peer-trusted-ca-file=ca")]
     public void The_first_flag_is_refused(params string[] flags) =>
         Assert.Contains(flags[0].Split('=')[0], StoreFlags.Bind(flags).Options!.Validate(), StringComparison.Ordinal);
 
@@ -19,4 +25,19 @@ public sealed class OptionTests
     [InlineData("--auto-compaction-retention=30m")]
     [InlineData("--auto-compaction-retention=10000", "--auto-compaction-mode=revision")]
     public void The_flags_are_accepted(params string[] flags) => Assert.Null(StoreFlags.Bind(flags).Options!.Validate());
+
+    [Fact]
+    public void An_http_URL_beside_a_protected_one_is_accepted_with_a_warning()
+    {
+        var options = new StoreOptions
+        {
+            ListenClientUrls = ["https://10.0.0.1:2379", "http://127.0.0.1:2379"],
+            CertFile = "c",
+            KeyFile = "k",
+            TrustedCaFile = "ca",
+            ClientCertAuth = true,
+        };
+        Assert.Null(options.Validate());
+        Assert.Equal(["http://127.0.0.1:2379"], options.UnprotectedUrls());
+    }
 }
