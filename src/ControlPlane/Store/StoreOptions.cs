@@ -5,6 +5,11 @@ namespace MiniKube.ControlPlane.Store;
 /// <summary>The options of a member, with etcd's flag names and defaults as far as they are supported.</summary>
 public sealed record StoreOptions
 {
+    /// <summary>A request must fit in a message between members, with room to spare.</summary>
+    private const int LargestRequest = Consensus.Peers.GrpcPeers.MaxMessageBytes / 2;
+
+    private static readonly TimeSpan DefaultProgressInterval = TimeSpan.FromMinutes(10);
+
     [Flag("name", "Human-readable name for this member.")]
     public string Name { get; init; } = "default";
 
@@ -65,7 +70,7 @@ public sealed record StoreOptions
     [Flag("max-txn-ops", "Maximum number of operations permitted in a transaction.")]
     public int MaxTxnOps { get; init; } = 128;
 
-    [Flag("max-request-bytes", "Maximum client request size in bytes the server will accept.")]
+    [Flag("max-request-bytes", "Maximum client request size in bytes the server will accept; at most 32 MiB.")]
     public int MaxRequestBytes { get; init; } = 1536 * 1024;
 
     [Flag("auto-compaction-mode", "Interpret 'auto-compaction-retention' as one of: periodic|revision.")]
@@ -87,8 +92,8 @@ public sealed record StoreOptions
     [Flag("backup-drill", "Verify every scheduled backup by restoring it into a temporary store.")]
     public bool BackupDrill { get; init; } = true;
 
-    [Flag("experimental-watch-progress-notify-interval", "Duration of periodical watch progress notification.")]
-    public TimeSpan WatchProgressNotifyInterval { get; init; } = TimeSpan.FromMinutes(10);
+    [Flag("experimental-watch-progress-notify-interval", "Duration of periodical watch progress notification; 0 means 10m.")]
+    public TimeSpan WatchProgressNotifyInterval { get; init; } = DefaultProgressInterval;
 
     [Flag("experimental-initial-corrupt-check", "Check for data corruption before serving any client/peer traffic.")]
     public bool InitialCorruptCheck { get; init; }
@@ -148,6 +153,9 @@ public sealed record StoreOptions
     /// <summary>Whether the keys are compared with the other members' before the member serves requests.</summary>
     public bool ChecksAtStart => InitialCorruptCheck || ControlPlane.Store.FeatureGates.Parse(FeatureGates).InitialCorruptCheck;
 
+    /// <summary>The interval of progress notifications, including its default.</summary>
+    public TimeSpan ProgressInterval => WatchProgressNotifyInterval > TimeSpan.Zero ? WatchProgressNotifyInterval : DefaultProgressInterval;
+
     /// <summary>Where clients can reach this member.</summary>
     public string[] ClientUrls => AdvertiseClientUrls.Length > 0 ? AdvertiseClientUrls : ListenClientUrls;
 
@@ -155,14 +163,12 @@ public sealed record StoreOptions
     public string? Validate()
     {
         if (InitialClusterState is not ("new" or "existing")) return $"unexpected --initial-cluster-state {InitialClusterState}";
-        if (ElectionTimeout < 5 * HeartbeatInterval) return "--election-timeout should be at least as 5 times as --heartbeat-interval";
+        if (ValidateNumbers() is { } number) return number;
         if (Auth.Tokens.TokenOptions.Parse(AuthToken).Wrong is { } wrong) return wrong;
         if (Metrics is not ("basic" or "extensive")) return $"--metrics must be basic or extensive, not {Metrics}";
         if (ControlPlane.Store.FeatureGates.Parse(FeatureGates).Wrong is { } gate) return gate;
         if (Consensus.Peers.ProtocolRange.Parse(PeerProtocol) is null)
             return $"--peer-protocol {PeerProtocol} is not within {Consensus.Peers.ProtocolRange.Release}";
-        if (AuthTokenTtl <= 0) return "--auth-token-ttl must be positive";
-        if (BcryptCost is < 4 or > 31) return "--bcrypt-cost must be from 4 to 31";
         if (AutoCompactionMode is not ("periodic" or "revision")) return $"unsupported compaction mode {AutoCompactionMode}";
         if (Services.AutoCompaction.Retention(AutoCompactionRetention, AutoCompactionMode == "revision") is null)
             return $"--auto-compaction-retention {AutoCompactionRetention} is not valid in the mode {AutoCompactionMode}";
@@ -186,6 +192,19 @@ public sealed record StoreOptions
     public IEnumerable<string> UnprotectedUrls() =>
         (TrustedCaFile.Length > 0 ? ListenClientUrls : []).Concat(PeerTrustedCaFile.Length > 0 ? ListenPeerUrls : [])
             .Where(url => !IsHttps(url));
+
+    private string? ValidateNumbers() => this switch
+    {
+        { HeartbeatInterval: <= 0 } => "--heartbeat-interval must be positive",
+        _ when ElectionTimeout < 5L * HeartbeatInterval => "--election-timeout should be at least as 5 times as --heartbeat-interval",
+        { SnapshotCount: <= 0 } => "--snapshot-count must be positive",
+        { DiskReserveBytes: < 0 } => "--disk-reserve-bytes must not be negative",
+        { MaxTxnOps: <= 0 } => "--max-txn-ops must be positive",
+        { MaxRequestBytes: <= 0 or > LargestRequest } => $"--max-request-bytes must be from 1 to {LargestRequest}",
+        { AuthTokenTtl: <= 0 } => "--auth-token-ttl must be positive",
+        { BcryptCost: < 4 or > 31 } => "--bcrypt-cost must be from 4 to 31",
+        _ => null,
+    };
 
     private static bool IsHttps(string url) => url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 

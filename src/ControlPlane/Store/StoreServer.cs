@@ -101,7 +101,7 @@ internal sealed class StoreServer : IAsyncDisposable
             Quota(options),
             (long)Math.Ceiling(options.ElectionTimeout * 1.5 / 1000));
         var leader = new LeaderWatch(parts.Consensus, TimeSpan.FromMilliseconds(options.ElectionTimeout * 3), time);
-        var progress = new ProgressTimer(options.WatchProgressNotifyInterval, time);
+        var progress = new ProgressTimer(options.ProgressInterval, time);
         StoreMetrics.AddTo(parts.Metrics, parts.Consensus, parts.State, parts.Watches, progress, Quota(options));
         var health = new StoreHealth(parts.Consensus, parts.State, startup, parts.Metrics);
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());

@@ -13,6 +13,9 @@ internal sealed class DiskReserve(string path, long bytes)
 
     public bool IsHeld => File.Exists(path);
 
+    /// <summary>Whether space should be reserved, but is not.</summary>
+    public bool IsMissing => bytes > 0 && !IsHeld;
+
     /// <summary>The reserve of a member, limited by the size of its disk.</summary>
     public static DiskReserve For(string dataFolder, long wanted)
     {
@@ -23,7 +26,7 @@ internal sealed class DiskReserve(string path, long bytes)
     /// <summary>Reserves the space; false if the disk does not have it.</summary>
     public bool TryHold()
     {
-        if (bytes <= 0 || IsHeld) return true;
+        if (!IsMissing) return true;
         try
         {
             using var file = new FileStream(path, new FileStreamOptions

@@ -89,12 +89,12 @@ internal sealed class SpaceGuard
         var reading = wasRaised ? _read() : await MeasureAsync(cancellationToken);
         Note(reading);
         if (reading.DiskShortage is { } shortage) await HandleShortageAsync(shortage, wasRaised, cancellationToken);
-        else if (reading.DiskFree >= (reading.LowWater * 2) + _reserve.Bytes && !_reserve.IsHeld && _reserve.TryHold())
+        else if (reading.DiskFree >= (reading.LowWater * 2) + _reserve.Bytes && _reserve.IsMissing && _reserve.TryHold())
             SpaceLog.ReserveHeld(_log, _reserve.Bytes);
         if (_autoDisarm && _consensus.Leader.IsLeader && AlarmOfRemovedMember() is { } left)
             await AlarmAsync(left, AlarmRequest.Types.AlarmAction.Deactivate, cancellationToken);
         if (!OwnAlarm()) return;
-        if (!reading.IsDiskSettled || !(_reserve.IsHeld || _reserve.Bytes == 0))
+        if (!reading.IsDiskSettled || _reserve.IsMissing)
         {
             FreeValues();
             Shrink(reading, cancellationToken);

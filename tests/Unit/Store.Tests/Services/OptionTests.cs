@@ -17,6 +17,11 @@ public sealed class OptionTests
     [InlineData("--peer-cert-file=", "--listen-peer-urls=https://127.0.0.1:2380")]
     [InlineData("--client-cert-auth", "--trusted-ca-file=ca")]
     [InlineData("--peer-client-cert-auth", "--peer-trusted-ca-file=ca")]
+    [InlineData("--heartbeat-interval=0")]
+    [InlineData("--snapshot-count=-1")]
+    [InlineData("--disk-reserve-bytes=-1")]
+    [InlineData("--max-txn-ops=0")]
+    [InlineData("--max-request-bytes=70000000")]
     public void The_first_flag_is_refused(params string[] flags) =>
         Assert.Contains(flags[0].Split('=')[0], StoreFlags.Bind(flags).Options!.Validate(), StringComparison.Ordinal);
 
@@ -24,6 +29,7 @@ public sealed class OptionTests
     [InlineData("--auto-compaction-retention=")]
     [InlineData("--auto-compaction-retention=30m")]
     [InlineData("--auto-compaction-retention=10000", "--auto-compaction-mode=revision")]
+    [InlineData("--disk-reserve-bytes=0", "--max-request-bytes=33554432")]
     public void The_flags_are_accepted(params string[] flags) => Assert.Null(StoreFlags.Bind(flags).Options!.Validate());
 
     [Fact]
@@ -40,4 +46,8 @@ public sealed class OptionTests
         Assert.Null(options.Validate());
         Assert.Equal(["http://127.0.0.1:2379"], options.UnprotectedUrls());
     }
+
+    [Fact]
+    public void A_progress_interval_of_zero_stands_for_the_default() =>
+        Assert.Equal(TimeSpan.FromMinutes(10), new StoreOptions { WatchProgressNotifyInterval = TimeSpan.Zero }.ProgressInterval);
 }

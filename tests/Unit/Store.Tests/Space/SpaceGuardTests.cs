@@ -47,6 +47,9 @@ public sealed class SpaceGuardTests : IDisposable
         Assert.Equal((SpaceLevel)level, new SpaceReading(used, quota, Water, Water, null).Level);
 
     [Fact]
+    public void A_reserve_of_no_bytes_is_never_missing() => Assert.False(new DiskReserve(Path.Combine(_folder, "none"), 0).IsMissing);
+
+    [Fact]
     public async Task A_space_level_is_reported_without_an_alarm()
     {
         var guard = Guard(autoDisarm: true);

@@ -20,7 +20,7 @@ namespace MiniKube.ControlPlane.Store.Consensus.Peers;
 /// </summary>
 public sealed class GrpcPeers(PeerOptions options) : IPeerTransport
 {
-    private const int MaxMessageBytes = 64 << 20;
+    internal const int MaxMessageBytes = 64 << 20;
     private static readonly TimeSpan ProbePause = TimeSpan.FromSeconds(5);
     private readonly PeerMetrics _metrics = new(options.Metrics);
     private ITimer? _probing;
