@@ -14,7 +14,7 @@ namespace MiniKube.ControlPlane.ApiServer;
 /// <summary>The flags of <c>mk-apiserver</c>, with the names of kube-apiserver.</summary>
 public sealed record ApiServerOptions
 {
-    private static readonly Lazy<string> HostAddress = new(AddressOfDefaultRoute);
+    private static readonly Lazy<string> HostAddress = new(() => DefaultRoute.SourceAddress(AddressFamily.InterNetwork) ?? "127.0.0.1");
 
     [Flag("bind-address", "The IP address on which to listen for the --secure-port port.")]
     public string BindAddress { get; init; } = "0.0.0.0";
@@ -103,20 +103,5 @@ public sealed record ApiServerOptions
         if (ControlPlaneEndpoint.Length > 0 && !(IPEndPoint.TryParse(ControlPlaneEndpoint, out IPEndPoint? endpoint)
             && endpoint is { AddressFamily: AddressFamily.InterNetwork, Port: > 0 }))
             throw new FlagException("--control-plane-endpoint must be an IPv4 address and a port, such as 10.0.0.1:6443");
-    }
-
-    private static string AddressOfDefaultRoute()
-    {
-        try
-        {
-            // Connecting a UDP socket selects a route, and sends nothing. This address is reserved for documentation.
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(IPAddress.Parse("203.0.113.1"), 9);
-            return ((IPEndPoint)socket.LocalEndPoint!).Address.ToString();
-        }
-        catch (SocketException)
-        {
-            return IPAddress.Loopback.ToString();
-        }
     }
 }

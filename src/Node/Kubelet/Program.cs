@@ -10,7 +10,7 @@ if (flags.Options is not { } options) return flags.Report();
 KubeletSettings settings;
 try
 {
-    var addresses = NodeIps.Complete(options.NodeIp, NodeIps.OfDefaultRoute);
+    var addresses = NodeIps.Complete(options.NodeIp, DefaultRoute.SourceAddress);
     settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
 }
 catch (FlagException e)

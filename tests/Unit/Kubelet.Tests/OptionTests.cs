@@ -93,7 +93,7 @@ public sealed class OptionTests : IDisposable
         Assert.Equal("fd00::1,10.0.0.2", string.Join(',', NodeIps.Complete(["::", "10.0.0.2"], Detect)));
         Assert.Throws<FlagException>(() => NodeIps.Complete([], _ => null));
         Assert.Throws<FlagException>(() => NodeIps.Complete(["node-1"], Detect));
-        Assert.NotEqual("0.0.0.0", NodeIps.OfDefaultRoute(AddressFamily.InterNetwork));
+        Assert.NotEqual("0.0.0.0", DefaultRoute.SourceAddress(AddressFamily.InterNetwork));
     }
 
     [Fact]

@@ -21,21 +21,5 @@ public static class NodeIps
         })];
     }
 
-    /// <summary>The source address of the default route; null if there is none.</summary>
-    public static string? OfDefaultRoute(AddressFamily family)
-    {
-        try
-        {
-            // Connecting a UDP socket selects a route and sends nothing. These addresses are reserved for documentation.
-            using var socket = new Socket(family, SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(IPAddress.Parse(family == AddressFamily.InterNetwork ? "203.0.113.1" : "2001:db8::1"), 9);
-            return socket.LocalEndPoint is IPEndPoint { Address: { IsIPv6LinkLocal: false } address } ? address.ToString() : null;
-        }
-        catch (SocketException)
-        {
-            return null;
-        }
-    }
-
     private static FlagException Required() => new("--node-ip is required, because this machine has no default route");
 }

@@ -1,0 +1,24 @@
+using System.Net;
+using System.Net.Sockets;
+
+namespace MiniKube.Machinery.Hosting.Options;
+
+/// <summary>Finds the address under which other machines reach this one, for flags that do not name it.</summary>
+public static class DefaultRoute
+{
+    /// <returns>Null if there is no default route.</returns>
+    public static string? SourceAddress(AddressFamily family)
+    {
+        try
+        {
+            // Connecting a UDP socket selects a route and sends nothing. These addresses are reserved for documentation.
+            using var socket = new Socket(family, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(IPAddress.Parse(family == AddressFamily.InterNetwork ? "203.0.113.1" : "2001:db8::1"), 9);
+            return socket.LocalEndPoint is IPEndPoint { Address: { IsIPv6LinkLocal: false } address } ? address.ToString() : null;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
+}
