@@ -49,7 +49,7 @@ public sealed class RegistrationTests : IAsyncLifetime
         await using var client = _api.Client("kubelet");
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var agent = new NodeAgent(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
-            new NodeRoomReader("/", new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
+            new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
             _world.Time, NullLogger.Instance);
         var running = agent.RunAsync(stop.Token);
         while (agent.Node?.Status?.VolumesInUse is null) await Task.Delay(10, stop.Token);
