@@ -71,7 +71,7 @@ public sealed class AdmittedRequest : IDisposable
 
     private readonly Seat? _seat;
     private FlowSeries? _series;
-    private TimeSpan _patience = SeatsWhileWaiting;
+    private TimeSpan _waitLeft = SeatsWhileWaiting;
 
     internal AdmittedRequest(Seat? seat, FlowSeries series, int seats = 0)
     {
@@ -104,12 +104,12 @@ public sealed class AdmittedRequest : IDisposable
 
     private async Task WaitAsync(Task work, TimeProvider time)
     {
-        if (_patience is { Ticks: > 0 } patience)
+        if (_waitLeft is { Ticks: > 0 } left)
         {
             long begun = time.GetTimestamp();
-            await work.WaitAsync(patience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            _patience = work.IsCompleted ? patience - time.GetElapsedTime(begun) : TimeSpan.Zero;
-            if (_patience <= TimeSpan.Zero)
+            await work.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            _waitLeft = work.IsCompleted ? left - time.GetElapsedTime(begun) : TimeSpan.Zero;
+            if (_waitLeft <= TimeSpan.Zero)
                 _seat?.Park();
         }
         await work;

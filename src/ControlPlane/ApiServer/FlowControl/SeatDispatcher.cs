@@ -140,9 +140,9 @@ public sealed class SeatDispatcher(TimeProvider time)
 
     private void Release(SeatRequest request, TimeSpan extra)
     {
-        if (request.IsParked)
+        if (request.IsReleased)
             return;
-        request.IsParked = true;
+        request.IsReleased = true;
         double work = (time.GetElapsedTime(request.Started) + extra).TotalSeconds;
         _reserved -= Reserved(request.Level);
         request.Level.End(request, work, Now());

@@ -18,8 +18,8 @@ internal sealed class SeatRequest(PriorityLevel level, string user, int seats)
 
     public long Started { get; set; }
 
-    /// <summary>Whether its seats count only towards its user's limit, and no longer towards its level.</summary>
-    public bool IsParked { get; set; }
+    /// <summary>Whether its seats no longer count towards its level, because it is parked or has ended.</summary>
+    public bool IsReleased { get; set; }
 }
 
 /// <summary>The requests of some flows, in order. It exists while it has requests.</summary>
