@@ -97,7 +97,7 @@ public sealed class AdmittedRequest : IDisposable
         await work;
     }
 
-    /// <summary>Waits for something that the client can delay, and parks the request once it has waited for a second in total.
+    /// <summary>Waits for something that the client can delay. After a second in total, the request is parked during each wait.
     /// Otherwise a few users that read slowly would occupy all seats of their levels for minutes.</summary>
     public static Task WaitForClientAsync(HttpContext http, Task work, TimeProvider time) =>
         !work.IsCompleted && http.Features.Get<AdmittedRequest>() is { _series: not null } admitted ? admitted.WaitAsync(work, time) : work;
@@ -109,8 +109,12 @@ public sealed class AdmittedRequest : IDisposable
             long begun = time.GetTimestamp();
             await work.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _waitLeft = work.IsCompleted ? left - time.GetElapsedTime(begun) : TimeSpan.Zero;
-            if (_waitLeft <= TimeSpan.Zero)
-                _seat?.Park();
+        }
+        if (!work.IsCompleted)
+        {
+            _seat?.Park();
+            await work;
+            _seat?.Resume();
         }
         await work;
     }

@@ -16,6 +16,9 @@ public sealed class Seat : IDisposable
     /// <summary>Makes the seats free for other users. They count towards the limit of their own user until this is disposed.</summary>
     public void Park() => _dispatcher.Park(_request, ExtraWork);
 
+    /// <summary>Makes the seats of a parked request count towards its level again.</summary>
+    public void Resume() => _dispatcher.Resume(_request);
+
     public void Dispose()
     {
         if (_ended)

@@ -136,6 +136,7 @@ public sealed class SeatDispatcher(TimeProvider time)
     {
         Release(request, extra);
         request.Level.Forget(request);
+        request.HasEnded = true;
     }
 
     private void Release(SeatRequest request, TimeSpan extra)
@@ -180,6 +181,20 @@ public sealed class SeatDispatcher(TimeProvider time)
         {
             Release(request, extra);
             StartWaiting();
+        }
+    }
+
+    /// <summary>Takes the seats back even if the level is full, because a response cannot be refused halfway. New requests wait.</summary>
+    internal void Resume(SeatRequest request)
+    {
+        lock (_gate)
+        {
+            if (!request.IsReleased || request.HasEnded)
+                return;
+            request.IsReleased = false;
+            request.Queue = null; // it may have been removed meanwhile
+            request.Level.Forget(request);
+            Start(request, Now());
         }
     }
 

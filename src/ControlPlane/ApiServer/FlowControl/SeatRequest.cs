@@ -20,6 +20,8 @@ internal sealed class SeatRequest(PriorityLevel level, string user, int seats)
 
     /// <summary>Whether its seats no longer count towards its level, because it is parked or has ended.</summary>
     public bool IsReleased { get; set; }
+
+    public bool HasEnded { get; set; }
 }
 
 /// <summary>The requests of some flows, in order. It exists while it has requests.</summary>

@@ -55,6 +55,21 @@ public sealed class SeatDispatcherTests
     }
 
     [Fact]
+    public async Task A_resumed_request_counts_towards_its_level_until_it_ends()
+    {
+        Seat seat = await Enter(_low, "ann", 1)[0];
+        seat.Park();
+
+        seat.Resume();
+        seat.Resume();
+        Assert.Equal((1, 1), (_low.Used, _low.SeatsOf("ann")));
+
+        seat.Dispose();
+        seat.Resume();
+        Assert.Equal((0, 0), (_low.Used, _low.SeatsOf("ann")));
+    }
+
+    [Fact]
     public void A_component_that_floods_one_level_can_still_renew_its_lease_in_another()
     {
         Enter(_low, "manager", 30);
