@@ -86,21 +86,30 @@ internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool 
     /// <summary>For each user. Requests are audited before their number is limited.</summary>
     internal const int MaxWaiting = 500;
 
+    /// <summary>For all users together. Above it, only users without waiting events are admitted.</summary>
+    internal const int MaxBytes = 64 * 1024 * 1024;
+
+    /// <summary>What the request of a waiting event is assumed to take.</summary>
+    private const int RequestBytes = 32 * 1024;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, int> _waiting = new(StringComparer.Ordinal);
+    private long _bytes;
 
     public bool IsFullFor(UserInfo user)
     {
         if (user.InGroup(UserInfo.Masters) || RequestShares.IsControlPlane(user)) return false;
-        lock (_gate) return _waiting.GetValueOrDefault(RequestShares.KeyOf(user)) >= MaxWaiting;
+        lock (_gate) return _waiting.GetValueOrDefault(RequestShares.KeyOf(user)) >= (_bytes > MaxBytes ? 1 : MaxWaiting);
     }
 
     public async ValueTask<bool> AddAsync(byte[] line, AuditedRequest request)
     {
         string user = RequestShares.KeyOf(request.Attributes.User);
+        bool isDropped = !request.IsAdmitted && IsFullFor(request.Attributes.User);
+        Count(user, line, 1);
         try
         {
-            if (Count(user, 1) > MaxWaiting && !request.IsAdmitted) throw new IOException("too many events are waiting");
+            if (isDropped) throw new IOException("too many events are waiting");
             await sink.WriteAsync([line], CancellationToken.None);
             return true;
         }
@@ -111,17 +120,17 @@ internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool 
         }
         finally
         {
-            Count(user, -1);
+            Count(user, line, -1);
         }
     }
 
-    private int Count(string user, int change)
+    private void Count(string user, byte[] line, int change)
     {
         lock (_gate)
         {
             int waiting = _waiting[user] = _waiting.GetValueOrDefault(user) + change;
             if (waiting == 0) _waiting.Remove(user);
-            return waiting;
+            _bytes += change * (RequestBytes + line.LongLength);
         }
     }
 }

@@ -206,6 +206,31 @@ public sealed class AuditTests : IDisposable
         await BeginAsync(auditor, Pod);
     }
 
+    [Fact]
+    public async Task When_all_users_together_have_many_waiting_events_only_those_without_any_are_admitted()
+    {
+        var answer = new TaskCompletionSource();
+        var backend = new BlockingBackend(new SlowSink(answer.Task), new AuditLosses("webhook", _files.Instruments), isStrict: true);
+        using Auditor auditor = Create("{level: Metadata}");
+        AuditedRequest ann = AuditedRequest.Of((await BeginAsync(auditor, Pod)).Http)!;
+        AuditedRequest bob = AuditedRequest.Of((await BeginAsync(auditor, Pod, Requests.User("bob"))).Http)!;
+        Task<bool> small = backend.AddAsync([1], ann).AsTask();
+        Assert.False(backend.IsFullFor(Ann));
+
+        Task<bool> large = backend.AddAsync(new byte[BlockingBackend.MaxBytes], bob).AsTask();
+
+        Assert.True(backend.IsFullFor(Ann));
+        Assert.False(backend.IsFullFor(Requests.User("carol")));
+        answer.SetResult();
+        await Task.WhenAll(small, large);
+        Assert.False(backend.IsFullFor(Ann));
+    }
+
+    private sealed class SlowSink(Task written) : IAuditSink
+    {
+        public Task WriteAsync(IReadOnlyList<byte[]> events, CancellationToken cancellationToken) => written;
+    }
+
     private async Task<(HttpContext Http, RequestTrace Trace)> BeginAsync(Auditor auditor, string path, UserInfo? user = null)
     {
         var http = new DefaultHttpContext { Request = { Method = "GET", Path = path } };
