@@ -13,6 +13,9 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
 {
     private const string Unverified = "x509: certificate signed by unknown authority or not valid for client authentication";
 
+    /// <summary>An authority can expire before the certificates that it has issued.</summary>
+    private static readonly TimeSpan VerdictLifetime = TimeSpan.FromMinutes(1);
+
     // A certificate object lives as long as its connection; building a chain for each request would cost more than the request itself.
     private readonly ConditionalWeakTable<X509Certificate2, Verdict> _verdicts = [];
 
@@ -30,9 +33,10 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
         if (now > certificate.NotAfter || now < certificate.NotBefore)
             return AuthenticationResult.Failure("x509: certificate has expired or is not yet valid");
         var authorities = trust();
-        if (!_verdicts.TryGetValue(certificate, out var verdict) || !ReferenceEquals(verdict.Trust, authorities))
+        if (!_verdicts.TryGetValue(certificate, out var verdict) || !ReferenceEquals(verdict.Trust, authorities)
+            || (now - verdict.Time).Duration() >= VerdictLifetime)
         {
-            verdict = new Verdict(authorities,
+            verdict = new Verdict(authorities, now,
                 TlsTrust.IsIssuedBy(certificate, authorities, CertificateUsage.Client, now: now) ? UserOf(certificate) : null);
             _verdicts.AddOrUpdate(certificate, verdict);
         }
@@ -48,5 +52,5 @@ public sealed class ClientCertificateAuthenticator(Func<X509Certificate2Collecti
         return new UserInfo { Name = subject.User, Groups = subject.Groups, Extra = extra };
     }
 
-    private sealed record Verdict(X509Certificate2Collection Trust, UserInfo? User);
+    private sealed record Verdict(X509Certificate2Collection Trust, DateTimeOffset Time, UserInfo? User);
 }

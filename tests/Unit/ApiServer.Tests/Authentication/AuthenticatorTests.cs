@@ -49,6 +49,21 @@ public class AuthenticatorTests
     }
 
     [Fact]
+    public void The_certificate_of_a_connection_is_verified_again_after_a_minute()
+    {
+        using var authority = CertificateAuthority.Create("ca");
+        X509Certificate2Collection trust = [authority.Certificate];
+        var certificate = authority.Issue(new CertificateSpec { CommonName = "bob" }).ToX509();
+        var clock = new FixedTime(DateTimeOffset.UtcNow);
+        var authenticator = new ClientCertificateAuthenticator(() => trust, clock);
+        Assert.NotNull(authenticator.Authenticate(certificate).User);
+        trust.Clear();
+        Assert.NotNull(authenticator.Authenticate(certificate).User);
+        clock.Now += TimeSpan.FromMinutes(1);
+        Assert.Null(authenticator.Authenticate(certificate).User);
+    }
+
+    [Fact]
     public void A_server_certificate_and_an_expired_one_say_nothing()
     {
         using var authority = CertificateAuthority.Create("ca");
