@@ -50,6 +50,20 @@ public sealed class RecoveryTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_lost_pod_that_never_restarts_is_not_initialized_again(bool hasCompleted)
+    {
+        var pod = Pod(Main).With(s => s with { RestartPolicy = "Never", InitContainers = [Init] });
+        _world.Start(Reported(pod, hasCompleted ? Exited(Init, 0) : Running(Init)));
+
+        var status = await _world.SeeAsync(s => s.Phase == "Failed" && s.InitContainerStatuses![0].State?.Terminated is not null);
+
+        Assert.Equal(hasCompleted ? 0 : 137, status.InitContainerStatuses![0].State!.Terminated!.ExitCode);
+        Assert.Equal(0, _world.Runtime.Created("init"));
+    }
+
+    [Theory]
     [InlineData("Always", 1)]
     [InlineData("OnFailure", 0)]
     public async Task A_lost_pod_is_initialized_again_and_restarts_the_containers_that_may_restart(string policy, int rerunsOfDone)
