@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.StaticPods;
 
 namespace MiniKube.Kubelet.Tests;
@@ -158,6 +159,31 @@ public sealed class StaticPodSourceTests : IAsyncLifetime
         Assert.True(missing.IsNotFound);
         await stop.CancelAsync();
         await Task.WhenAll(running, pods.DrainAsync())
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Fact]
+    public async Task An_unreadable_manifest_keeps_only_static_pods_from_being_collected()
+    {
+        using var stop = new CancellationTokenSource();
+        var services = _world.Services();
+        var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+        pods.Start(stop.Token);
+        var (kept, orphan) = (StaticManifest.Parse(Manifest, "node-1"), Samples.Pod(Samples.Container("main")));
+        foreach (var pod in new[] { kept, orphan })
+            await _world.Runtime.RunPodSandboxAsync(SandboxConfig.Build(pod, 0, services.Node.Sandbox, null), "", stop.Token);
+        File.CreateSymbolicLink(Path.Combine(_folder, "loop.yaml"), "loop.yaml");
+        var source = new StaticPodSource(_folder, "node-1", pods, _world.Runtime, _world.Time, NullLogger.Instance);
+        var run = source.RunAsync(stop.Token);
+        await source.Tried.WaitAsync(TimeSpan.FromMinutes(1));
+
+        await new OrphanCollector(pods, _world.Runtime, services.Volumes, services.Cgroups, services.Paths, "/", source.Applied,
+            NullLogger.Instance).RunOnceAsync(stop.Token);
+
+        await PassUntilAsync(() => !pods.Knows(orphan.Uid) && !pods.Knows(kept.Uid));
+        Assert.Equal(kept.Name, Assert.Single(await _world.Runtime.ListPodSandboxesAsync(null, stop.Token)).Metadata.Name);
+        await stop.CancelAsync();
+        await Task.WhenAll(run, pods.DrainAsync())
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
     }
 

@@ -1,15 +1,16 @@
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Resources;
 using MiniKube.Node.Kubelet.Runtime;
+using MiniKube.Node.Kubelet.StaticPods;
 using MiniKube.Node.Kubelet.Volumes;
 
 namespace MiniKube.Node.Kubelet.Cleanup;
 
 /// <summary>Finds what pods that nobody wants have left: sandboxes, folders, mounts, logs, cgroups. Only to be run once the
-/// wanted pods are known.</summary>
+/// pods of the API server are known. The sandboxes of static pods stay until the manifests have been applied.</summary>
 public sealed class OrphanCollector(
     PodManager pods, IContainerRuntime runtime, VolumeManager volumes, IPodCgroups cgroups, KubeletPaths paths, string cgroupRoot,
-    ILogger log)
+    Task manifestsApplied, ILogger log)
 {
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task RunOnceAsync(CancellationToken cancellationToken)
@@ -18,7 +19,8 @@ public sealed class OrphanCollector(
         foreach (var sandbox in await runtime.ListPodSandboxesAsync(null, cancellationToken))
         {
             var uid = sandbox.Labels[RuntimeLabels.PodUid];
-            if (!running.Add(uid) || pods.Knows(uid)) continue;
+            var isUndecided = !manifestsApplied.IsCompleted && StaticManifest.IsStatic(PodOf(sandbox));
+            if (!running.Add(uid) || isUndecided || pods.Knows(uid)) continue;
             log.CleanedUp("orphaned pod", $"{sandbox.Metadata.Namespace}/{sandbox.Metadata.Name}");
             pods.RemoveOrphan(PodOf(sandbox));
         }

@@ -11,6 +11,7 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
 {
     private static readonly TimeSpan Period = TimeSpan.FromSeconds(1);
     private readonly TaskCompletionSource _applied = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _unreadable = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private List<(string File, DateTime Written, long Length)>? _files;
     private volatile IReadOnlyList<Pod>? _wanted;
     private volatile TaskCompletionSource? _renamed;
@@ -20,6 +21,9 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
 
     /// <summary>Completes when the manifests have been applied for the first time. Until then, their pods look like orphans.</summary>
     public Task Applied => _applied.Task;
+
+    /// <summary>Completes with <see cref="Applied"/>, or earlier if the manifests cannot be read.</summary>
+    public Task Tried => Task.WhenAny(Applied, _unreadable.Task);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -88,6 +92,7 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             log.StaticPodInvalid(folder, e.Message);
+            _unreadable.TrySetResult();
         }
     }
 
