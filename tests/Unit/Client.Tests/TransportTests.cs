@@ -75,15 +75,18 @@ public sealed class TransportTests : IDisposable
         Assert.Equal([(seen[0].Connection, "guest"), (seen[0].Connection, "owner")], seen);
     }
 
-    [Fact]
-    public async Task A_certificate_that_is_renewed_in_a_kubeconfig_is_used_for_the_next_request()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_certificate_that_is_renewed_in_a_kubeconfig_is_used_for_the_next_request(bool isLinked)
     {
         await using var api = await SecureAsync();
         api.Handler = (http, _) =>
             FakeApi.JsonAsync(http, $$$"""{"metadata":{"name":"{{{http.Connection.ClientCertificate?.Subject}}}"}}""");
         var file = Path.GetTempFileName();
         Write("one", "client", hour: 1);
-        await using var client = KubeClient.FromKubeConfig(file);
+        var link = File.CreateSymbolicLink(file + ".link", Path.GetFileName(file));
+        await using var client = KubeClient.FromKubeConfig(isLinked ? link.FullName : file);
         File.Delete(file);
         Assert.Equal("CN=client", await SubjectAsync());
         Write("one", "second", hour: 2);
@@ -92,6 +95,7 @@ public sealed class TransportTests : IDisposable
         Assert.Equal("CN=third", await SubjectAsync());
         File.Delete(file);
         Assert.Equal("CN=third", await SubjectAsync());
+        link.Delete();
 
         async Task<string?> SubjectAsync() => (await client.Resource<Node>().GetAsync(null, "a", default)).Metadata?.Name;
 

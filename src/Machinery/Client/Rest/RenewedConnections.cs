@@ -12,6 +12,20 @@ internal sealed class RenewedConnections(
     private HttpMessageInvoker? _current = first is { } known ? new HttpMessageInvoker(known.Connections) : null;
     private DateTime _written = first?.Written ?? default;
 
+    /// <summary>Follows symbolic links, because those in a Secret volume never change. It does not open the file, which may be a pipe.
+    /// </summary>
+    public static DateTime LastWriteTime(string path)
+    {
+        try
+        {
+            return File.GetLastWriteTimeUtc(File.ResolveLinkTarget(path, returnFinalTarget: true)?.FullName ?? path);
+        }
+        catch (IOException)
+        {
+            return default;
+        }
+    }
+
     protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
         Current().SendAsync(request, cancellationToken);
 
@@ -24,7 +38,7 @@ internal sealed class RenewedConnections(
     // The old connections are not disposed, because requests may be about to use them. They close when they have been idle for a while.
     private HttpMessageInvoker Current()
     {
-        var written = File.GetLastWriteTimeUtc(file);
+        var written = LastWriteTime(file);
         lock (_gate)
         {
             if (_current is not null && written == _written) return _current;

@@ -87,7 +87,7 @@ internal sealed class TransportSecurity
     {
         lock (_gate)
         {
-            var written = _config.ClientCertificate!.Path is { } path ? File.GetLastWriteTimeUtc(path) : default;
+            var written = _config.ClientCertificate!.Path is { } path ? RenewedConnections.LastWriteTime(path) : default;
             if (_certificate is not null && written == _certificateWritten) return _certificate;
             try
             {
