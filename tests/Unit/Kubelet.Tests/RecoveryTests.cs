@@ -120,6 +120,20 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal("Running", status.Phase);
     }
 
+    [Fact]
+    public async Task A_sidecar_keeps_its_exit_code_when_its_sandbox_is_replaced()
+    {
+        _world.Runtime.StopExitCode = 3;
+        _world.Start(Pod(Main).With(s => s with { InitContainers = [Sidecar("side")] }));
+        await _world.SeeAsync(s => s.Phase == "Running");
+
+        _world.Runtime.KillSandbox();
+        _world.Worker.Wake();
+
+        var status = await _world.SeeAsync(s => s.InitContainerStatuses![0].RestartCount == 1);
+        Assert.Equal(3, status.InitContainerStatuses![0].LastState?.Terminated?.ExitCode);
+    }
+
     [Theory]
     [InlineData("init")]
     [InlineData("main")]

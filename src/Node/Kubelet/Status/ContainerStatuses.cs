@@ -24,7 +24,7 @@ public static class ContainerStatuses
 
     /// <summary>How a container has ended that the runtime no longer has. Null if it was waiting.</summary>
     public static ContainerStateTerminated? EndOf(ContainerStatus? previous) =>
-        previous?.State?.Running is null ? previous?.State?.Terminated : Vanished(previous);
+        previous?.State?.Running is null ? previous?.State?.Terminated : Lost(previous);
 
     private static IReadOnlyList<ContainerStatus> Build(PodStatusInputs inputs, IEnumerable<Container> containers, bool init,
         IReadOnlyList<ContainerStatus>? previous) =>
@@ -81,7 +81,7 @@ public static class ContainerStatuses
             case ContainerPhase.Exited:
                 return status with { State = new ContainerState { Terminated = Terminated(record, previous) } };
             case ContainerPhase.Unknown:
-                return status with { State = new ContainerState { Terminated = Lost(record) } };
+                return status with { State = new ContainerState { Terminated = Lost(IdOf(record), record.StartedAt) } };
             default:
                 return status with { State = Waiting(waiting?.Reason ?? "ContainerCreating", waiting?.Message) };
         }
@@ -106,7 +106,7 @@ public static class ContainerStatuses
         if (!inputs.Terminated || previous is null) return status;
         if (previous.State?.Terminated is not null) return previous with { Ready = false, Started = false };
         if (previous.State?.Running is null) return last?.Terminated is null ? status : status with { State = last };
-        return previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Vanished(previous) } };
+        return previous with { Ready = false, Started = false, State = new ContainerState { Terminated = Lost(previous) } };
     }
 
     private static string IdOf(ContainerRecord record) => $"{RuntimeName}://{record.Id}";
@@ -129,22 +129,16 @@ public static class ContainerStatuses
         new[] { previous?.State?.Terminated, previous?.LastState?.Terminated }
             .FirstOrDefault(end => end?.FinishedAt is not null && end.ContainerID == IdOf(record))?.Message;
 
-    private static ContainerStateTerminated Lost(ContainerRecord record) => new()
-    {
-        ExitCode = 137,
-        Reason = "ContainerStatusUnknown",
-        Message = "The container could not be located when the pod was terminated",
-        StartedAt = record.StartedAt,
-        ContainerID = IdOf(record),
-    };
+    private static ContainerStateTerminated Lost(ContainerStatus previous) =>
+        Lost(previous.ContainerID, previous.State?.Running?.StartedAt);
 
-    private static ContainerStateTerminated Vanished(ContainerStatus previous) => new()
+    private static ContainerStateTerminated Lost(string? id, Time? startedAt) => new()
     {
         ExitCode = 137,
         Reason = "ContainerStatusUnknown",
         Message = "The container could not be located when the pod was terminated",
-        StartedAt = previous.State?.Running?.StartedAt,
-        ContainerID = previous.ContainerID,
+        StartedAt = startedAt,
+        ContainerID = id,
     };
 
     private static VolumeMountStatus MountStatus(VolumeMount mount) => new()
