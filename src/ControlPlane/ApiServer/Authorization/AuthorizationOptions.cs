@@ -38,5 +38,6 @@ public sealed record AuthorizationOptions
 
     [Flag("authorization-always-allow-paths",
         "A list of HTTP paths to skip during authorization, i.e. these are authorized without contacting the authorizers. A trailing * matches any suffix.")]
-    public string[] AlwaysAllowPaths { get; init; } = ["/healthz", "/healthz/*", "/readyz", "/readyz/*", "/livez", "/livez/*", "/version"];
+    public string[] AlwaysAllowPaths { get; init; } =
+        ["/healthz", "/healthz/*", "/readyz", "/readyz/*", "/livez", "/livez/*", "/version", "/version/"];
 }

@@ -55,6 +55,12 @@ public sealed partial class StaleCacheTests
     public Task A_negative_number_of_requests_is_refused() =>
         Assert.ThrowsAsync<ConfigurationException>(() => StatusAsync(new() { MaxMutatingRequestsInFlight = -1 }, "/livez"));
 
+    [Theory]
+    [InlineData("/version")]
+    [InlineData("/version/")]
+    public async Task The_version_is_open_by_default(string path) =>
+        Assert.Equal(200, await StatusAsync(new() { Authorization = new() { Modes = ["AlwaysDeny"] } }, path, token: "ann"));
+
     private async Task<int> StatusAsync(ApiServerOptions options, string path, string query = "", string? token = null)
     {
         using var files = new TestFiles();
