@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.Machinery.Api.Selectors;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
@@ -31,9 +32,10 @@ public sealed class RequestCosts(CacheSet caches)
         if (c.Verb == "deletecollection")
             return MostSeats; // it works on several objects at a time
         ListQuery? query = c.Verb is "list" or "watch" ? ListQuery.Read(request.Query) : null;
-        if (query is null || (c.Verb == "watch" && !query.ListsFirst))
+        string name = query is null ? c.Name : OnlyName(c, query);
+        if (query is null || name.Length > 0 || (c.Verb == "watch" && !query.ListsFirst))
         {
-            StoredObject? stored = c.Name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, c.Name);
+            StoredObject? stored = name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, name);
             return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, body), stored?.WeightedSize ?? 0));
         }
         int count = caches.For(c.Resource).Count;
@@ -42,6 +44,11 @@ public sealed class RequestCosts(CacheSet caches)
             count = (int)Math.Min(count, query.PageSize);
         return Math.Clamp((count + ObjectsPerSeat - 1) / ObjectsPerSeat, 1, MostSeats);
     }
+
+    /// <summary>The name of the only object that a list or watch can return; empty if there can be several.</summary>
+    private static string OnlyName(RequestContext c, ListQuery query) => c.Resource.Namespaced && c.Namespace.Length == 0
+        ? ""
+        : FieldSelector.RequiredValue(query.FieldSelector, "metadata.name") ?? "";
 
     private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
     {
