@@ -21,18 +21,18 @@ public static class TlsTrust
     /// <param name="now">The time at which it must be valid; null is the machine's clock.</param>
     public static bool IsIssuedBy(X509Certificate2 certificate, X509Certificate2Collection authorities, CertificateUsage usage,
         X509Certificate2Collection? sent = null, DateTimeOffset? now = null) =>
-        HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, now), now)
+        HasChain(certificate, authorities, usage, sent ?? VerifiedIntermediates(certificate, authorities, usage, now), now)
         || TrustAnchors.HaveSigned(authorities, certificate, usage, now ?? TimeProvider.System.GetUtcNow());
 
     /// <summary>Verifies from the top down, so that a chain of forged authorities with slow keys is not followed in every
     /// request.</summary>
     private static X509Certificate2Collection VerifiedIntermediates(X509Certificate2 certificate, X509Certificate2Collection authorities,
-        DateTimeOffset? now)
+        CertificateUsage usage, DateTimeOffset? now)
     {
         var verified = new X509Certificate2Collection();
         foreach (var link in Enumerable.Reverse(Intermediates.Of(certificate)))
         {
-            if (HasChain(link, authorities, CertificateUsage.Client, verified, now) && IsAuthority(link)) verified.Add(link);
+            if (HasChain(link, authorities, usage, verified, now) && IsAuthority(link)) verified.Add(link);
         }
 
         return verified;
