@@ -77,7 +77,7 @@ public static class OpenApiProtobuf
         Nested(extension, NamedValue, any => Text(any, AnyYaml, Yaml(value)));
     });
 
-    /// <summary>Nearly all JSON is YAML. Clients skip an extension that is not.</summary>
+    /// <summary>JSON is valid YAML, except for escaped surrogate pairs. Clients skip such an extension.</summary>
     private static string Yaml(JsonNode? value) => (value?.ToJsonString() ?? "null") + "\n";
 
     private static void Text(CodedOutputStream output, int field, string text)

@@ -23,7 +23,7 @@ public enum ClientCertificates
 /// <summary>The server's side of a handshake.</summary>
 public static class ServerTls
 {
-    /// <summary>Of one client. Each is verified separately.</summary>
+    /// <summary>The most intermediates of one client that are used. Each costs a verification.</summary>
     private const int MostIntermediates = 4;
 
     /// <summary>For a port that untrusted clients can reach. It limits their handshakes, too.</summary>

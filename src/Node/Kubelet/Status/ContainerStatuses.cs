@@ -22,7 +22,7 @@ public static class ContainerStatuses
     public static IReadOnlyList<ContainerStatus> OfMain(PodStatusInputs inputs) =>
         Build(inputs, inputs.Pod.Spec?.Containers ?? [], init: false, inputs.Previous?.ContainerStatuses);
 
-    /// <summary>How a container has ended that the runtime no longer has. Null if it was waiting.</summary>
+    /// <summary>The final state of a container that the runtime has lost. Null if it was waiting.</summary>
     public static ContainerStateTerminated? EndOf(ContainerStatus? previous) =>
         previous?.State?.Running is null ? previous?.State?.Terminated : Lost(previous);
 

@@ -72,7 +72,7 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
     public Task A_health_report_that_is_not_read_is_cut_off()
     {
         _http.Request.Path = "/healthz";
-        return AssertCutOffAsync(new PathRequests(new(), new(), [], null!, null!).TryOpenAsync(_http).AsTask());
+        return AssertCutOffAsync(new PathRequests(new(), new(), [], null!, null!).TryHealthOrVersionAsync(_http).AsTask());
     }
 
     [Fact]

@@ -101,7 +101,7 @@ public sealed class ApiPipeline
         if (PathRequests.IsHealthOrVersion(http.Request) && IsOpen(http.Request.Path))
         {
             Count(http, trace, UserInfo.Anonymous);
-            await Paths.TryOpenAsync(http);
+            await Paths.TryHealthOrVersionAsync(http);
             if (Auditor is not null)
                 await Auditor.BeginAsync(http, trace, UserInfo.Anonymous, isAnswered: true);
             return;

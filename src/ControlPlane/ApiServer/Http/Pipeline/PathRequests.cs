@@ -21,11 +21,11 @@ public interface IPathHandler
 public sealed class PathRequests(
     HealthChecks health, VersionHandler version, IReadOnlyList<IPathHandler> handlers, IAuthorizer authorizer, FlowGate flows)
 {
-    /// <summary>Health and version, which need neither credentials nor a store.</summary>
+    /// <summary>Health and version, which need no store.</summary>
     public static bool IsHealthOrVersion(HttpRequest request) => HealthHandler.Handles(request) || VersionHandler.Handles(request);
 
-    /// <returns>False unless the request is for an open path.</returns>
-    public async ValueTask<bool> TryOpenAsync(HttpContext http) =>
+    /// <returns>False if the request is for another path.</returns>
+    public async ValueTask<bool> TryHealthOrVersionAsync(HttpContext http) =>
         await HealthHandler.TryHandleAsync(http, health, BodySender.SendAsync) || await version.TryHandleAsync(http);
 
     /// <exception cref="StatusException">403, 404 or 429.</exception>
@@ -36,7 +36,7 @@ public sealed class PathRequests(
         AuditedRequest.Of(http)?.Authorized(decision);
         if (!decision.IsAllowed)
             throw Refusals.Forbidden(attributes, decision.Reason);
-        if (await TryOpenAsync(http))
+        if (await TryHealthOrVersionAsync(http))
             return;
         var request = new FlowRequest(user, attributes.Verb, "", "", "", attributes.Path);
         using AdmittedRequest admitted = await flows.EnterAsync(http, request, seats: 1);
