@@ -52,6 +52,19 @@ public sealed class EventRecorderTests
     }
 
     [Fact]
+    public void The_events_of_different_containers_are_counted_separately()
+    {
+        var correlator = new EventCorrelator("c", null, new FakeTimeProvider());
+        string[] paths = ["spec.containers{a}", "spec.containers{b}", "spec.containers{a}"];
+
+        var events = paths.Select(path => Correlate(correlator, "same", new ObjectPart(Subject, path))!.Event).ToList();
+
+        Assert.Equal(paths, events.Select(e => e.InvolvedObject!.FieldPath));
+        Assert.Equal([1, 1, 2], events.Select(e => e.Count ?? 0));
+        Assert.All(events, e => Assert.Equal("Pod", e.InvolvedObject!.Kind));
+    }
+
+    [Fact]
     public void An_object_has_only_so_many_events()
     {
         var correlator = new EventCorrelator("c", null, new FakeTimeProvider());
@@ -68,10 +81,10 @@ public sealed class EventRecorderTests
         Assert.Empty(api.Requests);
     }
 
-    private static EventPlan? Correlate(EventCorrelator correlator, string message)
+    private static EventPlan? Correlate(EventCorrelator correlator, string message, IKubeObject? about = null)
     {
         var plan = correlator.Correlate(
-            RecordedEvent.Of(Subject, "Normal", "R", message, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)));
+            RecordedEvent.Of(about ?? Subject, "Normal", "R", message, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero)));
         if (plan is not null) correlator.Sent(plan, plan.Event);
         return plan;
     }

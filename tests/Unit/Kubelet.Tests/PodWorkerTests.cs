@@ -21,6 +21,7 @@ public sealed class PodWorkerTests : IAsyncLifetime
         Assert.Equal("10.244.1.5", status.PodIP);
         Assert.Equal(["sandbox web", "create prep", "start prep", "create main", "start main"], _world.Runtime.Calls);
         Assert.True(_world.HasEvent("Normal Started: Started container main"));
+        Assert.Equal("spec.containers{main}", _world.FieldPaths["Created"]);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Events;
 using MiniKube.Node.Kubelet.Cleanup;
@@ -34,6 +35,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     public FakeImageContents ImageFiles { get; } = new();
 
     public List<string> Events { get; } = [];
+
+    /// <summary>Of the latest event with each reason.</summary>
+    public ConcurrentDictionary<string, string> FieldPaths { get; } = [];
 
     public List<string> Cgroups { get; } = [];
 
@@ -129,6 +133,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     public void Event(IKubeObject about, string type, string reason, string message)
     {
         lock (_gate) Events.Add($"{type} {reason}: {message}");
+        if (about is ObjectPart part) FieldPaths[reason] = part.FieldPath;
     }
 
     public bool HasEvent(string text)

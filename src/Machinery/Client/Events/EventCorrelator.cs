@@ -120,8 +120,8 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
         return true;
     }
 
-    private static string SimilarityKey(RecordedEvent recorded) =>
-        $"{recorded.About.Kind}|{recorded.About.Namespace}|{recorded.About.Name}|{recorded.About.Uid}|{recorded.Type}|{recorded.Reason}";
+    private static string SimilarityKey(RecordedEvent e) =>
+        $"{e.About.Kind}|{e.About.Namespace}|{e.About.Name}|{e.About.Uid}|{e.About.FieldPath}|{e.Type}|{e.Reason}";
 
     // When there are too many entries, half of them are dropped. Their events start a new count.
     private static void Trim<TValue>(Dictionary<string, TValue> known)

@@ -8,5 +8,8 @@ namespace MiniKube.Machinery.Client.Events;
 internal sealed record RecordedEvent(ObjectReference About, string Type, string Reason, string Message, DateTimeOffset At)
 {
     public static RecordedEvent Of(IKubeObject about, string type, string reason, string message, DateTimeOffset at) =>
-        new(ObjectReferences.To(about), type, reason, message.Length > 1024 ? message[..1021] + "..." : message, at);
+        new(ReferenceTo(about), type, reason, message.Length > 1024 ? message[..1021] + "..." : message, at);
+
+    private static ObjectReference ReferenceTo(IKubeObject about) =>
+        about is ObjectPart part ? ObjectReferences.To(part.Whole) with { FieldPath = part.FieldPath } : ObjectReferences.To(about);
 }

@@ -50,7 +50,7 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     private async Task KillAsync(Pod pod, Container? spec, string id, string message, long graceSeconds, Task others,
         CancellationToken cancellationToken)
     {
-        events.Event(pod, "Normal", "Killing", message);
+        events.Event(spec is null ? pod : pod.Part(spec.Name), "Normal", "Killing", message);
         var (started, grace) = (time.GetTimestamp(), TimeArithmetic.WaitOfSeconds(graceSeconds));
         var remaining = grace;
         if (spec?.Lifecycle?.PreStop is { } hook && graceSeconds > 0)
@@ -75,6 +75,6 @@ public sealed class ContainerKiller(IContainerRuntime runtime, HookRunner hooks,
     {
         var address = pod.Status?.PodIP ?? "";
         var problem = await hooks.RunAsync(pod, spec, id, hook, address, timeout, cancellationToken);
-        if (problem is not null) events.Event(pod, "Warning", "FailedPreStopHook", "PreStopHook failed");
+        if (problem is not null) events.Event(pod.Part(spec.Name), "Warning", "FailedPreStopHook", "PreStopHook failed");
     }
 }

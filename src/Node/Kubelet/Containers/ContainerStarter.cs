@@ -63,10 +63,10 @@ public sealed class ContainerStarter(
         var config = await ConfigureAsync(context, container, restartCount, image, subPaths, cancellationToken);
         var id = await CreateAsync(context, container, config, cancellationToken);
         ids.Add(id, context.Pod.Uid);
-        events.Event(context.Pod, "Normal", "Created", $"Created container: {container.Name}");
+        events.Event(context.Pod.Part(container.Name), "Normal", "Created", $"Created container: {container.Name}");
         if (container.Lifecycle?.PostStart is not null) probes.SetStarting(id, true);
         await StartAsync(context.Pod, container, id, cancellationToken);
-        events.Event(context.Pod, "Normal", "Started", $"Started container {container.Name}");
+        events.Event(context.Pod.Part(container.Name), "Normal", "Started", $"Started container {container.Name}");
         return id;
     }
 
@@ -107,7 +107,7 @@ public sealed class ContainerStarter(
         }
         catch (Exception e) when (e is ContainerConfigException or ObjectUnavailableException or IOException)
         {
-            events.Event(context.Pod, "Warning", "Failed", $"Error: {e.Message}");
+            events.Event(context.Pod.Part(container.Name), "Warning", "Failed", $"Error: {e.Message}");
             throw new StartException("CreateContainerConfigError", e.Message);
         }
     }
@@ -176,7 +176,7 @@ public sealed class ContainerStarter(
         catch (Exception e) when (e is RuntimeException or IOException or VolumeException)
         {
             var problem = (e as RuntimeException)?.Detail ?? e.Message;
-            events.Event(context.Pod, "Warning", "Failed", $"Error: {problem}");
+            events.Event(context.Pod.Part(container.Name), "Warning", "Failed", $"Error: {problem}");
             throw new StartException("CreateContainerError", problem);
         }
     }
@@ -190,7 +190,7 @@ public sealed class ContainerStarter(
         catch (RuntimeException e)
         {
             probes.SetStarting(id, false);
-            events.Event(pod, "Warning", "Failed", $"Error: {e.Detail}");
+            events.Event(pod.Part(container.Name), "Warning", "Failed", $"Error: {e.Detail}");
             throw new StartException("RunContainerError", e.Detail);
         }
     }
@@ -206,7 +206,7 @@ public sealed class ContainerStarter(
             return;
         }
 
-        events.Event(pod, "Warning", "FailedPostStartHook", "PostStartHook failed");
+        events.Event(pod.Part(container.Name), "Warning", "FailedPostStartHook", "PostStartHook failed");
         try
         {
             // The preStop hook needs the address, which the status may not have yet.

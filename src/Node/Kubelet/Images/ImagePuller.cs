@@ -35,14 +35,14 @@ public sealed class ImagePuller(
     public async Task<PresentImage> EnsureAsync(Pod pod, Container container, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
     {
-        var text = container.Image ?? "";
-        var name = ImageName.Parse(text) ?? throw Invalid(pod, text);
+        var (text, subject) = (container.Image ?? "", pod.Part(container.Name));
+        var name = ImageName.Parse(text) ?? throw Invalid(subject, text);
         var policy = container.ImagePullPolicy is { Length: > 0 } p ? p : name.IsLatest ? "Always" : "IfNotPresent";
-        var image = await FindAsync(pod, name, cancellationToken);
+        var image = await FindAsync(subject, name, cancellationToken);
         if (image is not null && policy != "Always" && await pulls.IsRecordedAsync(image, cancellationToken)
             && await access.AllowsAsync(pod, name, image.Id, () => CredentialsAsync(pod, name, cancellationToken)))
         {
-            events.Event(pod, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
+            events.Event(subject, "Normal", "Pulled", $"Container image \"{text}\" already present on machine");
             return Present(name, image);
         }
         if (policy == "Never")
@@ -50,20 +50,20 @@ public sealed class ImagePuller(
             var missing = image is null
                 ? $"Container image \"{text}\" is not present with pull policy of Never"
                 : $"Container image \"{text}\" was pulled with credentials that the pod does not have, and its pull policy is Never";
-            events.Event(pod, "Warning", "ErrImageNeverPull", missing);
+            events.Event(subject, "Warning", "ErrImageNeverPull", missing);
             throw new StartException("ErrImageNeverPull", missing);
         }
-        return await PullAsync(pod, text, name, sandbox, cancellationToken);
+        return await PullAsync(pod, subject, text, name, sandbox, cancellationToken);
     }
 
-    private StartException Invalid(Pod pod, string text)
+    private StartException Invalid(IKubeObject subject, string text)
     {
         var message = $"Failed to apply default image tag \"{text}\": couldn't parse image name \"{text}\": invalid reference format";
-        events.Event(pod, "Warning", "InspectFailed", message);
+        events.Event(subject, "Warning", "InspectFailed", message);
         return new StartException("InvalidImageName", message, TimeSpan.FromMinutes(1));
     }
 
-    private async Task<Cri.Image?> FindAsync(Pod pod, ImageName name, CancellationToken cancellationToken)
+    private async Task<Cri.Image?> FindAsync(IKubeObject subject, ImageName name, CancellationToken cancellationToken)
     {
         try
         {
@@ -72,35 +72,35 @@ public sealed class ImagePuller(
         catch (RuntimeException e)
         {
             var message = $"Failed to inspect image \"{name}\": {e.Message}";
-            events.Event(pod, "Warning", "InspectFailed", message);
+            events.Event(subject, "Warning", "InspectFailed", message);
             throw new StartException("ImageInspectError", message, TimeSpan.FromSeconds(10));
         }
     }
 
-    private async Task<PresentImage> PullAsync(Pod pod, string text, ImageName name, Cri.PodSandboxConfig sandbox,
+    private async Task<PresentImage> PullAsync(Pod pod, IKubeObject subject, string text, ImageName name, Cri.PodSandboxConfig sandbox,
         CancellationToken cancellationToken)
     {
         var key = $"{pod.Uid}/image/{text}";
         if (_failures.TryGetValue(key, out var failure) && backOff.Remaining(key, failure.At) is var wait && wait > TimeSpan.Zero)
         {
-            events.Event(pod, "Normal", "BackOff", $"Back-off pulling image \"{text}\"");
+            events.Event(subject, "Normal", "BackOff", $"Back-off pulling image \"{text}\"");
             throw new StartException("ImagePullBackOff", $"Back-off pulling image \"{text}\": ErrImagePull: {failure.Message}", wait);
         }
-        events.Event(pod, "Normal", "Pulling", $"Pulling image \"{text}\"");
+        events.Event(subject, "Normal", "Pulling", $"Pulling image \"{text}\"");
         var asked = time.GetTimestamp();
         using var slot = await slots.EnterAsync(pod.Namespace, cancellationToken);
         try
         {
             var started = time.GetTimestamp();
             var image = await PullWithCredentialsAsync(new ImagePull(pod, name, null, sandbox), cancellationToken);
-            events.Event(pod, "Normal", "Pulled",
+            events.Event(subject, "Normal", "Pulled",
                 $"Successfully pulled image \"{text}\" in {Seconds(started)} ({Seconds(asked)} including waiting). Image size: {image.Size} bytes.");
             Forget(key);
             return Present(name, image);
         }
         catch (RuntimeException e)
         {
-            events.Event(pod, "Warning", "Failed", $"Failed to pull image \"{text}\": {e.Message}");
+            events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {e.Message}");
             _failures[key] = new Failure(time.GetUtcNow(), e.Message);
             backOff.Next(key, time.GetUtcNow());
             throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, time.GetUtcNow()));

@@ -61,10 +61,14 @@ public sealed class ProbeLoop(
     {
         switch (outcome.Verdict)
         {
-            case ProbeVerdict.Failure: events.Event(target.Pod, "Warning", "Unhealthy", $"{kind} probe failed: {outcome.Output}"); break;
-            case ProbeVerdict.Unknown: events.Event(target.Pod, "Warning", "Unhealthy", $"{kind} probe errored: {outcome.Output}"); break;
+            case ProbeVerdict.Failure:
+                events.Event(target.Subject, "Warning", "Unhealthy", $"{kind} probe failed: {outcome.Output}");
+                break;
+            case ProbeVerdict.Unknown:
+                events.Event(target.Subject, "Warning", "Unhealthy", $"{kind} probe errored: {outcome.Output}");
+                break;
             case ProbeVerdict.Success when outcome.Warning is { } warning:
-                events.Event(target.Pod, "Warning", "ProbeWarning", $"{kind} probe warning: {warning}");
+                events.Event(target.Subject, "Warning", "ProbeWarning", $"{kind} probe warning: {warning}");
                 break;
         }
     }

@@ -4,6 +4,8 @@ namespace MiniKube.Node.Kubelet.Probes;
 /// <param name="PodAddress">The pod's address, or the node's for a pod on its network.</param>
 public sealed record ProbeTarget(Pod Pod, Container Container, string ContainerId, string PodAddress)
 {
+    public IKubeObject Subject => Pod.Part(Container.Name);
+
     /// <summary>The number of a port given by number or by the name of a container port; null when there is none such.</summary>
     public int? Port(IntOrString port)
     {
