@@ -14,7 +14,7 @@ internal sealed class AggregatedTransformer(string target, UserInfo user, bool i
     private static readonly UriCreationOptions AsWritten = new() { DangerousDisablePathAndQueryCanonicalization = true };
 
     private static readonly string[] OwnHeaders =
-        ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", Auditor.IdHeader];
+        ["Set-Cookie", "Strict-Transport-Security", "Alt-Svc", "Clear-Site-Data", "Refresh", Auditor.IdHeader];
 
     /// <summary>Called when the server agrees to switch protocols.</summary>
     public Action? OnUpgrade { get; init; }

@@ -83,10 +83,11 @@ public sealed class AggregatedRequestsTests : IDisposable
         {
             http.Response.Headers.SetCookie = "a=b";
             http.Response.Headers.AltSvc = "h2=\"evil.example:443\"";
+            http.Response.Headers["Refresh"] = "0;url=https://evil.example";
             return http.Response.WriteAsync("ok");
         });
         Assert.Equal("ok", answer.Body);
-        Assert.DoesNotContain(answer.Headers.Keys, k => k is "Set-Cookie" or "Alt-Svc");
+        Assert.DoesNotContain(answer.Headers.Keys, k => k is "Set-Cookie" or "Alt-Svc" or "Refresh");
     }
 
     [Theory]
