@@ -46,7 +46,9 @@ public sealed class RolloutCommand(TimeProvider time)
         var target = ResourceArguments.One(words, await ResourceCatalog.ReadAsync(session, cancellationToken));
         if (target.Type.Kind == "Deployment") return target;
         await session.GetAsync(target.Type.Path(session.Namespace, target.Name), cancellationToken);
-        throw new CommandException($"no status viewer has been implemented for {target.Type.Kind}");
+        throw new CommandException(target.Type.Kind is "StatefulSet" or "DaemonSet"
+            ? $"mk rollout supports only Deployments; use kubectl rollout for a {target.Type.Kind}"
+            : $"no status viewer has been implemented for {target.Type.Kind}");
     }
 
     private static Func<Deployment, JsonObject> Restart(TimeProvider time) => _ => new JsonObject
@@ -172,7 +174,8 @@ public sealed class RolloutCommand(TimeProvider time)
                 var deployment = await session.GetAsync<Deployment>(path, cancellation);
                 if (deployment.Spec?.Paused == true)
                     throw new CommandException(
-                        $"you cannot rollback a paused deployment; resume it first with 'mk rollout resume {target.Name}' and try again");
+                        "you cannot rollback a paused deployment; "
+                        + $"resume it first with 'mk rollout resume deployment/{target.Name}' and try again");
                 var sets = await RevisionsAsync(session, deployment, cancellation);
                 var wanted = arguments.GetValue(to);
                 var set = wanted > 0 ? sets.FirstOrDefault(s => Number(s) == wanted) : sets.Count > 1 ? sets[^2] : null;
