@@ -15,6 +15,9 @@ public sealed partial class DocumentTests
 
         // Custom resources have no records.
         "src/ControlPlane/ApiServer/CustomResources/CustomResourceStrategy.cs",
+
+        // Nor has the beta version of a definition.
+        "src/ControlPlane/ApiServer/Resources/ApiExtensions/BetaDefinition.cs",
     ];
 
     [Fact]

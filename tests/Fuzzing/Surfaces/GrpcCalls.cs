@@ -38,6 +38,9 @@ internal sealed class GrpcCalls : ISurface
     /// <summary>How the server answers frames with an impossible length or flag, before any method sees them.</summary>
     private static readonly string[] BrokenFrames = ["IOException: Message too large", "InvalidDataException: Unexpected compressed flag"];
 
+    /// <summary>How a call ends whose client has left.</summary>
+    private static readonly string[] LostClient = ["CanceledException: ", "because the request is complete"];
+
     private Dictionary<string, RequestDelegate> _methods = Start();
     private int _count;
 
@@ -72,7 +75,7 @@ internal sealed class GrpcCalls : ISurface
         http.RequestAborted = gone.Token;
         await method(http);
         var (status, message) = (Header(http, trailers, "grpc-status"), Uri.UnescapeDataString(Header(http, trailers, "grpc-message")));
-        if (leaves && message.Contains("CanceledException: ", StringComparison.Ordinal)) return "the client left";
+        if (leaves && LostClient.Any(message.Contains)) return "the client left";
         if (status == "2" && message.Contains("Exception: ", StringComparison.Ordinal) && !BrokenFrames.Any(message.Contains))
             throw new InvalidOperationException(Refusal.Of(message));
         return $"{status} {Refusal.Of(message)}";
