@@ -157,6 +157,20 @@ public sealed class NodeRestrictionTests
         await CheckAsync(Write(_objects, "pods", eviction, name: "near", user: Node, subresource: "eviction"), refusal);
     }
 
+    [Theory]
+    [InlineData("""{"propagationPolicy":"Background"}""", null)]
+    [InlineData("""{"propagationPolicy":"Orphan"}""", "with the Background propagation policy")]
+    [InlineData("""{"propagationPolicy":"Foreground"}""", "with the Background propagation policy")]
+    [InlineData("""{"orphanDependents":true}""", "with the Background propagation policy")]
+    public Task It_cannot_orphan_the_dependents_of_a_pod(string options, string? refusal) => CheckAsync(
+        Write(_objects, "pods", $$"""{"deleteOptions":{{options}} }""", name: "near", user: Node, subresource: "eviction"), refusal);
+
+    [Fact]
+    public Task It_cannot_remove_the_finalizers_of_a_pod() => CheckAsync(
+        Write(_objects, "pods", """{"spec":{"nodeName":"n1","containers":[]}}""",
+            old: """{"metadata":{"finalizers":["a/b"]},"spec":{"nodeName":"n1","containers":[]}}""", operation: AdmissionOperation.Update,
+            name: "near", user: Node, subresource: "status"), "cannot remove finalizers");
+
     [Fact]
     public async Task It_cannot_evict_a_pod_that_is_created_after_the_check()
     {

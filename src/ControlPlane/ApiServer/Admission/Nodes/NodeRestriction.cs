@@ -85,6 +85,8 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             throw a.Forbidden($"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself");
         if (!JsonEquality.Same(new ObjectMeta { Labels = pod.Labels }, new ObjectMeta { Labels = old.Labels }))
             throw a.Forbidden($"node \"{node}\" cannot update labels through pod status");
+        if ((old.Metadata?.Finalizers ?? []).Except(pod.Metadata?.Finalizers ?? [], StringComparer.Ordinal).Any())
+            throw a.Forbidden($"node \"{node}\" cannot remove finalizers through pod status");
         if (old.IsTerminal && !pod.IsTerminal) throw a.Forbidden($"node \"{node}\" cannot restart a pod that has terminated");
         foreach (var (claims, what) in (ReadOnlySpan<(Func<PodStatus?, PodStatus>, string)>)[
             (s => new PodStatus { ResourceClaimStatuses = s?.ResourceClaimStatuses }, "resource claim statuses"),
@@ -139,6 +141,9 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         var options = a.Subresource.Length == 0 ? a.Context.DeleteOptions : a.Object!.As<Eviction>().DeleteOptions;
         if (options?.GracePeriodSeconds > pod.As<Pod>().SpecGracePeriodSeconds)
             throw a.Forbidden($"node \"{node}\" cannot {verb} a pod with a grace period longer than the pod's own");
+        // These policies add a finalizer, and an orphaned claim would never be deleted.
+        if (options is { OrphanDependents: true } or { PropagationPolicy: "Orphan" or "Foreground" })
+            throw a.Forbidden($"node \"{node}\" can only {verb} a pod with the Background propagation policy");
         a.Context.AdmittedUid = pod.Metadata.Uid;
     }
 
