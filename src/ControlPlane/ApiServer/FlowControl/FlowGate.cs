@@ -110,13 +110,19 @@ public sealed class AdmittedRequest : IDisposable
             await work.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _waitLeft = work.IsCompleted ? left - time.GetElapsedTime(begun) : TimeSpan.Zero;
         }
-        if (!work.IsCompleted)
+        await ParkUntilAsync(work);
+    }
+
+    /// <summary>Lets other users have the seats until something has happened that takes no work of this request.</summary>
+    public async Task ParkUntilAsync(Task happened)
+    {
+        if (!happened.IsCompleted)
         {
             _seat?.Park();
-            await work;
+            await happened;
             _seat?.Resume();
         }
-        await work;
+        await happened;
     }
 
     /// <summary>Makes the seats free again. A watch does this when its first events are sent.</summary>

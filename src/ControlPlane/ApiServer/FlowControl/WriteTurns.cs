@@ -19,6 +19,18 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
     /// processors would only waste memory and delay other users.</summary>
     private readonly LimitedTurns _large = new((processors + 1) / 2, TimeSpan.FromSeconds(1), time);
 
+    /// <summary>The request is parked while it waits for its turn, which its user can delay with other writes.</summary>
+    public Task RunAsync(RequestContext c, AdmittedRequest admitted, Func<Task> write)
+    {
+        var begun = new TaskCompletionSource();
+        Task done = RunAsync(c, admitted.Seats, () =>
+        {
+            begun.SetResult();
+            return write();
+        });
+        return begun.Task.IsCompleted ? done : Task.WhenAll(admitted.ParkUntilAsync(Task.WhenAny(begun.Task, done)), done);
+    }
+
     /// <param name="seats">Zero if the request is exempt from flow control.</param>
     public Task RunAsync(RequestContext c, int seats, Func<Task> write)
     {

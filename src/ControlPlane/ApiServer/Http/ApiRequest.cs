@@ -33,6 +33,10 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     public async ValueTask<bool> IsStillAllowedAsync(CancellationToken cancellationToken) =>
         Authorization is not var (authorizer, attributes) || (await authorizer.AuthorizeAsync(attributes, cancellationToken)).IsAllowed;
 
+    /// <summary>Waits without seats for something that the client has chosen and that may never happen, such as a revision.</summary>
+    public ValueTask ParkUntilAsync(ValueTask happened) =>
+        happened.IsCompleted || Admitted is null ? happened : new(Admitted.ParkUntilAsync(happened.AsTask()));
+
     /// <summary>The response format. <paramref name="forms"/>: Table and PartialObjectMetadata are available.</summary>
     /// <exception cref="StatusException">406: the client accepts no format that this server supports.</exception>
     public ResponseFormat Format(bool forms) =>

@@ -136,6 +136,26 @@ public sealed class FlowConfigurationTests
     }
 
     [Fact]
+    public async Task Writes_that_wait_for_their_turn_have_no_seats()
+    {
+        var time = new FakeTimeProvider();
+        var seats = new SeatDispatcher(time);
+        var (gate, turns) = (new FlowGate(Configuration(seats), seats, time), new WriteTurns(1, time));
+        var (unread, writes) = (new TaskCompletionSource(), new List<Task>());
+        var context = Requests.Context(new InMemoryObjects(), "", "pods");
+        for (int user = 0; user < 500; user++)
+        {
+            var request = new FlowRequest(Requests.User($"user-{user}", "system:authenticated"), "create", "", "pods", "", "");
+            Task<AdmittedRequest> entering = gate.EnterAsync(new DefaultHttpContext(), request, seats: 2).AsTask();
+            Assert.True(entering.IsCompleted);
+            writes.Add(turns.RunAsync(context, await entering, () => unread.Task));
+        }
+
+        unread.SetResult();
+        await Task.WhenAll(writes).WaitAsync(TimeSpan.FromMinutes(1));
+    }
+
+    [Fact]
     public async Task A_large_request_adds_a_thread_while_it_is_served()
     {
         var seats = new SeatDispatcher(TimeProvider.System);

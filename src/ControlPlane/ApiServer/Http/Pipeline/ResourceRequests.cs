@@ -66,7 +66,7 @@ public sealed class ResourceRequests(
             Authorization = (authorizer, allowed),
         };
         Task handled = write && admitted is not null
-            ? _writes.RunAsync(context, admitted.Seats, () => WriteAsync(request, query))
+            ? _writes.RunAsync(context, admitted, () => WriteAsync(request, query))
             : DispatchAsync(request, query);
         await (admitted is not null && MayWaitWithoutSeats(context) ? admitted.WaitForOtherServerAsync(handled, reach.Time) : handled);
     }

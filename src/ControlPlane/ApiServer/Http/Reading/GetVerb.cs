@@ -40,7 +40,7 @@ public sealed class GetVerb(CacheSet caches)
     {
         if (version.Length > 0)
         {
-            await caches.ReachAsync(cache, ListQuery.ParseRevision(version), request.Aborted);
+            await request.ParkUntilAsync(caches.ReachAsync(cache, ListQuery.ParseRevision(version), request.Aborted));
             return null;
         }
         string? reason = await caches.CatchUpAsync(cache, request.Aborted);

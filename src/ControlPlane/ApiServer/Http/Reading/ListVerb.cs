@@ -46,9 +46,9 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
         if (query.Continue.Length > 0)
             return await ContinueAsync(request, cache, filter, query);
         if (query.IsExact)
-            return await ExactAsync(cache, filter, query.Revision!.Value, null, query.PageSize, request.Aborted);
+            return await ExactAsync(request, cache, filter, query.Revision!.Value, null, query.PageSize);
         if (query.Revision is { } atLeast)
-            await caches.ReachAsync(cache, atLeast, request.Aborted);
+            await request.ParkUntilAsync(caches.ReachAsync(cache, atLeast, request.Aborted));
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
             UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
         ObjectSnapshot snapshot = cache.Snapshot();
@@ -71,7 +71,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
         {
             if (token.Revision < compactor.Expired)
                 throw ApiErrors.Expired(ContinueExpired);
-            return await ExactAsync(cache, filter, token.Revision, token.Start, query.PageSize, request.Aborted);
+            return await ExactAsync(request, cache, filter, token.Revision, token.Start, query.PageSize);
         }
         catch (StatusException e) when (e.IsExpired)
         {
@@ -84,12 +84,12 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
         }
     }
 
-    private async ValueTask<ListPage> ExactAsync(KindCache cache, ObjectFilter filter, long revision, string? from, long limit,
-        CancellationToken cancellationToken)
+    private async ValueTask<ListPage> ExactAsync(ApiRequest request, KindCache cache, ObjectFilter filter, long revision, string? from,
+        long limit)
     {
-        await caches.ReachAsync(cache, revision, cancellationToken);
+        await request.ParkUntilAsync(caches.ReachAsync(cache, revision, request.Aborted));
         long needed = filter.IsEverything ? limit : 0;
-        PastObjects past = await cache.AtAsync(revision, filter.Namespace, from ?? "", needed, cancellationToken);
+        PastObjects past = await cache.AtAsync(revision, filter.Namespace, from ?? "", needed, request.Aborted);
         return ListPage.Cut(filter, past.Items, from, revision, limit, past.Unread);
     }
 }

@@ -70,7 +70,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
     private async ValueTask FreshenAsync(ApiRequest request, KindCache cache, long? since)
     {
         if (since is { } revision)
-            await caches.ReachAsync(cache, revision, request.Aborted);
+            await request.ParkUntilAsync(caches.ReachAsync(cache, revision, request.Aborted));
         else if (await caches.CatchUpAsync(cache, request.Aborted) is { } reason)
             UnconfirmedReads.WarnOrRefuse(request.Context, caches, reason);
     }
