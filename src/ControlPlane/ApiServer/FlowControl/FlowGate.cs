@@ -110,19 +110,41 @@ public sealed class AdmittedRequest : IDisposable
             await work.WaitAsync(left, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             _waitLeft = work.IsCompleted ? left - time.GetElapsedTime(begun) : TimeSpan.Zero;
         }
-        await ParkUntilAsync(work);
-    }
-
-    /// <summary>Lets other users have the seats until something has happened that takes no work of this request.</summary>
-    public async Task ParkUntilAsync(Task happened)
-    {
-        if (!happened.IsCompleted)
+        if (!work.IsCompleted)
         {
-            _seat?.Park();
-            await happened;
+            Park();
+            await work;
             _seat?.Resume();
         }
+        await work;
+    }
+
+    /// <summary>Frees the seats for other users while the request waits for the task.</summary>
+    /// <exception cref="StatusException">429: the request did not get its seats back.</exception>
+    public async Task ParkUntilAsync(Task happened, CancellationToken cancellationToken)
+    {
+        Park();
         await happened;
+        await ReenterAsync(cancellationToken);
+    }
+
+    internal void Park() => _seat?.Park();
+
+    /// <summary>A parked request whose response has not begun waits for its seats like a new one. Otherwise a user could park many
+    /// requests and start them all at once.</summary>
+    /// <exception cref="StatusException">429.</exception>
+    internal async Task ReenterAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (_seat is not null)
+                await _seat.ReenterAsync(cancellationToken);
+        }
+        catch (SeatRefusedException e)
+        {
+            _series?.Reject(e.Reason);
+            throw ApiErrors.TooManyRequests();
+        }
     }
 
     /// <summary>Makes the seats free again. A watch does this when its first events are sent.</summary>

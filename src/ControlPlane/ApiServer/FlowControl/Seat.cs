@@ -19,6 +19,10 @@ public sealed class Seat : IDisposable
     /// <summary>Makes the seats of a parked request count towards its level again.</summary>
     public void Resume() => _dispatcher.Resume(_request);
 
+    /// <summary>Waits in the queue of its flow until a parked request has its seats again.</summary>
+    /// <exception cref="SeatRefusedException">The level is full and has no queues, or the wait was too long.</exception>
+    public ValueTask ReenterAsync(CancellationToken cancellationToken) => _dispatcher.AcquireAsync(_request, cancellationToken);
+
     public void Dispose()
     {
         if (_ended)

@@ -51,19 +51,30 @@ public sealed class SeatDispatcher(TimeProvider time)
     /// <exception cref="SeatRefusedException">The level is full, its queue is full, or the wait was too long.</exception>
     public async ValueTask<Seat> EnterAsync(PriorityLevel level, ulong flow, string user, int seats, CancellationToken cancellationToken)
     {
-        var request = new SeatRequest(level, user, Math.Min(seats, level.Limits.Widest));
+        var request = new SeatRequest(level, flow, user, Math.Min(seats, level.Limits.Widest));
+        await AcquireAsync(request, cancellationToken);
+        return new Seat(this, request);
+    }
+
+    /// <summary>Waits for the seats of a new or parked request. A parked one already counts towards its user's share, so neither that
+    /// limit nor a queue that is full of requests at that limit keeps it out.</summary>
+    internal async ValueTask AcquireAsync(SeatRequest request, CancellationToken cancellationToken)
+    {
+        PriorityLevel level = request.Level;
         lock (_gate)
         {
+            if (request.HasEnded)
+                return;
             double now = Now();
-            if (level.Limits.Queues > 0)
-                request.Queue = level.QueueFor(flow, now);
+            request.Waiting = null;
+            request.Queue = level.Limits.Queues > 0 ? level.QueueFor(request.Flow, now) : null;
             bool mayStart = !IsAtLimit(request) && HasRoom(request);
             // Seats that are free while others wait are being kept for a request that needs more of them.
             if (mayStart && level.Waiting == 0)
                 Start(request, now);
             else if (request.Queue is null)
                 throw new SeatRefusedException("concurrency-limit");
-            else if (request.Queue.Waiting.Count >= level.Limits.QueueLength)
+            else if (!request.IsReleased && request.Queue.Waiting.Count >= level.Limits.QueueLength)
                 throw new SeatRefusedException("queue-full");
             else
                 Wait(request);
@@ -72,7 +83,6 @@ public sealed class SeatDispatcher(TimeProvider time)
         }
         if (request.Waiting is { } waiting)
             await WaitAsync(request, waiting.Task, cancellationToken);
-        return new Seat(this, request);
     }
 
     private static void Wait(SeatRequest request)
@@ -110,7 +120,7 @@ public sealed class SeatDispatcher(TimeProvider time)
     private bool IsAtLimit(SeatRequest request)
     {
         int own = request.Level.SeatsOf(request.User);
-        return own > 0 && own + request.Seats > Math.Ceiling(_total * ApiLimits.UserShare);
+        return !request.IsReleased && own > 0 && own + request.Seats > Math.Ceiling(_total * ApiLimits.UserShare);
     }
 
     private bool HasRoom(SeatRequest request)
@@ -126,6 +136,9 @@ public sealed class SeatDispatcher(TimeProvider time)
 
     private void Start(SeatRequest request, double now)
     {
+        if (request.IsReleased)
+            request.Level.Forget(request);
+        request.IsReleased = false;
         _reserved -= Reserved(request.Level);
         request.Level.Start(request, now);
         _reserved += Reserved(request.Level);
@@ -134,6 +147,14 @@ public sealed class SeatDispatcher(TimeProvider time)
 
     private void End(SeatRequest request, TimeSpan extra)
     {
+        if (request.HasEnded)
+            return;
+        if (request.Node is not null)
+        {
+            // A parked request has given up its seats while it was waiting for them, and continues without any.
+            request.Level.Dequeue(request, Now());
+            request.Waiting!.SetResult();
+        }
         Release(request, extra);
         request.Level.Forget(request);
         request.HasEnded = true;
@@ -191,9 +212,7 @@ public sealed class SeatDispatcher(TimeProvider time)
         {
             if (!request.IsReleased || request.HasEnded)
                 return;
-            request.IsReleased = false;
             request.Queue = null; // it may have been removed meanwhile
-            request.Level.Forget(request);
             Start(request, Now());
         }
     }

@@ -1,9 +1,11 @@
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>A request from its arrival until its seats are free again. Guarded by the dispatcher.</summary>
-internal sealed class SeatRequest(PriorityLevel level, string user, int seats)
+internal sealed class SeatRequest(PriorityLevel level, ulong flow, string user, int seats)
 {
     public PriorityLevel Level => level;
+
+    public ulong Flow => flow;
 
     public string User => user;
 

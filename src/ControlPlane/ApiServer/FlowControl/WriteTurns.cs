@@ -22,13 +22,23 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
     /// <summary>The request is parked while it waits for its turn, which its user can delay with other writes.</summary>
     public Task RunAsync(RequestContext c, AdmittedRequest admitted, Func<Task> write)
     {
-        var begun = new TaskCompletionSource();
-        Task done = RunAsync(c, admitted.Seats, () =>
+        var gate = new Lock();
+        bool hasTurn = false, isParked = false;
+        Task done = RunAsync(c, admitted.Seats, async () =>
         {
-            begun.SetResult();
-            return write();
+            lock (gate)
+                hasTurn = true;
+            if (isParked)
+                await admitted.ReenterAsync(c.Cancellation);
+            await write();
         });
-        return begun.Task.IsCompleted ? done : Task.WhenAll(admitted.ParkUntilAsync(Task.WhenAny(begun.Task, done)), done);
+        lock (gate)
+        {
+            isParked = !hasTurn;
+            if (isParked)
+                admitted.Park();
+        }
+        return done;
     }
 
     /// <param name="seats">Zero if the request is exempt from flow control.</param>

@@ -35,7 +35,7 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
 
     /// <summary>Waits without seats for something that the client has chosen and that may never happen, such as a revision.</summary>
     public ValueTask ParkUntilAsync(ValueTask happened) =>
-        happened.IsCompleted || Admitted is null ? happened : new(Admitted.ParkUntilAsync(happened.AsTask()));
+        happened.IsCompleted || Admitted is null ? happened : new(Admitted.ParkUntilAsync(happened.AsTask(), Aborted));
 
     /// <summary>The response format. <paramref name="forms"/>: Table and PartialObjectMetadata are available.</summary>
     /// <exception cref="StatusException">406: the client accepts no format that this server supports.</exception>

@@ -5,6 +5,7 @@ using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
 using MiniKube.ControlPlane.ApiServer.Http.Responses;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -148,11 +149,37 @@ public sealed class FlowConfigurationTests
             var request = new FlowRequest(Requests.User($"user-{user}", "system:authenticated"), "create", "", "pods", "", "");
             Task<AdmittedRequest> entering = gate.EnterAsync(new DefaultHttpContext(), request, seats: 2).AsTask();
             Assert.True(entering.IsCompleted);
-            writes.Add(turns.RunAsync(context, await entering, () => unread.Task));
+            writes.Add(WriteAsync(await entering));
         }
 
         unread.SetResult();
         await Task.WhenAll(writes).WaitAsync(TimeSpan.FromMinutes(1));
+
+        async Task WriteAsync(AdmittedRequest admitted)
+        {
+            using (admitted) await turns.RunAsync(context, admitted, () => unread.Task);
+        }
+    }
+
+    [Fact]
+    public async Task A_write_that_has_waited_for_its_turn_does_not_start_without_seats()
+    {
+        var time = new FakeTimeProvider();
+        var seats = new SeatDispatcher(time);
+        var (gate, turns) = (new FlowGate(Configuration(seats), seats, time), new WriteTurns(1, time));
+        var context = Requests.Context(new InMemoryObjects(), "", "pods");
+        var request = new FlowRequest(Requests.User("ann", "system:authenticated"), "create", "", "pods", "", "");
+        var first = new TaskCompletionSource();
+        Task earlier = turns.RunAsync(context, 2, () => first.Task);
+        using AdmittedRequest admitted = await gate.EnterAsync(new DefaultHttpContext(), request, seats: 2);
+        Task write = turns.RunAsync(context, admitted, () => throw new InvalidOperationException("started without seats"));
+        seats.Configure([new LevelLimits { Name = "global-default", Nominal = 0, Min = 0, Max = 0 }]);
+
+        first.SetResult();
+        await earlier;
+
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => write.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Equal(429, refusal.Status.Code);
     }
 
     [Fact]

@@ -70,6 +70,32 @@ public sealed class SeatDispatcherTests
     }
 
     [Fact]
+    public async Task A_parked_request_queues_for_its_seats_but_not_behind_the_limit_of_its_user()
+    {
+        _dispatcher.Configure([Low with { Max = 5, Queues = 1, HandSize = 1 }]);
+        Seat[] parked = await Task.WhenAll(Enter(_low, "mallory", 5));
+        foreach (Seat seat in parked)
+            seat.Park();
+        Seat[] others = await Task.WhenAll(Enter(_low, "ann", 5));
+        Enter(_low, "mallory", 50);
+
+        Task[] again = [.. parked.Select(seat => seat.ReenterAsync(default).AsTask())];
+        Assert.Equal((5, 55), (_low.Used, _low.Waiting));
+        others[0].Dispose();
+        await again[0];
+        Assert.Equal((5, 54, 5), (_low.Used, _low.Waiting, _low.SeatsOf("mallory")));
+
+        parked[1].Dispose();
+        await again[1];
+        _time.Advance(SeatDispatcher.QueueTimeout);
+        foreach (Task refused in again[2..])
+            await Assert.ThrowsAsync<SeatRefusedException>(() => refused);
+        foreach (Seat seat in parked[2..])
+            seat.Dispose();
+        Assert.Equal((5, 1), (_low.Used, _low.SeatsOf("mallory")));
+    }
+
+    [Fact]
     public void A_component_that_floods_one_level_can_still_renew_its_lease_in_another()
     {
         Enter(_low, "manager", 30);
