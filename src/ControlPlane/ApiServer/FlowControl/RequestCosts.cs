@@ -45,10 +45,12 @@ public sealed class RequestCosts(CacheSet caches)
         return Math.Clamp((count + ObjectsPerSeat - 1) / ObjectsPerSeat, 1, MostSeats);
     }
 
-    /// <summary>The name of the only object that a list or watch can return; empty if there can be several.</summary>
-    private static string OnlyName(RequestContext c, ListQuery query) => c.Resource.Namespaced && c.Namespace.Length == 0
-        ? ""
-        : FieldSelector.RequiredValue(query.FieldSelector, "metadata.name") ?? "";
+    /// <summary>The name of the only object that a list or watch can return; empty if there can be several, or if the
+    /// whole collection may have to be read from the store.</summary>
+    private static string OnlyName(RequestContext c, ListQuery query) =>
+        (c.Resource.Namespaced && c.Namespace.Length == 0) || query.IsExact || query.Continue.Length > 0
+            ? ""
+            : FieldSelector.RequiredValue(query.FieldSelector, "metadata.name") ?? "";
 
     private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
     {

@@ -18,6 +18,8 @@ public sealed partial class StaleCacheTests
     [InlineData("list", "?limit=1&labelSelector=a", 3)]
     [InlineData("list", "?limit=500&fieldSelector=metadata.name%3Dc100", 1)]
     [InlineData("list", "?limit=500&fieldSelector=metadata.name!%3Dc100", 3)]
+    [InlineData("list", "?resourceVersion=1&resourceVersionMatch=Exact&fieldSelector=metadata.name%3Dc100", 3)]
+    [InlineData("list", "?continue=x&fieldSelector=metadata.name%3Dc100", 3)]
     [InlineData("watch", "?resourceVersion=1", 1)]
     [InlineData("watch", "?limit=1", 3)]
     [InlineData("watch", "?resourceVersion=00", 3)]
