@@ -27,7 +27,7 @@ public sealed record KubeletOptions
         "containerd's certs.d directory. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
     public string? RegistryConfigDir { get; init; }
 
-    [Flag("root-dir", "Directory for the files of the kubelet, such as volumes. Links are resolved, also in the paths for CSI drivers.")]
+    [Flag("root-dir", "Directory for the files of the kubelet, such as volumes.")]
     public string RootDir { get; init; } = KubeletSettings.DefaultRoot;
 
     [Flag("pod-logs-dir", "Directory for the logs of pods. The default is /var/log/pods, or a directory in --root-dir if that is set.")]

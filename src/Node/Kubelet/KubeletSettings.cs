@@ -21,7 +21,7 @@ public sealed record KubeletSettings
     /// <summary>Null if the runtime pulls images.</summary>
     public string? RegistryConfigDir { get; init; }
 
-    /// <summary>Absolute and without links, so that paths below it can be compared with the mount table.</summary>
+    /// <summary>Absolute. Links are not resolved, because the containers of CSI drivers share the directory under this path.</summary>
     public required string RootDir { get; init; }
 
     public required string LogRoot { get; init; }
@@ -109,7 +109,8 @@ public sealed record KubeletSettings
 
     private static KubeletSettings Of(KubeletOptions flags, string machineName)
     {
-        var root = flags.RootDir.Length > 0 ? Posix.RealPath(flags.RootDir) : throw new FlagException("--root-dir must not be empty");
+        var root = flags.RootDir.Length > 0 ? Path.TrimEndingDirectorySeparator(Path.GetFullPath(flags.RootDir))
+            : throw new FlagException("--root-dir must not be empty");
         return new KubeletSettings
         {
             NodeName = (flags.HostnameOverride is { Length: > 0 } name ? name : machineName).ToLowerInvariant(),
@@ -117,7 +118,7 @@ public sealed record KubeletSettings
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
-            LogRoot = flags.PodLogsDir ?? (flags.RootDir.TrimEnd('/') == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
+            LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
             NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],
             RegisterNode = flags.RegisterNode ?? true,

@@ -43,6 +43,18 @@ public sealed class DiskVolumeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_disk_is_unmounted_if_the_root_is_a_link()
+    {
+        Directory.CreateSymbolicLink(Path.Combine(_folder, "kubelet"), Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName);
+
+        Assert.StartsWith(Path.Combine(_folder, "kubelet"), await SetUpAsync("a"), StringComparison.Ordinal);
+        Assert.Single(Mounts());
+        await Kubelet.TearDownAsync("a", default);
+
+        Assert.Empty(Mounts());
+    }
+
+    [Fact]
     public async Task A_disk_with_other_content_is_left_alone()
     {
         await RunAsync("""mkswap -q "$1" """);

@@ -16,14 +16,12 @@ public sealed class OptionTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void The_root_is_absolute_and_has_no_links_even_if_it_does_not_exist_yet()
+    public void The_root_is_absolute_and_keeps_its_links()
     {
-        var data = Directory.CreateDirectory(Path.Combine(_folder, "data")).FullName;
+        Directory.CreateDirectory(Path.Combine(_folder, "data"));
         var link = Directory.CreateSymbolicLink(Path.Combine(_folder, "link"), "data").FullName;
 
-        Assert.Equal(data, KubeletSettings.From(Flags with { RootDir = link + "/" }, "m").RootDir);
-        var relative = Path.GetRelativePath(".", link) + "/new/kubelet";
-        Assert.Equal(data + "/new/kubelet", KubeletSettings.From(Flags with { RootDir = relative }, "m").RootDir);
+        Assert.Equal(link, KubeletSettings.From(Flags with { RootDir = Path.GetRelativePath(".", link) + "/" }, "m").RootDir);
     }
 
     [Theory]

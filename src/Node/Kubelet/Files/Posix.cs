@@ -95,12 +95,19 @@ internal static partial class Posix
             : Path.Join(RealPath(Path.GetDirectoryName(full)!), Path.GetFileName(full));
     }
 
-    public static bool IsMountPoint(string path) => MountTable.Read().Any(m => m.Point == path);
+    public static bool IsMountPoint(string path) => MountTable.Read().Select(m => m.Point).Contains(AsInMountTable(path));
 
-    /// <summary>Every mount at or below the folder, deepest first.</summary>
-    public static IReadOnlyList<string> MountsBelow(string folder) =>
-        [.. MountTable.Read().Select(m => m.Point)
-            .Where(m => m == folder || m.StartsWith(folder + "/", StringComparison.Ordinal)).OrderByDescending(m => m.Length)];
+    /// <summary>Every mount at or below the folder, deepest first. The paths begin with the folder as it is given.</summary>
+    public static IReadOnlyList<string> MountsBelow(string folder)
+    {
+        var real = AsInMountTable(folder);
+        return [.. MountTable.Read().Select(m => m.Point).Where(m => m == real || m.StartsWith(real + "/", StringComparison.Ordinal))
+            .OrderByDescending(m => m.Length).Select(m => folder + m[real.Length..])];
+    }
+
+    /// <summary>Resolves links such as a linked --root-dir. The last component is not touched, as it may be a mount that hangs.</summary>
+    private static string AsInMountTable(string path) =>
+        Path.GetDirectoryName(path) is { Length: > 0 } parent ? Path.Join(RealPath(parent), Path.GetFileName(path)) : path;
 
     private static void Check(int result, string call, string path)
     {
