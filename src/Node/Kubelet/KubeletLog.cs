@@ -66,6 +66,14 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "certificate of {Signer} was not renewed: {Problem}")]
     public static partial void CertificateNotRenewed(this ILogger log, string signer, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "starting with an expired client certificate; restart with a valid --bootstrap-kubeconfig to replace it: {Problem}")]
+    public static partial void StartingWithExpiredCertificate(this ILogger log, string problem);
+
+    [LoggerMessage(Level = LogLevel.Warning,
+        Message = "no address of this machine was found, so pods in the host's network cannot be probed or reached; set --node-ip")]
+    public static partial void NoNodeAddress(this ILogger log);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot read the certificate in {Kubeconfig}, keeping the current one: {Problem}")]
     public static partial void KubeconfigNotReloaded(this ILogger log, string kubeconfig, string problem);
 

@@ -17,7 +17,7 @@ public sealed record KubeletOptions
     [Flag("hostname-override", "The name of the node. The default is the host name.")]
     public string? HostnameOverride { get; init; }
 
-    [Flag("node-ip", "The IP addresses of the node, the primary one first. The default is the address of the default route.")]
+    [Flag("node-ip", "The IP addresses of the node, the primary one first. The default is that of the default route, or of an interface.")]
     public string[] NodeIp { get; init; } = [];
 
     [Flag("container-runtime-endpoint", "The endpoint of the container runtime: a Unix socket.")]

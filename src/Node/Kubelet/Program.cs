@@ -10,7 +10,7 @@ if (flags.Options is not { } options) return flags.Report();
 KubeletSettings settings;
 try
 {
-    var addresses = NodeIps.Complete(options.NodeIp, DefaultRoute.SourceAddress);
+    var addresses = NodeIps.Complete(options.NodeIp, DefaultRoute.SourceAddress, NodeIps.OfInterfaces);
     settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
 }
 catch (FlagException e)
@@ -22,7 +22,9 @@ catch (FlagException e)
 using var logs = ComponentLogging.CreateFactory("kubelet", options.Logging.Verbosity, options.Logging.Format);
 return await ComponentHost.RunAsync("mk-kubelet", logs, async ct =>
 {
-    await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, logs.CreateLogger("kubelet"), ct);
+    var log = logs.CreateLogger("kubelet");
+    if (settings.NodeAddresses.Count == 0) log.NoNodeAddress();
+    await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, log, ct);
     await using var parts = new KubeletParts(settings, logs, TimeProvider.System);
     await using var kubelet = new KubeletProcess(parts);
     await kubelet.RunAsync(ct);

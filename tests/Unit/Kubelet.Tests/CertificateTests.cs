@@ -110,6 +110,28 @@ public sealed class CertificateTests : IDisposable
         }
     }
 
+    [Fact]
+    public async Task ANodeWithAnExpiredCertificateStartsIfTheBootstrapFails()
+    {
+        var time = new TestTime();
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        var issued = authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(1) });
+        new CertificateFile(Path.Combine(_folder, "old.pem")).Save(issued.CertificatePem, issued.PrivateKeyPem);
+        var settings = KubeletSettings.From(new KubeletOptions
+        {
+            Kubeconfig = await WriteKubeconfigAsync("kubeconfig", "{client-certificate: old.pem, client-key: old.pem}"),
+            BootstrapKubeconfig = await WriteKubeconfigAsync("bootstrap", "{token: t}"),
+            CertDir = _folder,
+        }, "n1");
+        time.Advance(TimeSpan.FromDays(2).TotalSeconds);
+
+        var bootstrap = NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, default);
+        time.Advance(30);
+
+        await bootstrap.WaitAsync(TimeSpan.FromMinutes(1));
+        Assert.Equal(Path.Combine(_folder, "old.pem"), KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
+    }
+
     private async Task<string> WriteKubeconfigAsync(string name, string user)
     {
         var path = Path.Combine(_folder, name);

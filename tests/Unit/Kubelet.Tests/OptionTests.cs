@@ -83,13 +83,15 @@ public sealed class OptionTests : IDisposable
     }
 
     [Fact]
-    public void A_node_has_an_address_or_does_not_start()
+    public void A_node_takes_the_first_address_that_is_found_or_starts_without_one()
     {
         static string Detect(AddressFamily family) => family == AddressFamily.InterNetwork ? "10.0.0.1" : "fd00::1";
 
         Assert.Equal("10.0.0.1", Assert.Single(NodeIps.Complete([], Detect)));
         Assert.Equal("fd00::1,10.0.0.2", string.Join(',', NodeIps.Complete(["::", "10.0.0.2"], Detect)));
-        Assert.Throws<FlagException>(() => NodeIps.Complete([], _ => null));
+        Assert.Equal("10.0.0.1", Assert.Single(NodeIps.Complete([], _ => null, Detect)));
+        Assert.Empty(NodeIps.Complete([], _ => null));
+        Assert.NotEqual("127.0.0.1", NodeIps.OfInterfaces(AddressFamily.InterNetwork));
         Assert.Throws<FlagException>(() => NodeIps.Complete(["node-1"], Detect));
         Assert.NotEqual("0.0.0.0", DefaultRoute.SourceAddress(AddressFamily.InterNetwork));
     }

@@ -13,6 +13,9 @@ public static class NodeIdentity
     private const string ClientFile = "kubelet-client-current.pem";
     private const string ServerFile = "kubelet-server-current.pem";
 
+    /// <summary>The bootstrap credentials may be stale, and the API server may be a static pod that has yet to be started.</summary>
+    private static readonly TimeSpan RenewalTimeout = TimeSpan.FromSeconds(30);
+
     public static CertificateFile Client(KubeletSettings settings) => new(Path.Combine(settings.CertDirectory, ClientFile));
 
     public static CertificateFile Serving(KubeletSettings settings) => new(Path.Combine(settings.CertDirectory, ServerFile));
@@ -37,13 +40,34 @@ public static class NodeIdentity
     }
 
     /// <summary>Writes the kubeconfig if there is none, or if its certificate has expired: requests a client certificate with the
-    /// credentials of the bootstrap kubeconfig, and waits until it is issued.</summary>
-    /// <exception cref="KubeConfigException">The bootstrap kubeconfig cannot be read.</exception>
+    /// credentials of the bootstrap kubeconfig, and waits until it is issued. If there is a kubeconfig, it gives up after a short time.
+    /// </summary>
+    /// <exception cref="KubeConfigException">The kubeconfig that is needed cannot be read.</exception>
     public static async Task BootstrapAsync(KubeletSettings settings, TimeProvider time, ILogger log, CancellationToken cancellationToken)
     {
         if (settings.BootstrapKubeconfig is not { Length: > 0 } bootstrap) return;
+        if (!File.Exists(settings.Kubeconfig))
+        {
+            await JoinAsync(settings, bootstrap, time, log, cancellationToken);
+            return;
+        }
         // kubeadm deletes the bootstrap kubeconfig when the node has joined, but keeps the flag.
-        if (File.Exists(settings.Kubeconfig) && !(File.Exists(bootstrap) && HasExpired(Load(settings, time), time))) return;
+        if (!File.Exists(bootstrap) || !HasExpired(Load(settings, time), time)) return;
+        using var timeout = new CancellationTokenSource(RenewalTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            await JoinAsync(settings, bootstrap, time, log, either.Token);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            log.StartingWithExpiredCertificate(timeout.IsCancellationRequested ? "no certificate was issued in time" : e.Message);
+        }
+    }
+
+    private static async Task JoinAsync(KubeletSettings settings, string bootstrap, TimeProvider time, ILogger log,
+        CancellationToken cancellationToken)
+    {
         var config = KubeConfigFile.Load(bootstrap);
         var options = new KubeClientOptions { UserAgent = "kubelet-bootstrap", TimeProvider = time };
         await using var client = KubeClient.FromConfig(config, options);
