@@ -116,9 +116,10 @@ public sealed class ClusterLayoutTests
     public void Load_balancer_keeps_API_servers_without_the_store_unless_another_one_reaches_it()
     {
         var config = LoadBalancerProcess.Config(new ClusterSpec { ApiServers = 3 });
-        Assert.Contains("nbsrv(with-store),bool,sub(check.has_store),bool,iif(none,etcd)", config, StringComparison.Ordinal);
-        Assert.Contains("backend apiserver-3\n  server apiserver-3 10.89.0.1:6446 track with-store/apiserver-3\n", config,
-            StringComparison.Ordinal);
+        Assert.Contains("srv_name,nbsrv,bool,iif(etcd,none)", config, StringComparison.Ordinal);
+        var own = config.Split("backend apiserver-3\n")[1];
+        Assert.Contains("nbsrv(with-store),bool,iif(none,etcd)", own, StringComparison.Ordinal);
+        Assert.Contains("inter 4s downinter 500ms fall 4 rise 1", own, StringComparison.Ordinal);
         Assert.Contains("server apiserver-3 10.89.0.1:6446", config, StringComparison.Ordinal);
     }
 

@@ -8,9 +8,8 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 /// <summary>
 /// The server's own state for health endpoints and metrics. <c>/readyz</c> and <c>/healthz</c> name the failing check: <c>etcd</c> when the
 /// store does not answer, <c>informer-sync</c> while caches are not filled, <c>watch-cache</c> when the store answers but this server's
-/// watch on it has failed. A load balancer requests
-/// <c>/readyz?exclude=etcd</c>: without the store every server still serves people and open watches, and must stay in service; a
-/// server whose own watch has failed must not, nor one that has lost the store while another one reaches it.
+/// watch on it has failed. While no server reaches the store, a load balancer should check <c>/readyz?exclude=etcd</c>, so that all stay
+/// in service. Otherwise it should check <c>/readyz</c>.
 /// </summary>
 public static class ServerHealth
 {

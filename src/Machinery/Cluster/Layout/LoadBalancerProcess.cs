@@ -58,18 +58,20 @@ public static class LoadBalancerProcess
 
         """;
 
-    /// <summary>Only <c>apiservers</c> gets connections. Its check asks the other backends which servers reach the store. Backup servers
-    /// would be simpler, but all connections would be closed whenever the store loses or regains its quorum.</summary>
+    /// <summary>Only <c>apiservers</c> gets connections. Its check includes the store only while the backend named after the server is
+    /// down: when the server has lacked the store for 12 seconds during which <c>with-store</c> was not empty. Servers do not notice at
+    /// the same time that the store has lost or regained its quorum, and that must not close any connections.</summary>
     private static string Backends(ClusterSpec spec)
     {
         const string Check = "check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1";
+        const string Send = "http-check send meth GET uri-lf \"/readyz?exclude=%[var(check.exclude)]&exclude=kms-providers\""
+            + " ver HTTP/1.1 hdr Host localhost";
         return $"""
             backend apiservers
               balance leastconn
               option httpchk
-              http-check set-var(check.has_store) srv_name,nbsrv
-              http-check set-var(check.exclude) nbsrv(with-store),bool,sub(check.has_store),bool,iif(none,etcd)
-              http-check send meth GET uri-lf "/readyz?exclude=%[var(check.exclude)]&exclude=kms-providers" ver HTTP/1.1 hdr Host localhost
+              http-check set-var(check.exclude) srv_name,nbsrv,bool,iif(etcd,none)
+              {Send}
               http-check expect status 200
               default-server {Check} observe layer4 error-limit 1 on-error mark-down on-marked-down shutdown-sessions
             {ForEach((name, address) => $"  server {name} {address}")}
@@ -80,7 +82,16 @@ public static class LoadBalancerProcess
               http-check expect status 200
             {ForEach((name, address) => $"  server {name} {address} {Check}")}
 
-            {ForEach((name, address) => $"backend {name}\n  server {name} {address} track with-store/{name}")}
+            {ForEach(OwnBackend)}
+            """;
+
+        static string OwnBackend(string name, string address) => $"""
+            backend {name}
+              option httpchk
+              http-check set-var(check.exclude) nbsrv(with-store),bool,iif(none,etcd)
+              {Send}
+              http-check expect status 200
+              server {name} {address} check check-ssl verify none inter 4s downinter 500ms fall 4 rise 1
             """;
 
         string ForEach(Func<string, string, string> line) => string.Join('\n', Enumerable.Range(1, spec.ApiServers)
