@@ -134,6 +134,15 @@ public sealed class RecoveryTests : IAsyncLifetime
         Assert.Equal(3, status.InitContainerStatuses![0].LastState?.Terminated?.ExitCode);
     }
 
+    [Fact]
+    public void An_init_container_that_is_killed_for_a_new_sandbox_is_replaced()
+    {
+        var record = Running(Init);
+        var pod = Pod(Main).With(s => s with { InitContainers = [Init] });
+
+        Assert.Equal(record, Assert.Single(PodPlanner.Replaced(pod, State(record), new PodPlan { KillPod = true, CreateSandbox = true })));
+    }
+
     [Theory]
     [InlineData("init")]
     [InlineData("main")]
