@@ -96,7 +96,7 @@ public sealed record ControllerManagerOptions
     private CidrAllocator NodeCidrAllocator(IPNetwork network, int maskSize)
     {
         var allocator = new CidrAllocator(network, maskSize);
-        foreach (var services in ServiceClusterIpRange.Split(',')) allocator.Occupy(services);
+        foreach (var services in ServiceClusterIpRange.Split(',')) allocator.Reserve(services);
         return allocator;
     }
 }

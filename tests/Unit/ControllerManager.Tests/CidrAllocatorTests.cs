@@ -46,6 +46,16 @@ public sealed class CidrAllocatorTests
         new ControllerManagerOptions { ServiceClusterIpRange = "10.244.0.0/23,fd00::/108" }.NodeCidrAllocators()[0].Allocate());
 
     [Fact]
+    public void The_Service_range_stays_occupied_when_a_node_in_it_is_deleted()
+    {
+        var allocator = new ControllerManagerOptions { ServiceClusterIpRange = "10.244.0.0/23" }.NodeCidrAllocators()[0];
+
+        allocator.Release("10.244.0.0/24");
+
+        Assert.Equal("10.244.2.0/24", allocator.Allocate());
+    }
+
+    [Fact]
     public void ForeignAndLargerNetworksAreUnderstood()
     {
         var allocator = new CidrAllocator(IPNetwork.Parse("10.244.0.0/22"), 24);

@@ -11,6 +11,7 @@ public sealed class CidrAllocator
     private readonly IpFamily _family;
     private readonly int _prefix;
     private readonly bool[] _used;
+    private readonly List<string> _reserved = [];
     private int _next;
 
     /// <param name="network">The whole network, such as 10.244.0.0/16.</param>
@@ -43,7 +44,18 @@ public sealed class CidrAllocator
     /// <summary>Marks the CIDR of a node as allocated. CIDRs outside the cluster CIDR are ignored.</summary>
     public void Occupy(string cidr) => Mark(cidr, true);
 
-    public void Release(string cidr) => Mark(cidr, false);
+    /// <summary>Occupies a range for good, even if the CIDR of a node overlaps it and is released.</summary>
+    public void Reserve(string cidr)
+    {
+        _reserved.Add(cidr);
+        Occupy(cidr);
+    }
+
+    public void Release(string cidr)
+    {
+        Mark(cidr, false);
+        _reserved.ForEach(Occupy);
+    }
 
     private void Mark(string cidr, bool used)
     {
