@@ -55,8 +55,8 @@ public sealed record StoreOptions
     [Flag("election-timeout", "Time (in milliseconds) for an election to timeout.")]
     public int ElectionTimeout { get; init; } = 1000;
 
-    [Flag("snapshot-count", "Number of committed transactions to trigger a snapshot to disk.")]
-    public long SnapshotCount { get; init; } = 100_000;
+    [Flag("snapshot-count", "Number of committed transactions to trigger a snapshot to disk. 0 means the default.")]
+    public long SnapshotCount { get => field == 0 ? 100_000 : field; init; }
 
     [Flag("quota-backend-bytes", "Refuse writes when the data exceeds this size; 0 means 2 GiB.")]
     public long QuotaBackendBytes { get; init; }
@@ -197,7 +197,7 @@ public sealed record StoreOptions
     {
         { HeartbeatInterval: <= 0 } => "--heartbeat-interval must be positive",
         _ when ElectionTimeout < 5L * HeartbeatInterval => "--election-timeout should be at least as 5 times as --heartbeat-interval",
-        { SnapshotCount: <= 0 } => "--snapshot-count must be positive",
+        { SnapshotCount: < 0 } => "--snapshot-count must not be negative",
         { DiskReserveBytes: < 0 } => "--disk-reserve-bytes must not be negative",
         { MaxTxnOps: <= 0 } => "--max-txn-ops must be positive",
         { MaxRequestBytes: <= 0 or > LargestRequest } => $"--max-request-bytes must be from 1 to {LargestRequest}",

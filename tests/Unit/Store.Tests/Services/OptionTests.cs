@@ -33,6 +33,10 @@ public sealed class OptionTests
     public void The_flags_are_accepted(params string[] flags) => Assert.Null(StoreFlags.Bind(flags).Options!.Validate());
 
     [Fact]
+    public void A_snapshot_count_of_zero_means_the_default() =>
+        Assert.Equal(100_000, StoreFlags.Bind(["--snapshot-count=0"]).Options!.SnapshotCount);
+
+    [Fact]
     public void An_http_URL_beside_a_protected_one_is_accepted_with_a_warning()
     {
         var options = new StoreOptions
