@@ -188,7 +188,7 @@ public sealed record StoreOptions
             ?? ValidateTls("peer-", ListenPeerUrls, PeerCertFile, PeerKeyFile, PeerClientCertAuth, PeerTrustedCaFile);
     }
 
-    /// <summary>The URLs without TLS among those for which an authority of clients is configured.</summary>
+    /// <summary>The HTTP URLs on which a configured client CA has no effect.</summary>
     public IEnumerable<string> UnprotectedUrls() =>
         (TrustedCaFile.Length > 0 ? ListenClientUrls : []).Concat(PeerTrustedCaFile.Length > 0 ? ListenPeerUrls : [])
             .Where(url => !IsHttps(url));

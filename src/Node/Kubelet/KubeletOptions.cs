@@ -59,11 +59,13 @@ public sealed record KubeletOptions
     public string? CertDir { get; init; }
 
     [Flag("bootstrap-kubeconfig",
-        "Path to a kubeconfig file for getting a client certificate if --kubeconfig is missing or has expired. That file is then written.")]
+        "Path to a kubeconfig file for getting a client certificate if the file of --kubeconfig is missing or its certificate has expired. "
+        + "That file is then written.")]
     public string? BootstrapKubeconfig { get; init; }
 
     [Flag("client-ca-file",
-        "File with the authorities of clients. These need CN=kube-apiserver-kubelet-client, O=system:masters or O=kubeadm:cluster-admins.")]
+        "File with the CAs for client certificates. A client certificate must have CN=kube-apiserver-kubelet-client, O=system:masters "
+        + "or O=kubeadm:cluster-admins.")]
     public string? ClientCaFile { get; init; }
 
     [Flag("address", "The IP address on which to serve. The default is 0.0.0.0.")]

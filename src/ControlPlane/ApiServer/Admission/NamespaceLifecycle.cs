@@ -50,7 +50,7 @@ public sealed class NamespaceLifecycle : IMutatingAdmission
         return attributes.Operation == AdmissionOperation.Create && IsTerminating(ns) ? throw Terminating(attributes) : ns;
     }
 
-    // A namespace that was just created through another server may not be in this cache yet, which may still have its predecessor.
+    // The cache may lack a namespace that was just created through another server, or still have a deleted one of the same name.
     private static async ValueTask<Namespace?> FindAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
         var objects = attributes.Context.Objects;

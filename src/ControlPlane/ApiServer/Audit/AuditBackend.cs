@@ -89,7 +89,7 @@ internal sealed class BlockingBackend(IAuditSink sink, AuditLosses losses, bool 
     /// <summary>For all users together. Above it, only users without waiting events are admitted.</summary>
     internal const int MaxBytes = 64 * 1024 * 1024;
 
-    /// <summary>What the request of a waiting event is assumed to take.</summary>
+    /// <summary>The estimated memory of a request whose event is waiting.</summary>
     private const int RequestBytes = 32 * 1024;
 
     private readonly Lock _gate = new();

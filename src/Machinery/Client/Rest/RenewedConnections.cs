@@ -12,8 +12,8 @@ internal sealed class RenewedConnections(
     private HttpMessageInvoker? _current = first is { } known ? new HttpMessageInvoker(known.Connections) : null;
     private DateTime _written = first?.Written ?? default;
 
-    /// <summary>Follows symbolic links, because those in a Secret volume never change. It does not open the file, which may be a pipe.
-    /// </summary>
+    /// <summary>Returns the time of the link's target, because the links in a Secret volume never change. It does not open the file,
+    /// which may be a pipe.</summary>
     public static DateTime LastWriteTime(string path)
     {
         try

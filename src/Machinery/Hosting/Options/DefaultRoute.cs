@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace MiniKube.Machinery.Hosting.Options;
 
-/// <summary>Finds the address under which other machines reach this one, for flags that do not name it.</summary>
+/// <summary>Finds the address at which other machines reach this one, if no flag specifies it.</summary>
 public static class DefaultRoute
 {
     /// <returns>Null if there is no default route.</returns>

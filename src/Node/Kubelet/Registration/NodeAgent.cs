@@ -36,8 +36,8 @@ public sealed class NodeAgent(
     /// <summary>Whether runtime and network were ready at the last look.</summary>
     public bool IsReady => _ready == true;
 
-    /// <summary>Whether the Node's status lists the volume as in use, no pending update removes it, and it was listed as attached
-    /// since then. The controller removes a volume from that list before it detaches it, and only while it is not in use.</summary>
+    /// <summary>Whether the Node lists the volume as in use and as attached, in a version at least as new as our last report, and no
+    /// pending update removes it.</summary>
     public bool HasReported(string volume)
     {
         lock (_volumesGate)

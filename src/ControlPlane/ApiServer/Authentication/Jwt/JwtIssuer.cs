@@ -48,7 +48,7 @@ internal sealed class JwtIssuer
     private readonly ClaimMapping _mapping;
     private readonly TimeProvider _time;
 
-    /// <param name="earlier">Those before a reload. The keys of an issuer are kept, because it may be down.</param>
+    /// <param name="earlier">The issuers before the reload. Their keys are reused, because an issuer may be unreachable.</param>
     /// <exception cref="IOException">The settings have a mistake.</exception>
     public JwtIssuer(JwtConfiguration settings, string field, string[] algorithms, JwtIssuer[] earlier, TimeProvider time)
     {

@@ -76,7 +76,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
             await WriteAsync(item, served);
     }
 
-    /// <summary>Waiting for a turn counts as waiting for the client, because the user's other watches may not be read.</summary>
+    /// <summary>Waiting for a turn counts as waiting for the client, because the user's other watches keep their turns while their
+    /// clients do not read.</summary>
     private Task WriteInTurnAsync(RequestShares.Share share, WatchItem item, StoredObject served) => AdmittedRequest.WaitForClientAsync(
         request.Http, share.EncodeAsync(() => WriteAsync(item, served), request.Aborted), request.Context.Time);
 

@@ -66,7 +66,7 @@ public sealed class ResourceQuotaStrategy : TypedStrategy<ResourceQuota>
             errors.Invalid(path, shown, "conflicting scopes");
     }
 
-    /// <param name="path">Of the list: Kubernetes reports no index.</param>
+    /// <param name="path">The path of the list, because Kubernetes reports no index.</param>
     private static void CheckExpression(ScopedResourceSelectorRequirement e, FieldPath path, FieldErrors errors)
     {
         if (!QuotaScopes.Names.Contains(e.ScopeName, StringComparer.Ordinal))

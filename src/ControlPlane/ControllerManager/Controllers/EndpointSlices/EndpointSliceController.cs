@@ -51,7 +51,7 @@ public sealed class EndpointSliceController : KeyedController
         var pods = _pods.InNamespace(service.Namespace).Where(p => selector.Matches(p.Labels));
         var plan = EndpointSlicePlan.For(service, pods, ZoneOf, _slices.ByIndex(ByService, key), _maxPerSlice);
         var client = Client.Resource<EndpointSlice>();
-        // A finalizer can keep a Service in use for long, but the garbage collector may be waiting for its slices to go.
+        // Create no slices for a Service that is being deleted: the garbage collector may be waiting for them to be removed.
         if (service.IsBeingDeleted) plan = plan with { Create = [] };
         if (plan.Create.Count > 0)
         {

@@ -77,7 +77,7 @@ public sealed class EndpointsController : KeyedController
         }
     }
 
-    /// <summary>Addresses that a user has written are no reason to act: the selector of the Service may be about to be removed.</summary>
+    /// <summary>Ignores addresses that a user has written, because the selector of the Service may be about to be removed.</summary>
     private void EndpointsWritten(Endpoints endpoints)
     {
         if (StaleEndpoints.Addresses(endpoints).All(a => a.TargetRef?.Kind == "Pod")) Queue.Add(endpoints.Key);

@@ -41,7 +41,7 @@ public sealed class ClaimPlan(ILister<PersistentVolume> volumes, ILister<Storage
         || (claim.Annotations.TryGetValue(VolumeAnnotations.SelectedNode, out var name) && nodes.Get(null, name) is { } node
             && volume.IsReachableFrom(node));
 
-    /// <summary>The same goes for a volume that names the claim, but was created by another provisioner than that of its class.</summary>
+    /// <summary>The same applies to a local volume that names a claim whose class has another provisioner.</summary>
     private static bool IsUnrequested(PersistentVolumeClaim claim, PersistentVolume volume, StorageClass? storageClass) =>
         volume.IsReservedFor(claim) && volume.IsProvisionedFor(claim) && storageClass?.Provisioner != VolumeAnnotations.LocalProvisioner;
 
