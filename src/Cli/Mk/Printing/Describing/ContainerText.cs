@@ -71,7 +71,9 @@ internal static class ContainerText
             if (ended.Message is { Length: > 0 } message) text.Add(3, $"Message:\t{message.TrimEnd('\n')}");
             text.Add(3, $"Exit Code:\t{ended.ExitCode}");
             if (ended.Signal is > 0 and var signal) text.Add(3, $"Signal:\t{signal}");
-            text.Add(3, $"Started:\t{Pieces.Moment(ended.StartedAt)}").Add(3, $"Finished:\t{Pieces.Moment(ended.FinishedAt)}");
+            // Like kubectl, this shows the year 1 for a container that was lost.
+            text.Add(3, $"Started:\t{Pieces.Moment(ended.StartedAt?.Value ?? default)}");
+            text.Add(3, $"Finished:\t{Pieces.Moment(ended.FinishedAt?.Value ?? default)}");
         }
         else
         {
