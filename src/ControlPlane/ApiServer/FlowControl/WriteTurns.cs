@@ -22,6 +22,8 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
     /// <summary>The request is parked while it waits for its turn, which its user can delay with other writes.</summary>
     public Task RunAsync(RequestContext c, AdmittedRequest admitted, Func<Task> write)
     {
+        if (IsExempt(c, admitted.Seats))
+            return write();
         var gate = new Lock();
         bool hasTurn = false, isParked = false;
         Task done = RunAsync(c, admitted.Seats, async () =>
@@ -44,10 +46,12 @@ internal sealed class WriteTurns(int processors, TimeProvider time)
     /// <param name="seats">Zero if the request is exempt from flow control.</param>
     public Task RunAsync(RequestContext c, int seats, Func<Task> write)
     {
-        if (seats == 0 || RequestShares.IsComponent(c.User))
+        if (IsExempt(c, seats))
             return write();
         LimitedTurns turns = seats == 1 ? _small : seats < FlowGate.SeatsOfLargeRequest ? _medium : _large;
         // Turns are per namespace, so that one tenant's slow webhook does not delay an operator that serves all tenants.
         return turns.RunAsync($"{c.Namespace} {RequestShares.KeyOf(c.User)}", write, c.Cancellation);
     }
+
+    private static bool IsExempt(RequestContext c, int seats) => seats == 0 || RequestShares.IsComponent(c.User);
 }
