@@ -18,7 +18,7 @@ namespace MiniKube.Addons.Storage;
 /// (<c>name</c>).</summary>
 internal sealed class LocalProvisioner
 {
-    /// <summary>How long a folder is deleted before other volumes get their turn. A pod may still be writing to it.</summary>
+    /// <summary>The time limit for one attempt to delete a folder. A pod may still be writing to it.</summary>
     internal static readonly TimeSpan DeletionTurn = TimeSpan.FromSeconds(3);
 
     private readonly ProvisionerOptions _options;

@@ -21,7 +21,7 @@ internal sealed class VolumeFolders(string root)
     /// <summary>Deletes the folder with its data. A container that still runs can change the folder meanwhile.</summary>
     public void Delete(string volume) => FolderRemoval.Remove(PathOf(volume));
 
-    /// <summary>The same, but returns false if the folder is not gone after this time.</summary>
+    /// <summary>Deletes the folder. Returns false if that takes longer than the limit.</summary>
     public bool TryDelete(string volume, TimeSpan limit, TimeProvider time)
     {
         using var turn = new CancellationTokenSource(limit, time);

@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.Store;
 /// <summary>The options of a member, with etcd's flag names and defaults as far as they are supported.</summary>
 public sealed record StoreOptions
 {
-    /// <summary>A request must fit in a message between members, with room to spare.</summary>
+    /// <summary>The upper limit for requests. It is well below the maximum size of a message between members.</summary>
     private const int LargestRequest = Consensus.Peers.GrpcPeers.MaxMessageBytes / 2;
 
     private static readonly TimeSpan DefaultProgressInterval = TimeSpan.FromMinutes(10);

@@ -19,7 +19,7 @@ public sealed class TlsTests : IDisposable
 
     [Fact]
     public void A_certificate_without_a_key_file_is_named() =>
-        Assert.Equal("no key file is given for the certificate a.crt",
+        Assert.Equal("no private key file is specified for the certificate a.crt",
             Assert.Throws<ConfigurationException>(() => new ReloadingCertificate("a.crt", "")).Message);
 
     [Fact]

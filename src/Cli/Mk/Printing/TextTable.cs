@@ -5,7 +5,7 @@ namespace MiniKube.Cli.Mk.Printing;
 /// <summary>Columns aligned by spaces, three between them, no rules: the form that kubectl's users read and cut.</summary>
 public static class TextTable
 {
-    /// <summary>Longer cells stick out of their column. Otherwise one object could make every row megabytes long.</summary>
+    /// <summary>Longer cells do not widen their column. Otherwise one object could make every row megabytes long.</summary>
     internal const int MaxWidth = 256;
 
     /// <param name="gap">Spaces between columns.</param>

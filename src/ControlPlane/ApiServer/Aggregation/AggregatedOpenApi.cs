@@ -45,7 +45,7 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     /// <summary>Whether to ask a server again although it has not changed.</summary>
     internal bool IsDue(DateTimeOffset now) => RetryAt is null ? IsEmpty : now >= RetryAt;
 
-    /// <summary>An invalid document is left out: clients need these documents only to explain and check objects. If a request fails, the
+    /// <summary>Ignores an invalid document, because clients use these only for help and validation. If a request fails, the
     /// earlier document is kept.</summary>
     internal static async Task<AggregatedOpenApi> ReadAsync(AggregatedApi api, DateTimeOffset now, CancellationToken cancellationToken)
     {

@@ -33,7 +33,7 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
     public async ValueTask<bool> IsStillAllowedAsync(CancellationToken cancellationToken) =>
         Authorization is not var (authorizer, attributes) || (await authorizer.AuthorizeAsync(attributes, cancellationToken)).IsAllowed;
 
-    /// <summary>Waits without seats for something that the client has chosen and that may never happen, such as a revision.</summary>
+    /// <summary>Releases the request's seats while it waits for a condition that the client controls, such as a future revision.</summary>
     public ValueTask ParkUntilAsync(ValueTask happened) =>
         happened.IsCompleted || Admitted is null ? happened : new(Admitted.ParkUntilAsync(happened.AsTask(), Aborted));
 

@@ -137,7 +137,7 @@ public static class ObjectCodec
         ? WithResourceVersion(Parse(value), revision)
         : OnOneLine(Splice(value.TrimEnd(" \t\r\n"u8), found.Start, found.IsEmpty, revision));
 
-    /// <summary>A watch event is one line, but other writers may store line breaks. In JSON they can only be between tokens.</summary>
+    /// <summary>Replaces line breaks with spaces, because a watch event must be one line. JSON strings cannot contain them.</summary>
     private static byte[] OnOneLine(byte[] json)
     {
         for (Span<byte> rest = json; rest.IndexOfAny((byte)'\n', (byte)'\r') is var at and >= 0; rest = rest[at..])

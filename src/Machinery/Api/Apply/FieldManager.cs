@@ -190,7 +190,7 @@ public static class FieldManager
             changedIn is not null && changedIn.TryGetValue(manager.ApiVersion, out var found) ? OfApply(found, write) : null;
     }
 
-    /// <summary>As in Kubernetes, a map or list that an apply has only emptied keeps its owners.</summary>
+    /// <summary>As in Kubernetes, a map or list keeps its owners if an apply removes its contents but not the field itself.</summary>
     private static DocumentComparison OfApply(DocumentComparison changes, FieldWrite write) =>
         WithoutReset(changes with { Removed = changes.Removed.Elements() }, write);
 

@@ -100,7 +100,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             && node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }
                 && c.LastHeartbeatTime?.Value >= kubelet.StartedAt - TimeResolution) == true;
 
-    /// <summary>Asks until there is an answer.</summary>
+    /// <summary>Repeats the check until it returns a value.</summary>
     private async Task<T> UntilAsync<T>(Func<Task<T?>> ask, CancellationToken cancellationToken)
         where T : class
     {

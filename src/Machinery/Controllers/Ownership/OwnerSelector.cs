@@ -6,8 +6,8 @@ namespace MiniKube.Machinery.Controllers.Ownership;
 
 public static class OwnerSelector
 {
-    /// <summary>Call before creating an object. If its owner's selector did not match it, it would be released and created again without
-    /// end. Validation cannot prevent that, because controllers add labels to those of the template.</summary>
+    /// <summary>Checks that the owner's selector matches a new object. Otherwise the controller would release and replace it in an endless
+    /// loop. API validation cannot prevent that, because controllers add labels to those of the template.</summary>
     /// <exception cref="StatusException">The selector does not match.</exception>
     public static void RequireMatch(LabelSelector? selector, IKubeObject o)
     {

@@ -12,7 +12,7 @@ public static class FolderRemoval
     /// <exception cref="IOException">Something cannot be removed.</exception>
     public static void Remove(string path) => TryRemove(path, CancellationToken.None);
 
-    /// <summary>The same, but gives up when cancelled: a container may write as fast as this removes. A later call continues.</summary>
+    /// <summary>Removes the folder unless cancelled, since a container can keep adding files. A later call continues the work.</summary>
     /// <returns>Whether the folder is gone.</returns>
     public static bool TryRemove(string path, CancellationToken cancellationToken)
     {

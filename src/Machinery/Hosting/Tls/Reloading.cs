@@ -82,8 +82,9 @@ public sealed class ReloadingCertificate(string certPath, string keyPath, TimePr
 {
     protected override X509Certificate2 Read(string[] paths) => PemFiles.LoadCertificate(paths[0], paths[1]);
 
-    private static string[] Pair(string certPath, string keyPath) =>
-        keyPath.Length > 0 ? [certPath, keyPath] : throw new ConfigurationException($"no key file is given for the certificate {certPath}");
+    private static string[] Pair(string certPath, string keyPath) => keyPath.Length > 0
+        ? [certPath, keyPath]
+        : throw new ConfigurationException($"no private key file is specified for the certificate {certPath}");
 }
 
 /// <summary>The authorities a process trusts, re-read when their file changes.</summary>

@@ -61,7 +61,7 @@ public static class NodeIdentity
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            log.StartingWithExpiredCertificate(timeout.IsCancellationRequested ? "no certificate was issued in time" : e.Message);
+            log.StartingWithExpiredCertificate(timeout.IsCancellationRequested ? "timed out waiting for a new certificate" : e.Message);
         }
     }
 

@@ -5,7 +5,7 @@ using MiniKube.Machinery.Hosting.Options;
 
 namespace MiniKube.Node.Kubelet.Registration;
 
-/// <summary>Completes <c>--node-ip</c>. Without an address, pods in the host's network could not be probed or reached.</summary>
+/// <summary>Detects the addresses that <c>--node-ip</c> does not specify. Pods with <c>hostNetwork</c> need one.</summary>
 public static class NodeIps
 {
     /// <param name="given">The flag. As in Kubernetes, <c>0.0.0.0</c> and <c>::</c> stand for the detected address of that family.</param>

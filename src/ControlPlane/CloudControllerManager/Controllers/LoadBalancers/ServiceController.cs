@@ -109,7 +109,7 @@ public sealed class ServiceController : KeyedController
         return true;
     });
 
-    /// <summary>Adds what was tried to the message of a failure, and shortens it: it may quote the Service.</summary>
+    /// <summary>Adds the operation to an error message, and truncates the message because it can contain user input.</summary>
     private static async Task<T> CallAsync<T>(string what, Func<Task<T>> call)
     {
         try

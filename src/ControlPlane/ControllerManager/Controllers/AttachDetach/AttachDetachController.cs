@@ -158,7 +158,7 @@ public sealed class AttachDetachController : KeyedController
         return false;
     }
 
-    /// <summary>Writes the node's <c>volumesAttached</c>, for which the kubelet waits.</summary>
+    /// <summary>Updates the node's <c>volumesAttached</c>. The kubelet mounts a volume only when it is listed there.</summary>
     /// <param name="isDetaching">If so, the write fails if the node has changed, because the kubelet may have begun to mount.</param>
     private async Task ReportAsync(Node node, IEnumerable<VolumeAttachment> attachments, bool isDetaching,
         CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ public sealed class CidrAllocator
     /// <summary>Marks the CIDR of a node as allocated. CIDRs outside the cluster CIDR are ignored.</summary>
     public void Occupy(string cidr) => Mark(cidr, true);
 
-    /// <summary>Occupies a range for good, even if the CIDR of a node overlaps it and is released.</summary>
+    /// <summary>Reserves a range permanently, even if the CIDR of a node overlaps it and is released.</summary>
     public void Reserve(string cidr)
     {
         _reserved.Add(cidr);

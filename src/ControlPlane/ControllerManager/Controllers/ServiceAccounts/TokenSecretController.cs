@@ -85,7 +85,7 @@ public sealed class TokenSecretController : KeyedController
         return secret with { Data = data, Metadata = secret.Metadata! with { Annotations = annotations } };
     }
 
-    /// <summary>A Secret that was created from an export has the token of the original, which the API server refuses.</summary>
+    /// <summary>A copy of a Secret contains a token that is bound to the original, so the API server rejects it.</summary>
     private static bool IsOfAnotherSecret(byte[] token, Secret secret)
     {
         try

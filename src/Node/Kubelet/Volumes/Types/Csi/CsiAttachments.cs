@@ -32,7 +32,7 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
                 throw new VolumeException(error.Message ?? "the volume cannot be attached");
             var isLate = time.GetUtcNow() + pause > end;
             if (isLate && status?.Attached == true)
-                throw new ObjectUnavailableException("volume is not yet in use and attached according to the node's status");
+                throw new ObjectUnavailableException("the node status does not list the volume in volumesInUse and volumesAttached yet");
             if (isLate)
                 throw new VolumeException($"timed out waiting for external-attacher of {driver} CSI driver to attach volume {handle}");
             await Task.Delay(pause, time, cancellationToken);
