@@ -59,9 +59,9 @@ internal sealed class AutoCompaction(StoreOptions options, IConsensus consensus,
     {
         try
         {
-            await consensus.ProposeAsync(
+            var result = await consensus.ProposeAsync(
                 StoreCommand.Encode(new CompactionRequest { Revision = revision }, Caller.Store), cancellationToken);
-            StoreLog.Compacted(log, revision);
+            if (result.Value is CompactionResponse) StoreLog.Compacted(log, revision);
         }
         catch (ConsensusException e)
         {

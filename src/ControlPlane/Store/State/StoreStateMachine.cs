@@ -139,6 +139,7 @@ internal sealed partial class StoreStateMachine : IStateMachine, IHashedState, I
 
     private object Compact(CompactionRequest request)
     {
+        if (_alarms.IsRaised(AlarmType.Corrupt)) return StoreError.Corrupt; // the history shows where the members began to differ
         var began = Timings?.Now ?? 0;
         if (_keys.Compact(request.Revision, out var dropped) is { } refusal) return refusal;
         Counters.Compacted(dropped);

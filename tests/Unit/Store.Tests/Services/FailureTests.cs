@@ -47,6 +47,25 @@ public sealed class FailureTests
         await kv.DeleteRangeAsync(new DeleteRangeRequest { Key = Bytes("k") });
     }
 
+    [Fact]
+    public async Task The_history_is_not_compacted_during_a_corruption_alarm()
+    {
+        await using var store = await LocalStore.StartAsync();
+        var (kv, maintenance) = (new KV.KVClient(store.Channel), new Maintenance.MaintenanceClient(store.Channel));
+        var first = (await kv.PutAsync(Put("a", "1"))).Header.Revision;
+        var compaction = new CompactionRequest { Revision = (await kv.PutAsync(Put("a", "2"))).Header.Revision };
+        var alarm = new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Activate, Alarm = AlarmType.Corrupt, MemberID = 1 };
+        await maintenance.AlarmAsync(alarm);
+
+        var refusal = await FailAsync(kv.CompactAsync(compaction));
+        Assert.Equal((StatusCode.DataLoss, "etcdserver: corrupt cluster"), (refusal.StatusCode, refusal.Detail));
+        Assert.Equal(Bytes("1"), (await kv.RangeAsync(new RangeRequest { Key = Bytes("a"), Revision = first })).Kvs[0].Value);
+
+        alarm.Action = AlarmRequest.Types.AlarmAction.Deactivate;
+        await maintenance.AlarmAsync(alarm);
+        await kv.CompactAsync(compaction);
+    }
+
     [Theory]
     [InlineData(ConsensusFailure.NoLeader, StatusCode.Unavailable, "etcdserver: no leader")]
     [InlineData(ConsensusFailure.Timeout, StatusCode.Unavailable, "etcdserver: request timed out")]
