@@ -3,8 +3,8 @@ using MiniKube.Raft.V1;
 
 namespace MiniKube.ControlPlane.Store.Consensus.Peers;
 
-/// <summary>The contents of a snapshot, read from the chunks as they arrive. Fails if the sender stops early.</summary>
-internal sealed class ChunkStream(IAsyncStreamReader<SnapshotChunk> chunks, ulong total) : Stream
+/// <summary>The contents of a snapshot, read from the chunks as they arrive. Fails if the sender stops early or stalls.</summary>
+internal sealed class ChunkStream(IAsyncStreamReader<SnapshotChunk> chunks, ulong total, TimeProvider time) : Stream
 {
     private ReadOnlyMemory<byte> _chunk;
     private ulong _received;
@@ -27,7 +27,9 @@ internal sealed class ChunkStream(IAsyncStreamReader<SnapshotChunk> chunks, ulon
     {
         while (_chunk.IsEmpty)
         {
-            if (!await chunks.MoveNext(cancellationToken))
+            using var timeout = new CancellationTokenSource(SnapshotSender.ChunkTimeout, time);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+            if (!await chunks.MoveNext(either.Token))
             {
                 if (_received != total) throw new InvalidDataException($"received only {_received} of {total} bytes");
                 return 0;

@@ -83,7 +83,7 @@ internal sealed partial class PeerLink
             Interlocked.Decrement(ref _queued);
             if (message.Type == MessageType.Snapshot)
             {
-                _ = SnapshotSender.SendAsync(_channel!, message, Name, OwnHello(), _reports, _log, _stop.Token);
+                _ = _snapshots.SendAsync(_channel!, message, OwnHello(), _stop.Token);
                 continue;
             }
 

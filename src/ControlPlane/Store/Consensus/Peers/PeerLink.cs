@@ -35,6 +35,7 @@ internal sealed partial class PeerLink : IAsyncDisposable
     private readonly PeerMetrics _metrics;
     private readonly MetricValue _sent;
     private readonly ILogger _log;
+    private readonly SnapshotSender _snapshots;
     private readonly Task _running;
     private GrpcChannel? _channel;
     private volatile PeerStream? _open;
@@ -53,6 +54,7 @@ internal sealed partial class PeerLink : IAsyncDisposable
         _connect = connect;
         (_metrics, _sent) = (metrics, metrics.Sent(peer.Id));
         _log = log;
+        _snapshots = new SnapshotSender(Name, reports, options.Time, log);
         _running = Task.Run(RunAsync, CancellationToken.None);
     }
 

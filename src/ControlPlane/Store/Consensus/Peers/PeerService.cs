@@ -42,7 +42,7 @@ internal sealed class PeerService(
         if (Refuse(first.Hello, first.TargetId) is { } refusal) throw new RpcException(new Status(StatusCode.FailedPrecondition, refusal));
         connected(first.Hello);
         if (first.Offer?.Snapshot is null) throw new RpcException(new Status(StatusCode.InvalidArgument, "the snapshot has no offer"));
-        var stream = new ChunkStream(requestStream, first.TotalBytes);
+        var stream = new ChunkStream(requestStream, first.TotalBytes, options.Time);
         try
         {
             await using (stream)
