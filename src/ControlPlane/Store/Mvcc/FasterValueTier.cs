@@ -13,10 +13,10 @@ internal sealed class FasterValueTier : IValueTier
     private readonly long _compactAt;
     private readonly Lock _gate = new();
     private readonly Action<TimeSpan>? _written;
-    private volatile ValueEngine _engine;
 
-    /// <summary>The engine before the last <see cref="Clear"/>. Some readers may still have been using it then.</summary>
-    private ValueEngine? _previous;
+    /// <summary>Held during reads, so that no engine is deleted while it is being read.</summary>
+    private readonly ReaderWriterLockSlim _reading = new();
+    private volatile ValueEngine _engine;
 
     /// <summary>The previous engine, as long as the published view needs its values.</summary>
     private volatile ValueEngine? _cleared;
@@ -56,8 +56,16 @@ internal sealed class FasterValueTier : IValueTier
     /// <summary>An id has the same value in both engines, because both contain the same history.</summary>
     public ByteString? Read(long id)
     {
-        var (engine, cleared) = (_engine, _cleared);
-        return engine.Read(id) ?? cleared?.Read(id);
+        _reading.EnterReadLock();
+        try
+        {
+            var (engine, cleared) = (_engine, _cleared);
+            return engine.Read(id) ?? cleared?.Read(id);
+        }
+        finally
+        {
+            _reading.ExitReadLock();
+        }
     }
 
     public void Remove(long id, int length)
@@ -94,23 +102,32 @@ internal sealed class FasterValueTier : IValueTier
     /// <summary>Deletes files found at the start that were not needed to restore the values.</summary>
     public void DeleteUnusedFiles() => _engine.DeleteUnusedFiles();
 
-    /// <summary>
-    /// Starts with an empty store. Readers that are using the old one can finish: it is deleted the next time, long after their reads.
-    /// </summary>
     public void Clear()
     {
         if (!_isUsed) return;
         _isUsed = false;
         _live = 0;
+        ForgetCleared();
         lock (_gate)
         {
-            if (_compacting.IsCompleted) _previous?.Delete();
-            _cleared = _previous = _engine;
+            _cleared = _engine;
             _engine = new ValueEngine(NextPath(), _written);
         }
     }
 
-    public void ForgetCleared() => _cleared = null;
+    /// <summary>Deletes the files of the previous engine, after the reads and the compaction that may still be using them.</summary>
+    public void ForgetCleared()
+    {
+        if (_cleared is not { } cleared) return;
+        _reading.EnterWriteLock();
+        _cleared = null;
+        _reading.ExitWriteLock();
+        lock (_gate)
+        {
+            if (_compacting.IsCompleted) cleared.Delete();
+            else _compacting = _compacting.ContinueWith(_ => cleared.Delete(), TaskScheduler.Default);
+        }
+    }
 
     /// <summary>If a compaction is running, the files stay until the process ends.</summary>
     public void Dispose()
@@ -118,8 +135,9 @@ internal sealed class FasterValueTier : IValueTier
         lock (_gate)
         {
             if (!_compacting.IsCompleted) return;
-            _previous?.Dispose();
+            _cleared?.Dispose();
             _engine.Dispose();
+            _reading.Dispose();
         }
     }
 

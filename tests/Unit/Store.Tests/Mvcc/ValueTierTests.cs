@@ -170,6 +170,44 @@ public sealed class FasterValueTierTests : ValueTierTests, IDisposable
     }
 
     [Fact]
+    public async Task Cleared_values_are_deleted_without_disturbing_readers()
+    {
+        using var tier = Create();
+        for (var i = 0; i < 150; i++) tier.Write(i, Bytes(i));
+        var isDone = false;
+        var reader = Task.Run(() =>
+        {
+            for (var i = 0; !Volatile.Read(ref isDone); i++) Assert.Equal(100_000, tier.Read(i % 150)?.Length);
+        });
+        for (var round = 0; round < 3; round++)
+        {
+            tier.Clear();
+            for (var i = 0; i < 150; i++) tier.Write(i, Bytes(i));
+            tier.ForgetCleared();
+        }
+
+        Volatile.Write(ref isDone, true);
+        await reader;
+        Assert.Empty(Directory.GetFiles(Path.Combine(_folder, "values"), "2.*"));
+    }
+
+    [Fact]
+    public async Task Cleared_values_are_deleted_after_a_running_compaction()
+    {
+        using var tier = Create();
+        for (var i = 0; i < 600; i++) tier.Write(i, Bytes(i));
+        for (var i = 0; i < 600; i += 2) tier.Remove(i, 100_000);
+        var compacting = tier.FreeSpaceAsync();
+        SpinWait.SpinUntil(() => compacting.IsCompleted || tier.AllocatedBytes > 64_000_000);
+        tier.Clear();
+        tier.ForgetCleared();
+
+        await compacting;
+        await tier.FreeSpaceAsync();
+        Assert.Equal(0, OnDisk());
+    }
+
+    [Fact]
     public void The_longest_files_of_a_previous_run_are_reused_first()
     {
         var folder = Directory.CreateDirectory(Path.Combine(_folder, "values")).FullName;
