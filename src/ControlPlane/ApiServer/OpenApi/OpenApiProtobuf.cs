@@ -1,11 +1,12 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
+using MiniKube.Machinery.Api.Schema;
 
 namespace MiniKube.ControlPlane.ApiServer.OpenApi;
 
-/// <summary>An OpenAPI v2 document in the protobuf form that kubectl reads (gnostic's <c>openapi.v2.Document</c>): version, title and all
-/// definitions with their vendor extensions. Paths and bounds of values are left to the JSON form: only kubectl before 1.27 reads paths
-/// from this one. Defaults are left out too, because clients reject the whole document if their YAML parser refuses one, such as an
+/// <summary>An OpenAPI v2 document in the protobuf form that kubectl reads (gnostic's <c>openapi.v2.Document</c>): version, title, all
+/// definitions with their vendor extensions, and an outline of the PATCH operations. Other operations and bounds of values are left to the
+/// JSON form. Defaults are left out too, because clients reject the whole document if their YAML parser refuses one, such as an
 /// escaped emoji.</summary>
 public static class OpenApiProtobuf
 {
@@ -19,6 +20,10 @@ public static class OpenApiProtobuf
         31;
     private const int First = 1, NamedValue = 2, AnyYaml = 2;
 
+    // Field numbers of the messages Paths, PathItem, Operation, Parameter, NonBodyParameter and QueryParameterSubSchema.
+    private const int PathsPath = 2, PathPatch = 8, OperationParameter = 8, OperationExtension = 13;
+    private const int ParameterNonBody = 2, NonBodyQuery = 3, QueryIn = 2, QueryName = 4;
+
     public static byte[] Encode(JsonObject document) => Message(output =>
     {
         Text(output, DocumentSwagger, (string)document["swagger"]!);
@@ -27,13 +32,46 @@ public static class OpenApiProtobuf
             Text(info, InfoTitle, (string)document["info"]!["title"]!);
             Text(info, InfoVersion, (string)document["info"]!["version"]!);
         });
-        Nested(output, DocumentPaths, _ => { });
+        Nested(output, DocumentPaths, all => Paths(all, document["paths"]!.AsObject()));
         Nested(output, DocumentDefinitions, all => NamedSchemas(all, document["definitions"]!.AsObject()));
     });
 
     /// <summary>The definitions alone.</summary>
     /// <exception cref="InvalidOperationException">A member has another type than OpenAPI says.</exception>
     public static byte[] Definitions(JsonObject definitions) => Message(output => NamedSchemas(output, definitions));
+
+    /// <summary>Older clients, such as kubectl before 1.27, use <c>dryRun</c> and <c>fieldValidation</c> only if the PATCH operation of the
+    /// kind has that parameter. The paths of aggregated servers have not been validated.</summary>
+    private static void Paths(CodedOutputStream output, JsonObject paths)
+    {
+        foreach (var (path, item) in paths)
+        {
+            if ((item as JsonObject)?["patch"] is not JsonObject patch) continue;
+            Nested(output, PathsPath, named =>
+            {
+                Text(named, First, path);
+                Nested(named, NamedValue, value => Nested(value, PathPatch, operation => Operation(operation, patch)));
+            });
+        }
+    }
+
+    private static void Operation(CodedOutputStream output, JsonObject operation)
+    {
+        foreach (var parameter in (operation["parameters"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            if (JsonScalars.Text(parameter["in"]) == "query" && JsonScalars.Text(parameter["name"]) is { } name)
+                Nested(output, OperationParameter, item => Nested(item, First, inner => QueryParameter(inner, name)));
+        }
+
+        Extension(output, OperationExtension, OpenApiSchemas.KindsExtension, operation[OpenApiSchemas.KindsExtension]);
+    }
+
+    private static void QueryParameter(CodedOutputStream output, string name) =>
+        Nested(output, ParameterNonBody, nonBody => Nested(nonBody, NonBodyQuery, query =>
+        {
+            Text(query, QueryIn, "query");
+            Text(query, QueryName, name);
+        }));
 
     private static void NamedSchemas(CodedOutputStream output, JsonObject schemas)
     {
@@ -66,12 +104,12 @@ public static class OpenApiProtobuf
                     foreach (var one in value!.AsArray())
                         Nested(output, SchemaAllOf, inner => Schema(inner, one!.AsObject())); break;
                 case "properties": Nested(output, SchemaProperties, inner => NamedSchemas(inner, value!.AsObject())); break;
-                case ['x', '-', ..]: Extension(output, key, value); break;
+                case ['x', '-', ..]: Extension(output, SchemaExtension, key, value); break;
             }
         }
     }
 
-    private static void Extension(CodedOutputStream output, string name, JsonNode? value) => Nested(output, SchemaExtension, extension =>
+    private static void Extension(CodedOutputStream output, int field, string name, JsonNode? value) => Nested(output, field, extension =>
     {
         Text(extension, First, name);
         Nested(extension, NamedValue, any => Text(any, AnyYaml, Yaml(value)));

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Discovery;
 using MiniKube.ControlPlane.ApiServer.OpenApi;
@@ -118,6 +119,26 @@ public sealed class PublishedApiTests
         OpenApiProtobuf.Definitions(new() { ["icon"] = new JsonObject { ["default"] = "\U0001F680" } }));
 
     [Fact]
+    public async Task The_protobuf_form_has_the_kind_and_the_query_parameters_of_a_patch()
+    {
+        var http = Context("/openapi/v2", OpenApiProtobuf.MediaType);
+        await OpenApi.HandleAsync(http);
+
+        var path = Fields(ByteString.CopyFrom(((MemoryStream)http.Response.Body).ToArray()), 8, 2)
+            .Single(p => Fields(p, 1).Single().ToStringUtf8() == "/apis/apps/v1/namespaces/{namespace}/deployments/{name}");
+        var patch = Fields(path, 2, 8).Single();
+        Assert.Equal(["dryRun", "fieldManager", "fieldValidation", "force"], Fields(patch, 8, 1, 2, 3, 4).Select(n => n.ToStringUtf8()));
+        Assert.Equal("x-kubernetes-group-version-kind", Fields(patch, 13, 1).Single().ToStringUtf8());
+        Assert.Equal("""{"group":"apps","kind":"Deployment","version":"v1"}""", Fields(patch, 13, 2, 2).Single().ToStringUtf8().TrimEnd());
+    }
+
+    [Fact]
+    public void Malformed_paths_do_not_break_the_protobuf_form() => Assert.NotEmpty(OpenApiProtobuf.Encode(JsonNode.Parse("""
+        {"swagger":"2.0","info":{"title":"t","version":"v"},"definitions":{},"paths":{"/a":null,"/b":[],"/c":{"patch":1},
+         "/d":{"patch":{"parameters":{}}},"/e":{"patch":{"parameters":[null,1,{"in":[]},{"in":"query","name":1}]}}}}
+        """)!.AsObject()));
+
+    [Fact]
     public async Task Unchanged_document_is_not_sent_again()
     {
         var http = Context("/api/v1", "application/json");
@@ -126,6 +147,22 @@ public sealed class PublishedApiTests
         again.Request.Headers.IfNoneMatch = http.Response.Headers.ETag;
         await Discovered.HandleAsync(again);
         Assert.Equal(StatusCodes.Status304NotModified, again.Response.StatusCode);
+    }
+
+    /// <summary>Follows field numbers through nested messages, all of whose fields are length-delimited.</summary>
+    private static List<ByteString> Fields(ByteString message, params int[] numbers)
+    {
+        if (numbers.Length == 0)
+            return [message];
+        List<ByteString> found = [];
+        using var input = message.CreateCodedInput();
+        while (input.ReadTag() is > 0 and var tag)
+        {
+            var value = input.ReadBytes();
+            if (WireFormat.GetTagFieldNumber(tag) == numbers[0])
+                found.AddRange(Fields(value, numbers[1..]));
+        }
+        return found;
     }
 
     private static IEnumerable<string> References(JsonNode? node) => node switch
