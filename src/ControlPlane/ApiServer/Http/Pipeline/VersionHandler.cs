@@ -20,8 +20,8 @@ public sealed class VersionHandler : IPathHandler
         ["minCompatibilityMajor"] = "1",
         ["minCompatibilityMinor"] = "35",
         ["gitVersion"] = GitVersion,
-        ["gitCommit"] = "",
-        ["gitTreeState"] = "clean",
+        ["gitCommit"] = AppContext.GetData("MiniKube.GitCommit") as string ?? "", // see ApiServer.csproj
+        ["gitTreeState"] = "", // the build does not check for uncommitted changes
         ["buildDate"] = "2026-04-22T00:00:00Z",
         ["goVersion"] = $"dotnet{Environment.Version}",
         ["compiler"] = "roslyn",
