@@ -7,7 +7,8 @@ namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
 /// <summary>Limits the memory of HTTP/2 requests until their responses have been sent, which a client can delay by not reading.
 /// Header compression lets it fill 128 KiB with 20 bytes, 250 times in each connection. Even a refusal keeps that memory, so the connection
-/// of the client's oldest request is closed instead. Thread-safe.</summary>
+/// of the client's oldest request is closed instead. Large requests go first: otherwise one body would end over a hundred watches.
+/// Thread-safe.</summary>
 /// <param name="mostBytes">For the requests of one client.</param>
 public sealed class OpenRequests(long mostBytes)
 {
@@ -18,6 +19,7 @@ public sealed class OpenRequests(long mostBytes)
     internal const int ConnectionWindow = 1024 * 1024;
 
     private const int UsualHeaderLength = 2 * 1024;
+    private const int LargeBytes = 64 * 1024;
 
     /// <summary>Kestrel keeps these, although it does not list them.</summary>
     private static readonly string[] PseudoHeaders = [":authority", ":method", ":path", ":protocol", ":scheme"];
@@ -34,7 +36,11 @@ public sealed class OpenRequests(long mostBytes)
 
         public string Key => key;
 
-        public LinkedList<Request> Requests { get; } = [];
+        public LinkedList<Request> Small { get; } = [];
+
+        public LinkedList<Request> Large { get; } = [];
+
+        public LinkedListNode<Request>? NextToClose => Large.First ?? Small.First;
 
         public long Bytes { get; private set; }
 
@@ -89,9 +95,9 @@ public sealed class OpenRequests(long mostBytes)
         {
             if (!_clients.TryGetValue(key, out Client? client))
                 _clients[key] = client = new Client(key);
-            client.Requests.AddLast(request);
+            (request.Value.Bytes + request.Value.Body > LargeBytes ? client.Large : client.Small).AddLast(request);
             client.Count(request.Value, 1);
-            while (client.Bytes > mostBytes && client.Requests.First is { } oldest)
+            while (client.Bytes > mostBytes && client.NextToClose is { } oldest)
             {
                 (closing ??= []).Add(oldest.Value.Connection);
                 Remove(client, oldest);
@@ -104,9 +110,9 @@ public sealed class OpenRequests(long mostBytes)
     {
         if (request.List is null)
             return;
-        client.Requests.Remove(request);
+        request.List.Remove(request);
         client.Count(request.Value, -1);
-        if (client.Requests.Count == 0)
+        if (client.NextToClose is null)
             _clients.Remove(client.Key);
     }
 

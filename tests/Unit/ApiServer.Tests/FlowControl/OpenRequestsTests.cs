@@ -50,6 +50,18 @@ public sealed class OpenRequestsTests
         Assert.Equal(isAborted, first.IsAborted);
     }
 
+    [Fact]
+    public void A_large_request_is_closed_before_older_small_ones()
+    {
+        var open = new OpenRequests(mostBytes: 2 * OpenRequests.ConnectionWindow);
+        Request[] requests = [new(), new(), new() { CanHaveBody = true }, new() { CanHaveBody = true }];
+
+        foreach (Request request in requests)
+            Add(open, "a", request, connection: request);
+
+        Assert.Equal([requests[2]], requests.Where(r => r.IsAborted));
+    }
+
     private Request Add(string client)
     {
         var request = new Request();
