@@ -24,11 +24,12 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
         Func<TokenClaims, TokenClaims>? fill = null, bool isUnlimited = false)
     {
         var now = time.GetUtcNow();
+        var granted = isUnlimited ? lifetime : Limited(lifetime);
         var claims = new TokenClaims
         {
             Issuer = issuer,
             Audiences = audiences.Count > 0 ? audiences : defaultAudiences,
-            Expires = now + (isUnlimited ? lifetime : Limited(lifetime)),
+            Expires = now + granted,
             NotBefore = now,
             Namespace = ns,
             ServiceAccount = account,
@@ -37,15 +38,15 @@ public sealed class TokenIssuer(TokenKey key, string issuer, IReadOnlyList<strin
         var bound = fill?.Invoke(claims) ?? claims;
         if (ExtendsPodTokens && lifetime == LifetimeInPods && bound.Pod is not null && bound.Audiences.All(defaultAudiences.Contains))
             bound = bound with { Expires = now + Limited(ExtendedLifetime) };
-        return new IssuedToken(SignedToken.Write(bound.ToJson(now), key), claims.Expires, claims.Id);
+        return new IssuedToken(SignedToken.Write(bound.ToJson(now), key), claims.Expires, granted, claims.Id);
     }
 
     /// <summary>The lifetime, or the server's maximum if that is shorter.</summary>
-    public TimeSpan Limited(TimeSpan lifetime) => maxLifetime > TimeSpan.Zero && lifetime > maxLifetime ? maxLifetime : lifetime;
+    private TimeSpan Limited(TimeSpan lifetime) => maxLifetime > TimeSpan.Zero && lifetime > maxLifetime ? maxLifetime : lifetime;
 }
 
 /// <summary>A new token. It is returned to the client and never stored or logged.</summary>
-public sealed record IssuedToken(string Token, DateTimeOffset Expires, string Id)
+public sealed record IssuedToken(string Token, DateTimeOffset Expires, TimeSpan Lifetime, string Id)
 {
     public override string ToString() => $"token until {Expires:O}";
 }

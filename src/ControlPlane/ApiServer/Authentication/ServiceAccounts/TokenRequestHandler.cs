@@ -40,7 +40,7 @@ public sealed class TokenRequestHandler : ISubresourceHandler
         var isUnlimited = context.User.Name == "system:kube-controller-manager" && asked.Spec?.BoundObjectRef?.Kind == "Secret";
         var issued = issuer.Issue(context.Namespace, new BoundRef(account.Name, account.Uid), audiences, TimeSpan.FromSeconds(seconds),
             bind, isUnlimited);
-        var granted = isUnlimited ? seconds : (long)issuer.Limited(TimeSpan.FromSeconds(seconds)).TotalSeconds;
+        var granted = (long)issued.Lifetime.TotalSeconds;
         if (granted < seconds) context.AddWarning($"requested expiration of {seconds} seconds shortened to {granted} seconds");
         context.Audit?.Annotate("authentication.kubernetes.io/issued-credential-id", $"JTI={issued.Id}");
         return SubresourceResult.Created(ApiObject.Of(asked with
