@@ -162,6 +162,7 @@ public sealed class PodProxyTests : IAsyncLifetime
     [InlineData("/proxy/../../other/proxy/x")]
     [InlineData("/proxy/%2e%2E/x")]
     [InlineData("/proxy/a/./b")]
+    [InlineData("/proxy/..%5Cx")]
     public void A_path_does_not_climb(string rest)
     {
         var http = new DefaultHttpContext();

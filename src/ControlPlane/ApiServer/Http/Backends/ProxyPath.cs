@@ -23,7 +23,7 @@ public readonly record struct ProxyPath(string Prefix, string Rest, string Query
         string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
         int question = target.IndexOf('?', StringComparison.Ordinal);
         string path = question < 0 ? target : target[..question];
-        if (!path.StartsWith('/') || Uri.UnescapeDataString(path).Split('/').Any(s => s is "." or ".."))
+        if (!path.StartsWith('/') || UnescapedSegments(path).Any(s => s is "." or ".."))
             throw ApiErrors.BadRequest("the path of a proxied request must not contain \".\" or \"..\" segments");
         bool inNamespace = RequestInfo.TryParse(http.Request.Path.Value ?? "", out RequestInfo info) && info.InNamespace;
         int end = End(path, inNamespace ? SegmentsInNamespace : Segments);
@@ -36,13 +36,15 @@ public readonly record struct ProxyPath(string Prefix, string Rest, string Query
         const string Origin = "https://server";
         string target = link.Split('?', '#')[0];
         bool namesServer = target.StartsWith("//", StringComparison.Ordinal) || target.Split('/')[0].Contains(':');
-        // Clients differ in whether they unescape a path before they resolve its dot segments.
-        bool goesUp = Uri.UnescapeDataString(target).Split('/', '\\').Contains("..");
+        bool goesUp = UnescapedSegments(target).Contains("..");
         if (namesServer || goesUp || target.Any(c => c is < ' ' or > '~' or '\\') || target.StartsWith(' '))
             return false;
         return Uri.TryCreate(new Uri(Origin + Prefix + Rest), target, out Uri? result)
             && result.AbsoluteUri.StartsWith(new Uri($"{Origin}{Prefix}/").AbsoluteUri, StringComparison.Ordinal);
     }
+
+    /// <summary>Some clients and servers unescape a path, or take backslashes for slashes, before they resolve its dot segments.</summary>
+    private static string[] UnescapedSegments(string path) => Uri.UnescapeDataString(path).Split('/', '\\');
 
     /// <summary>The end of the given number of segments, not counting empty ones.</summary>
     private static int End(string path, int segments)
