@@ -59,6 +59,31 @@ public class ServiceAccountTokensTests
     }
 
     [Theory]
+    [InlineData(true, "2026-01-01")]
+    [InlineData(false, "2026-01-01")]
+    [InlineData(true, "")]
+    [InlineData(false, "")]
+    public async Task A_label_on_its_Secret_disables_a_token(bool isBound, string since)
+    {
+        var token = isBound ? Issue(Rsa, c => c with { Secret = new("s", "secret-1") }) : SignedToken.Write(Requests.Json("""
+            {"iss":"kubernetes/serviceaccount","kubernetes.io/serviceaccount/namespace":"default",
+             "kubernetes.io/serviceaccount/secret.name":"s",
+             "kubernetes.io/serviceaccount/service-account.name":"web","kubernetes.io/serviceaccount/service-account.uid":"sa-1"}
+            """), Rsa);
+        _objects.With("", "secrets", $$"""
+            {"metadata":{"name":"s","namespace":"default","uid":"secret-1",
+                         "labels":{"kubernetes.io/legacy-token-invalid-since":"{{since}}"} },
+             "data":{"token":"{{Convert.ToBase64String(Encoding.UTF8.GetBytes(token))}}"} }
+            """);
+
+        var result = isBound
+            ? await Check(token, Rsa)
+            : await new SecretTokens([Rsa], [Issuer], _objects).AuthenticateTokenAsync(token, [Issuer], default);
+
+        Assert.Equal(since.Length == 0, result.User is not null);
+    }
+
+    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_fresh_token_names_its_account_whatever_the_key(bool rsa)

@@ -89,8 +89,9 @@ public sealed class ServiceAccountTokens(IReadOnlyList<TokenKey> keys, IReadOnly
             if (found is not null && found.Uid != reference.Uid)
                 return $"{resource} {ns}/{reference.Name} of the token now has another UID";
         }
-        return found is null || time.GetUtcNow() - found.DeletionTimestamp > DeletionGrace
-            ? $"{resource} {ns}/{reference.Name} of the token has been deleted"
-            : null;
+        if (found is null || time.GetUtcNow() - found.DeletionTimestamp > DeletionGrace)
+            return $"{resource} {ns}/{reference.Name} of the token has been deleted";
+        // Our controller manager fills token Secrets with bound tokens, so the label must disable those too.
+        return resource == "secrets" ? SecretTokens.RefusalByLabel(found) : null;
     }
 }
