@@ -143,6 +143,25 @@ public sealed class ObjectWatchesTests
         }
     }
 
+    [Theory]
+    [InlineData("db,", 1)]
+    [InlineData("=db", 1)]
+    [InlineData("x", 254)]
+    public async Task An_invalid_name_is_not_found_without_a_request(string part, int count)
+    {
+        var wasAsked = false;
+        await using var app = await ServeAsync(_ =>
+        {
+            wasAsked = true;
+            return "1";
+        });
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { });
+
+        Assert.Null(await VersionAsync(watches, string.Concat(Enumerable.Repeat(part, count)), "pod"));
+        Assert.False(wasAsked);
+    }
+
     private static async Task UseAllWatchesAsync(ObjectWatches<ConfigMap> watches)
     {
         for (var i = 0; i < 450; i++) await VersionAsync(watches, $"m{i}", "filler");

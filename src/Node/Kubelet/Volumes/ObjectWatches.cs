@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
@@ -41,6 +42,8 @@ public sealed class ObjectWatches<T>(
     /// <inheritdoc cref="IReferencedObjects.ConfigMapAsync"/>
     public async Task<T?> GetAsync(Pod pod, string name, CancellationToken cancellationToken)
     {
+        // No object has such a name. In a selector, it could match another object, or count as many watches because of its length.
+        if (NameRules.Dns1123Subdomain(name) is not null) return null;
         var (entry, needsRead) = Join(pod, name);
         try
         {
