@@ -15,10 +15,11 @@ public static class Diagnosis
         foreach (var finding in results.SelectMany(r => r.Findings).OrderBy(f => f.Severity))
         {
             var mark = finding.Severity switch { Severity.Error => "✗", Severity.Warning => "!", _ => "i" };
-            text.Append($"\n{mark} {finding.Title}\n    {finding.Why}\n    fix: {finding.Fix}\n");
+            string[] lines = ["", $"{mark} {finding.Title}", $"    {finding.Why}", $"    fix: {finding.Fix}"];
+            foreach (var line in lines) text.Append(TerminalText.Line(line)).Append('\n');
         }
 
-        return TerminalText.Escape(text.ToString());
+        return text.ToString();
     }
 
     /// <summary>The number of findings of each check that was possible, in the text format of Prometheus.</summary>

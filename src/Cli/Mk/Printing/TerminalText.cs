@@ -12,6 +12,9 @@ public static class TerminalText
         _ => IsUnsafe(c) ? $@"\x{(int)c:x2}" : c.ToString(),
     }));
 
+    /// <summary>For text that must stay on one line, where a line break could forge a row or an entry.</summary>
+    public static string Line(string text) => Escape(text).Replace("\n", @"\n", StringComparison.Ordinal);
+
     /// <summary>The text that replaces what a terminal shows. Write it to <see cref="StandardOutput"/>, which does not escape it.</summary>
     public static string Screen(string text) =>
         "\e[H\e[2J" + (Console.IsOutputRedirected ? Escape(text) : Crop(Escape(text), Console.WindowWidth, Console.WindowHeight));

@@ -12,7 +12,7 @@ public static class TextTable
     /// <param name="withHeader">False leaves it out, of the widths too.</param>
     public static string Format(IReadOnlyList<string> header, IEnumerable<IReadOnlyList<string>> rows, int gap = 3, bool withHeader = true)
     {
-        var lines = (withHeader ? rows.Prepend(header) : rows).Select(l => l.Select(TerminalText.Escape).ToList()).ToList();
+        var lines = (withHeader ? rows.Prepend(header) : rows).Select(l => l.Select(TerminalText.Line).ToList()).ToList();
         var widths = Enumerable.Range(0, header.Count).Select(c => lines.Select(l => l[c].Length).DefaultIfEmpty().Max()).ToArray();
         var text = new StringBuilder();
         foreach (var line in lines)

@@ -49,11 +49,11 @@ internal static class HealthProbe
         }
     }
 
-    /// <summary>The line of the first failed check in the verbose form of Kubernetes, the reason in etcd's form, else the first line.
-    /// </summary>
+    /// <summary>The line of the first failed check in the verbose form of Kubernetes, else the first line of the reason in etcd's
+    /// form or of the body.</summary>
     private static string FirstFailure(string body)
     {
-        if (body.Split('"') is ["{", "health", ":", "false", ",", "reason", ":", var reason, "}"]) return reason;
+        if (body.Split('"') is ["{", "health", ":", "false", ",", "reason", ":", var reason, "}"]) body = reason;
         var lines = body.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return lines.FirstOrDefault(l => l.StartsWith("[-]", StringComparison.Ordinal)) ?? lines.FirstOrDefault() ?? "";
     }

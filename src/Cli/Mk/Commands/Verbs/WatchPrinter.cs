@@ -84,6 +84,6 @@ public sealed class WatchPrinter(string? format, TableOptions options, ResourceC
     private IReadOnlyList<string> With(string first, IReadOnlyList<string> cells) => withEvents ? [first, .. cells] : cells;
 
     private Task LineAsync(IReadOnlyList<string> cells) =>
-        Console.Out.WriteLineAsync(TerminalText.Escape(
+        Console.Out.WriteLineAsync(TerminalText.Line(
             string.Concat(cells.Select((c, i) => i == cells.Count - 1 ? c : $"{c}   ".PadRight(_widths.ElementAtOrDefault(i))))));
 }

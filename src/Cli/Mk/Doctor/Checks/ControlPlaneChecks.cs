@@ -9,7 +9,7 @@ namespace MiniKube.Cli.Mk.Doctor.Checks;
 internal static partial class ControlPlaneChecks
 {
     public static IEnumerable<Finding> AcceptsChanges(Facts facts) => Problems.OfApi(facts.Processes).Where(p => p.IsOutage).Select(p =>
-        new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails}\n    Still works: {p.Works}",
+        new Finding(Severity.Error, $"the control plane is frozen. {p.Title}", $"Does not work: {p.Fails} Still works: {p.Works}",
             p.Repair.Length > 0 ? p.Repair : p.Id == "space" ? DataChecks.FreeSpace + " && mk store alarms disarm" : "mk status"));
 
     public static IEnumerable<Finding> ApiResponds(Facts facts)

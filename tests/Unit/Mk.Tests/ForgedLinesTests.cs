@@ -1,0 +1,21 @@
+using MiniKube.Cli.Mk.Doctor;
+using MiniKube.Cli.Mk.Printing;
+
+namespace MiniKube.Mk.Tests;
+
+/// <summary>Text from a node or an object must not add lines that look like those of <c>mk</c>.</summary>
+public sealed class ForgedLinesTests
+{
+    private const string Text = "real\nforged";
+    private const string Escaped = @"real\nforged";
+
+    [Fact]
+    public void A_cell_stays_in_its_row() => Assert.Equal($"A\n{Escaped}\n", TextTable.Format(["A"], [[Text]]));
+
+    [Fact]
+    public void Each_part_of_a_finding_is_one_line()
+    {
+        var result = new CheckResult(new Check("", "", _ => []), WasPossible: true, [new Finding(Severity.Warning, Text, Text, Text)]);
+        Assert.Equal($"\n! {Escaped}\n    {Escaped}\n    fix: {Escaped}\n", Diagnosis.Text([result]));
+    }
+}
