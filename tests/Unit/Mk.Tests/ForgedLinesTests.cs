@@ -1,5 +1,8 @@
+using MiniKube.Cli.Mk.Commands;
 using MiniKube.Cli.Mk.Doctor;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Cluster.Observation;
 
 namespace MiniKube.Mk.Tests;
 
@@ -17,5 +20,14 @@ public sealed class ForgedLinesTests
     {
         var result = new CheckResult(new Check("", "", _ => []), WasPossible: true, [new Finding(Severity.Warning, Text, Text, Text)]);
         Assert.Equal($"\n! {Escaped}\n    {Escaped}\n    fix: {Escaped}\n", Diagnosis.Text([result]));
+    }
+
+    [Fact]
+    public async Task An_entry_of_the_timeline_is_one_line()
+    {
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://127.0.0.1:9") });
+        var screen = new WatchScreen(new WatchedObjects(client, TimeProvider.System), "./");
+        var view = new ClusterView(default, [], [], [], [new Change(DateTimeOffset.UnixEpoch, ChangeKind.End, "", Text)]);
+        Assert.EndsWith($"  {Escaped}\n", screen.Next(view), StringComparison.Ordinal);
     }
 }
