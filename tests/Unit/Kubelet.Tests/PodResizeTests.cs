@@ -132,6 +132,31 @@ public sealed class PodResizeTests
         Assert.Equal("2Gi", status.ContainerStatuses![0].AllocatedResources!["memory"].Text);
     }
 
+    [Theory]
+    [InlineData("NotRequired", "NotRequired", 0)]
+    [InlineData("RestartContainer", "RestartContainer", 2)]
+    [InlineData("NotRequired", "RestartContainer", 1)]
+    public async Task A_resize_is_completed_when_all_containers_run_with_their_new_resources(string first, string second, int restarts)
+    {
+        static Container Sized(string name, string cpu, string policy) => Container(name) with
+        {
+            Resources = Requesting(cpu).Spec!.Containers[0].Resources,
+            ResizePolicy = [new ContainerResizePolicy { ResourceName = "cpu", RestartPolicy = policy }],
+        };
+        Pod Both(string cpu) => Pod(Sized("first", cpu, first), Sized("second", cpu, second));
+        static bool RunsWith(PodStatus status, string cpu) =>
+            status.ContainerStatuses!.All(c => c.State?.Running is not null && c.Resources!.Requests!["cpu"].Text == cpu);
+        await using var world = new WorkerWorld();
+        world.Start(Both("1"));
+        await world.SeeAsync(s => RunsWith(s, "1"));
+
+        world.Worker.Update(new PodTarget(Both("2")));
+        await world.SeeAsync(s => RunsWith(s, "2"));
+
+        var reasons = world.Events.Select(e => e.Split(' ', ':')[1]).Where(reason => reason is "Started" or "ResizeCompleted");
+        Assert.Equal([.. Enumerable.Repeat("Started", 2 + restarts), "ResizeCompleted"], reasons);
+    }
+
     private static bool HasResizeError(PodStatus status) =>
         status.Conditions!.Any(c => c is { Type: "PodResizeInProgress", Reason: "Error" });
 
