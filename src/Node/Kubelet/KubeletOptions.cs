@@ -64,8 +64,8 @@ public sealed record KubeletOptions
     public string? BootstrapKubeconfig { get; init; }
 
     [Flag("client-ca-file",
-        "File with the CAs for client certificates. A client certificate must have CN=kube-apiserver-kubelet-client, O=system:masters "
-        + "or O=kubeadm:cluster-admins.")]
+        "File with the CAs for client certificates. CN=kube-apiserver-kubelet-client, O=system:masters and O=kubeadm:cluster-admins "
+        + "may do everything. Other users are authorized by the API server.")]
     public string? ClientCaFile { get; init; }
 
     [Flag("address", "The IP address on which to serve. The default is 0.0.0.0.")]

@@ -252,7 +252,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
             _parts.Settings);
-        var tokens = new TokenAccess(_parts.Client, _parts.Settings.NodeName, _parts.Time);
-        return new KubeletServer(_parts.Settings, endpoints, certificates.Serving, tokens, _parts.Logs, _parts.Time);
+        var reviews = new AccessReviews(_parts.Client, _parts.Settings.NodeName, _parts.Time);
+        return new KubeletServer(_parts.Settings, endpoints, certificates.Serving, reviews, _parts.Logs, _parts.Time);
     }
 }

@@ -94,7 +94,7 @@ public sealed class ServerTests : IDisposable
     [InlineData("kubernetes-admin", "system:masters", true)]
     [InlineData("anyone", "kubeadm:cluster-admins", true)]
     [InlineData("system:node:node-1", "system:nodes", false)]
-    public void Only_the_api_server_and_administrators_are_let_in(string user, string group, bool allowed) =>
+    public void The_api_server_and_administrators_need_no_review(string user, string group, bool allowed) =>
         Assert.Equal(allowed, KubeletAuthorization.Allows(user, [group]));
 
     [Theory]

@@ -11,10 +11,9 @@ using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>The kubelet's port: HTTPS, for holders of a client certificate of the cluster's CA who are allowed, and of tokens
-/// (<see cref="TokenAccess"/>).</summary>
+/// <summary>The kubelet's port: HTTPS, for authorized users with a client certificate of the cluster's CA or a token.</summary>
 public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints endpoints, Func<X509Certificate2> certificate,
-    TokenAccess tokens, ILoggerFactory logs, TimeProvider time)
+    AccessReviews reviews, ILoggerFactory logs, TimeProvider time)
 {
     private static readonly TimeSpan ShutdownGrace = TimeSpan.FromSeconds(1);
     private const long MaxBody = 1024 * 1024;
@@ -70,29 +69,28 @@ public sealed class KubeletServer(KubeletSettings settings, KubeletEndpoints end
     private async Task AuthorizeAsync(HttpContext http, RequestDelegate next)
     {
         var certificate = await http.Connection.GetClientCertificateAsync(http.RequestAborted);
-        if (certificate is null || _trust is null || !TlsTrust.IsIssuedBy(certificate, _trust(), CertificateUsage.Client))
-        {
-            var code = await tokens.CheckAsync(http);
-            if (code == StatusCodes.Status200OK)
-            {
-                await next(http);
-                return;
-            }
-            http.Response.StatusCode = code;
-            http.Response.Headers.Connection = "close"; // anybody could keep thousands open
-            await http.Response.WriteAsync(ReasonPhrases.GetReasonPhrase(code), http.RequestAborted);
-            return;
-        }
-        var (user, groups) = CertificateSubject.Of(certificate) ?? new CertificateSubject("", []);
-        if (KubeletAuthorization.Allows(user, groups) || KubeletAuthorization.AllowsMonitoring(groups, http.Request))
+        if (certificate is not null && (_trust is null || !TlsTrust.IsIssuedBy(certificate, _trust(), CertificateUsage.Client)))
+            certificate = null;
+        var (user, groups) = (certificate is null ? null : CertificateSubject.Of(certificate)) ?? new CertificateSubject("", []);
+        var code = KubeletAuthorization.Allows(user, groups) || KubeletAuthorization.AllowsMonitoring(groups, http.Request)
+            ? StatusCodes.Status200OK
+            : await reviews.CheckAsync(http, certificate);
+        if (code == StatusCodes.Status200OK)
         {
             await next(http);
             return;
         }
-        http.Response.StatusCode = StatusCodes.Status403Forbidden;
+        http.Response.StatusCode = code;
+        http.Response.Headers.Connection = "close"; // anybody could keep thousands open
         await http.Response.WriteAsync(
-            $"Forbidden (user={user}, verb={http.Request.Method.ToLowerInvariant()}, resource=nodes, subresource=proxy): "
-                + KubeletAuthorization.Requirement,
+            code == StatusCodes.Status403Forbidden ? Forbidden(user, http.Request) : ReasonPhrases.GetReasonPhrase(code),
             http.RequestAborted);
+    }
+
+    private static string Forbidden(string user, HttpRequest request)
+    {
+        var (verb, subresources) = KubeletAuthorization.PermissionFor(request);
+        var who = user.Length > 0 ? $"user={user}, " : "";
+        return $"Forbidden ({who}verb={verb}, resource=nodes, subresource(s)=[{string.Join(' ', subresources)}])";
     }
 }

@@ -1,16 +1,17 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Microsoft.AspNetCore.Http;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Authentication;
 using MiniKube.Machinery.Api.Types.Authorization;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Server;
 
-/// <summary>Lets clients with a token read what monitoring needs. The API server says whose token it is, and whether that user may
-/// <c>get</c> the subresource of the node that stands for the path. Logs and sessions are not open to tokens.</summary>
-public sealed class TokenAccess(KubeClient client, string node, TimeProvider time)
+/// <summary>Asks the API server whether the user of a certificate or token has the permission on this node that a request needs.</summary>
+public sealed class AccessReviews(KubeClient client, string node, TimeProvider time)
 {
     private const string Scheme = "Bearer ";
     private const int MaxRemembered = 100;
@@ -21,13 +22,15 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
     private readonly Dictionary<string, (int Code, DateTimeOffset Until)> _verdicts = new(StringComparer.Ordinal);
     private int _reviews;
 
+    /// <param name="certificate">Must have been verified. Without one, the request's token is used.</param>
     /// <returns>200, or the code of the refusal.</returns>
-    public async ValueTask<int> CheckAsync(HttpContext http)
+    public async ValueTask<int> CheckAsync(HttpContext http, X509Certificate2? certificate)
     {
         var header = http.Request.Headers.Authorization.ToString();
-        if (Subresources(http.Request) is not { } subresources || !header.StartsWith(Scheme, StringComparison.Ordinal))
-            return StatusCodes.Status401Unauthorized;
-        var key = subresources[0] + Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(header)));
+        if (certificate is null && !header.StartsWith(Scheme, StringComparison.Ordinal)) return StatusCodes.Status401Unauthorized;
+        var (verb, subresources) = KubeletAuthorization.PermissionFor(http.Request);
+        var credential = SHA256.HashData(certificate?.RawData ?? Encoding.UTF8.GetBytes(header));
+        var key = $"{verb} {subresources[0]} {Convert.ToHexString(credential)}";
         (int Code, DateTimeOffset Until) known;
         lock (_gate) known = _verdicts.GetValueOrDefault(key);
         if (known.Until > time.GetUtcNow()) return known.Code;
@@ -40,7 +43,8 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         }
         try
         {
-            return Remember(key, await ReviewAsync(header[Scheme.Length..], subresources, http.RequestAborted));
+            var user = certificate is null ? await UserOfAsync(header[Scheme.Length..], http.RequestAborted) : UserOf(certificate);
+            return Remember(key, await ReviewAsync(user, verb, subresources, http.RequestAborted));
         }
         catch (Exception e) when (e is HttpRequestException or IOException or StatusException)
         {
@@ -51,17 +55,6 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
             Interlocked.Decrement(ref _reviews);
         }
     }
-
-    private static string[]? Subresources(HttpRequest request) =>
-        !HttpMethods.IsGet(request.Method) ? null : request.Path.Value?.Split('/').ElementAtOrDefault(1) switch
-        {
-            "metrics" => ["metrics"],
-            "stats" => ["stats"],
-            "pods" or "runningpods" => ["pods", "proxy"],
-            "healthz" => ["healthz", "proxy"],
-            "configz" => ["configz", "proxy"],
-            _ => null,
-        };
 
     private int Remember(string key, int code)
     {
@@ -74,7 +67,19 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
         return code;
     }
 
-    private async Task<int> ReviewAsync(string token, string[] subresources, CancellationToken cancellationToken)
+    private static UserInfo? UserOf(X509Certificate2 certificate)
+    {
+        if (CertificateSubject.Of(certificate) is not { User.Length: > 0 } subject) return null;
+        var id = $"X509SHA256={Convert.ToHexStringLower(SHA256.HashData(certificate.RawData))}";
+        return new UserInfo
+        {
+            Username = subject.User,
+            Groups = [.. subject.Groups, "system:authenticated"],
+            Extra = new Dictionary<string, IReadOnlyList<string>> { ["authentication.kubernetes.io/credential-id"] = [id] },
+        };
+    }
+
+    private async Task<UserInfo?> UserOfAsync(string token, CancellationToken cancellationToken)
     {
         var identity = await client.Resource<TokenReview>().CreateAsync(new TokenReview
         {
@@ -82,15 +87,20 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
             Kind = "TokenReview",
             Spec = new TokenReviewSpec { Token = token },
         }, cancellationToken);
-        if (identity.Status is not { Authenticated: true, User: { } user }) return StatusCodes.Status401Unauthorized;
+        return identity.Status is { Authenticated: true } status ? status.User : null;
+    }
+
+    private async Task<int> ReviewAsync(UserInfo? user, string verb, string[] subresources, CancellationToken cancellationToken)
+    {
+        if (user is null) return StatusCodes.Status401Unauthorized;
         foreach (var subresource in subresources)
         {
-            if (await MayGetAsync(user, subresource, cancellationToken)) return StatusCodes.Status200OK;
+            if (await IsAllowedAsync(user, verb, subresource, cancellationToken)) return StatusCodes.Status200OK;
         }
         return StatusCodes.Status403Forbidden;
     }
 
-    private async Task<bool> MayGetAsync(UserInfo user, string subresource, CancellationToken cancellationToken)
+    private async Task<bool> IsAllowedAsync(UserInfo user, string verb, string subresource, CancellationToken cancellationToken)
     {
         var access = await client.Resource<SubjectAccessReview>().CreateAsync(new SubjectAccessReview
         {
@@ -103,7 +113,7 @@ public sealed class TokenAccess(KubeClient client, string node, TimeProvider tim
                 Groups = user.Groups,
                 Extra = user.Extra,
                 ResourceAttributes =
-                    new ResourceAttributes { Verb = "get", Version = "v1", Resource = "nodes", Subresource = subresource, Name = node },
+                    new ResourceAttributes { Verb = verb, Version = "v1", Resource = "nodes", Subresource = subresource, Name = node },
             },
         }, cancellationToken);
         return access.Status?.Allowed == true;
