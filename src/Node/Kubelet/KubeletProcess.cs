@@ -251,7 +251,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             new SessionTurns(new KeyedLocks(Math.Max(1, Environment.ProcessorCount / 4))),
             new StatsSummary(_pods, _parts.Runtime, _parts.Settings.NodeName,
                 () => NodeUsage.Read(_parts.Cgroups, _parts.Settings.CgroupRoot, _parts.Node.MemoryBytes), _parts.Time),
-            _parts.Settings);
+            _services.ProbeMetrics, _parts.Settings);
         var reviews = new AccessReviews(_parts.Client, _parts.Settings.NodeName, _parts.Time);
         return new KubeletServer(_parts.Settings, endpoints, certificates.Serving, reviews, _parts.Logs, _parts.Time);
     }

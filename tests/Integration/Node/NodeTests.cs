@@ -10,6 +10,24 @@ public sealed class NodeTests
     private const int Victims = 12;
 
     [Fact]
+    public async Task Probes_and_health_checks_have_metrics()
+    {
+        await using var node = await RunningNode.StartAsync("""
+              terminationGracePeriodSeconds: 0
+              containers:
+              - name: main
+                image: busybox:1.35
+                imagePullPolicy: Never
+                command: [sleep, "1000"]
+                readinessProbe: {exec: {command: ["true"]}, periodSeconds: 1, timeoutSeconds: 30}
+
+            """);
+        await node.SeeAsync(s => s.ContainerStatuses is [{ Ready: true }]);
+        Assert.Contains("prober_probe_total{container=\"main\"", await node.GetAsync("metrics/probes"), StringComparison.Ordinal);
+        Assert.Contains("kubernetes_healthcheck{name=\"ping\"", await node.GetAsync("metrics/slis"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_sub_path_never_leads_out_of_its_volume()
     {
         using var host = new TemporaryFolder();

@@ -82,7 +82,9 @@ public sealed class RunningNode : IAsyncDisposable
     public Task HearAsync(string text) =>
         _containerd!.WaitUntilAsync(() => Task.FromResult(_log.Lines.Any(line => line.Contains(text, StringComparison.Ordinal))));
 
-    public Task<string> LogAsync(string container) => _client!.GetStringAsync($"containerLogs/default/pod-{NodeName}/{container}");
+    public Task<string> GetAsync(string path) => _client!.GetStringAsync(path);
+
+    public Task<string> LogAsync(string container) => GetAsync($"containerLogs/default/pod-{NodeName}/{container}");
 
     /// <exception cref="RpcException">The runtime does not respond.</exception>
     public async Task CheckRuntimeAsync() =>

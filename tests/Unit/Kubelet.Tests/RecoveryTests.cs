@@ -163,7 +163,7 @@ public sealed class RecoveryTests : IAsyncLifetime
         results.Set("main-1", ProbeKind.Startup, ProbeVerdict.Success);
         _world.Verdict = ProbeVerdict.Failure;
         var loop = new ProbeLoop(new ProbeTarget(Pod(Main), Main, "main-1", ""), ProbeKind.Startup, new Probe { FailureThreshold = 1 },
-            Start, _world, results, _world, _world.Time, () => { });
+            Start, _world, results, new ProbeMetrics(), _world, _world.Time, () => { });
 
         await loop.RunAsync(CancellationToken.None);
 

@@ -69,6 +69,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     public PodWorker Worker { get; private set; } = null!;
 
+    public ProbeMetrics ProbeMetrics { get; private set; } = null!;
+
     private readonly ExitReports _exits;
 
     public WorkerWorld()
@@ -80,7 +82,9 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     /// <summary>Starts a worker; a second one takes the first's place, as after a restart of the kubelet.</summary>
     public void Start(Pod pod, PodFailure? failure = null)
     {
-        Worker = new PodWorker(Services(), new PodTarget(pod, Failure: failure));
+        var services = Services();
+        ProbeMetrics = services.ProbeMetrics;
+        Worker = new PodWorker(services, new PodTarget(pod, Failure: failure));
         _run = Task.Run(() => Worker.RunAsync(_stop.Token));
     }
 

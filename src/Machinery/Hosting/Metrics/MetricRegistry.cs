@@ -15,7 +15,11 @@ public sealed class MetricRegistry
     private readonly Lock _gate = new();
     private readonly SortedDictionary<string, Metric> _metrics = new(StringComparer.Ordinal);
 
-    public MetricRegistry() => ProcessMetrics.AddTo(this);
+    /// <param name="includeProcess">False for a second registry of a process, whose use would otherwise be counted twice.</param>
+    public MetricRegistry(bool includeProcess = true)
+    {
+        if (includeProcess) ProcessMetrics.AddTo(this);
+    }
 
     /// <param name="name">Ends in <c>_total</c>.</param>
     public Counter Counter(string name, string help, params string[] labels) => Add(name, () => new Counter(name, help, labels));

@@ -6,7 +6,7 @@ namespace MiniKube.Node.Kubelet.Probes;
 /// <summary>Runs one probe of one container until it is cancelled, or until a verdict ends the container.</summary>
 public sealed class ProbeLoop(
     ProbeTarget target, ProbeKind kind, Probe probe, DateTimeOffset startedAt, IProber prober, ProbeResults results,
-    IEventRecorder events, TimeProvider time, Action changed)
+    ProbeMetrics metrics, IEventRecorder events, TimeProvider time, Action changed)
 {
     private static readonly TimeSpan StartupPoll = TimeSpan.FromSeconds(1);
     private readonly ProbeCounter _counter = new(probe);
@@ -33,7 +33,9 @@ public sealed class ProbeLoop(
     /// <returns>False when there is nothing more to ask.</returns>
     private async Task<bool> ProbeOnceAsync(CancellationToken cancellationToken)
     {
+        var began = time.GetTimestamp();
         var outcome = await AskAsync(cancellationToken);
+        metrics.Record(target, kind, outcome.Verdict, time.GetElapsedTime(began));
         Tell(outcome);
         if (_counter.Add(outcome.Verdict) is not { } verdict) return true;
         if (results.Set(target.ContainerId, kind, verdict)) changed();

@@ -5,7 +5,8 @@ namespace MiniKube.Node.Kubelet.Probes;
 
 /// <summary>Keeps one loop per probe of each running container of one pod, and none for containers that are gone. Used by
 /// the pod's worker alone.</summary>
-public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRecorder events, TimeProvider time, Action changed)
+public sealed class ProbeManager(
+    IProber prober, ProbeResults results, ProbeMetrics metrics, IEventRecorder events, TimeProvider time, Action changed)
 {
     private readonly Dictionary<(string Id, ProbeKind Kind), Running> _loops = [];
     private readonly HashSet<string> _seen = new(StringComparer.Ordinal);
@@ -51,7 +52,7 @@ public sealed class ProbeManager(IProber prober, ProbeResults results, IEventRec
     private void Start((string Id, ProbeKind Kind) key, ProbeTarget target, Probe probe, DateTimeOffset startedAt)
     {
         var cancel = new CancellationTokenSource();
-        var loop = new ProbeLoop(target, key.Kind, probe, startedAt, prober, results, events, time, changed);
+        var loop = new ProbeLoop(target, key.Kind, probe, startedAt, prober, results, metrics, events, time, changed);
         _seen.Add(key.Id);
         _loops[key] = new Running(cancel, Task.Run(() => loop.RunAsync(cancel.Token), CancellationToken.None));
     }

@@ -7,13 +7,14 @@ using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Hosting.Health;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Kubelet.Pods;
+using MiniKube.Node.Kubelet.Probes;
 
 namespace MiniKube.Node.Kubelet.Server;
 
 /// <summary>The paths of the kubelet's port.</summary>
 public sealed class KubeletEndpoints(
     PodManager pods, HealthChecks health, MetricRegistry metrics, ContainerLogs logs, Sessions sessions, PortForwarding forwarding,
-    SessionTurns turns, StatsSummary stats, KubeletSettings settings)
+    SessionTurns turns, StatsSummary stats, ProbeMetrics probes, KubeletSettings settings)
 {
     private readonly NamespaceShares _logs = new(2000, "log streams");
     private readonly NamespaceShares _sessions = new(1000, "exec, attach and port-forward sessions",
@@ -42,6 +43,8 @@ public sealed class KubeletEndpoints(
         app.MapGet("/metrics", http => WriteTextAsync(http, metrics.Render()));
         app.MapGet("/metrics/resource", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
         app.MapGet("/metrics/cadvisor", async http => await WriteTextAsync(http, await stats.ResourceMetricsAsync(http.RequestAborted)));
+        app.MapGet("/metrics/probes", http => WriteTextAsync(http, probes.Render()));
+        app.MapGet("/metrics/slis", async http => await WriteTextAsync(http, await health.MetricsAsync(http.RequestAborted)));
         app.MapGet("/configz", http => WriteJsonAsync(http,
             Encoding.UTF8.GetBytes(new JsonObject { ["kubeletconfig"] = KubeletConfiguration.Of(settings) }.ToJsonString())));
     }
