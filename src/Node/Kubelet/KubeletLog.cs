@@ -66,8 +66,7 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "certificate of {Signer} was not renewed: {Problem}")]
     public static partial void CertificateNotRenewed(this ILogger log, string signer, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning,
-        Message = "starting with an expired client certificate; restart with a valid --bootstrap-kubeconfig to replace it: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "starting with an expired client certificate: {Problem}")]
     public static partial void StartingWithExpiredCertificate(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning,

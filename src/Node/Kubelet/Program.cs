@@ -1,5 +1,6 @@
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Logging;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
@@ -24,8 +25,9 @@ return await ComponentHost.RunAsync("mk-kubelet", logs, async ct =>
 {
     var log = logs.CreateLogger("kubelet");
     if (settings.NodeAddresses.Count == 0) log.NoNodeAddress();
-    await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, log, ct);
+    var bootstrap = await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, log, ct);
     await using var parts = new KubeletParts(settings, logs, TimeProvider.System);
     await using var kubelet = new KubeletProcess(parts);
-    await kubelet.RunAsync(ct);
+    var watchers = new LoopGroup().AddTask("bootstrap", bootstrap.WaitAsync);
+    await KubeletRestart.RunAsync(kubelet.RunAsync, watchers, ct);
 });

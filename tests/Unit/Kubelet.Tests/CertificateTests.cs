@@ -1,7 +1,13 @@
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Certificates;
@@ -111,32 +117,67 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
-    public async Task ANodeWithAnExpiredCertificateStartsIfTheBootstrapFails()
+    public async Task ANodeWithAnExpiredCertificateStartsAndIsRestartedWhenANewOneIsIssued()
     {
         var time = new TestTime();
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
         using var authority = CertificateAuthority.Create("ca", time: time);
         var issued = authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(1) });
         new CertificateFile(Path.Combine(_folder, "old.pem")).Save(issued.CertificatePem, issued.PrivateKeyPem);
+        var approval = new TaskCompletionSource();
+        await using var api = await StartSignerAsync(request => authority.Sign(request, time.Now.AddDays(30)), approval.Task);
         var settings = KubeletSettings.From(new KubeletOptions
         {
             Kubeconfig = await WriteKubeconfigAsync("kubeconfig", "{client-certificate: old.pem, client-key: old.pem}"),
-            BootstrapKubeconfig = await WriteKubeconfigAsync("bootstrap", "{token: t}"),
+            BootstrapKubeconfig = await WriteKubeconfigAsync("bootstrap", "{token: t}", api.Urls.First()),
             CertDir = _folder,
         }, "n1");
         time.Advance(TimeSpan.FromDays(2).TotalSeconds);
 
-        var bootstrap = NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, default);
+        var starting = NodeIdentity.BootstrapAsync(settings, time, NullLogger.Instance, stop.Token);
         time.Advance(30);
-
-        await bootstrap.WaitAsync(TimeSpan.FromMinutes(1));
+        var watchers = new LoopGroup().AddTask("bootstrap", (await starting).WaitAsync);
+        var kubelet = KubeletRestart.RunAsync(token => Task.Delay(Timeout.Infinite, token), watchers, stop.Token);
         Assert.Equal(Path.Combine(_folder, "old.pem"), KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
+
+        approval.SetResult();
+        for (; !kubelet.IsCompleted; time.Advance(1)) await Task.Delay(10, stop.Token);
+        Assert.IsType<RestartException>((await Assert.ThrowsAsync<LoopException>(() => kubelet)).InnerException);
+        Assert.Equal(NodeIdentity.Client(settings).Path, KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
     }
 
-    private async Task<string> WriteKubeconfigAsync(string name, string user)
+    /// <summary>An API server that signs every request, but lists it only after the approval.</summary>
+    private static async Task<WebApplication> StartSignerAsync(Func<CertificateRequest, string> sign, Task approval)
+    {
+        const string Requests = "/apis/certificates.k8s.io/v1/certificatesigningrequests";
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        var app = builder.Build();
+        var latest = "";
+        app.MapPost(Requests, async http =>
+        {
+            var request = (await JsonNode.ParseAsync(http.Request.Body))!;
+            var pem = Encoding.ASCII.GetString(Convert.FromBase64String((string)request["spec"]!["request"]!));
+            var certificate = sign(CertificateRequest.LoadSigningRequestPem(pem, HashAlgorithmName.SHA256));
+            request["metadata"]!["name"] = "csr-1";
+            request["status"] = new JsonObject { ["certificate"] = Convert.ToBase64String(Encoding.ASCII.GetBytes(certificate)) };
+            latest = request.ToJsonString();
+            await http.Response.WriteAsync(latest);
+        });
+        app.MapGet(Requests, async http =>
+        {
+            await approval.WaitAsync(http.RequestAborted);
+            await http.Response.WriteAsync($$"""{"metadata": {"resourceVersion": "1"}, "items": [{{latest}}]}""");
+        });
+        await app.StartAsync();
+        return app;
+    }
+
+    private async Task<string> WriteKubeconfigAsync(string name, string user, string server = "https://127.0.0.1:9")
     {
         var path = Path.Combine(_folder, name);
         await File.WriteAllTextAsync(path, $$$"""
-            clusters: [{name: c, cluster: {server: "https://127.0.0.1:9", tls-server-name: api}}]
+            clusters: [{name: c, cluster: {server: "{{{server}}}", tls-server-name: api}}]
             users: [{name: u, user: {{{user}}} }]
             contexts: [{name: c, context: {cluster: c, user: u}}]
             current-context: c

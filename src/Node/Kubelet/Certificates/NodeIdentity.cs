@@ -40,29 +40,42 @@ public static class NodeIdentity
     }
 
     /// <summary>Writes the kubeconfig if there is none, or if its certificate has expired: requests a client certificate with the
-    /// credentials of the bootstrap kubeconfig, and waits until it is issued. If there is a kubeconfig, it gives up after a short time.
-    /// </summary>
+    /// credentials of the bootstrap kubeconfig, and waits until it is issued. If there is a kubeconfig, it waits only for a short time,
+    /// and the request continues in the background.</summary>
+    /// <returns>The background work, if any. It fails with a <see cref="RestartException"/> when it has written the kubeconfig.</returns>
     /// <exception cref="KubeConfigException">The kubeconfig that is needed cannot be read.</exception>
-    public static async Task BootstrapAsync(KubeletSettings settings, TimeProvider time, ILogger log, CancellationToken cancellationToken)
+    public static async Task<Task> BootstrapAsync(KubeletSettings settings, TimeProvider time, ILogger log,
+        CancellationToken cancellationToken)
     {
-        if (settings.BootstrapKubeconfig is not { Length: > 0 } bootstrap) return;
+        if (settings.BootstrapKubeconfig is not { Length: > 0 } bootstrap) return Task.CompletedTask;
         if (!File.Exists(settings.Kubeconfig))
         {
             await JoinAsync(settings, bootstrap, time, log, cancellationToken);
-            return;
+            return Task.CompletedTask;
         }
         // kubeadm deletes the bootstrap kubeconfig when the node has joined, but keeps the flag.
-        if (!File.Exists(bootstrap) || !HasExpired(Load(settings, time), time)) return;
-        using var timeout = new CancellationTokenSource(RenewalTimeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        if (!File.Exists(bootstrap) || !HasExpired(Load(settings, time), time)) return Task.CompletedTask;
+        var join = JoinAsync(settings, bootstrap, time, log, cancellationToken);
         try
         {
-            await JoinAsync(settings, bootstrap, time, log, either.Token);
+            await join.WaitAsync(RenewalTimeout, time, cancellationToken);
+        }
+        catch (TimeoutException)
+        {
+            log.StartingWithExpiredCertificate("still waiting for a new one");
+            return RestartAfterAsync(join);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            log.StartingWithExpiredCertificate(timeout.IsCancellationRequested ? "timed out waiting for a new certificate" : e.Message);
+            log.StartingWithExpiredCertificate(e.Message);
         }
+        return Task.CompletedTask;
+    }
+
+    private static async Task RestartAfterAsync(Task join)
+    {
+        await join;
+        throw new RestartException("a new client certificate was issued");
     }
 
     private static async Task JoinAsync(KubeletSettings settings, string bootstrap, TimeProvider time, ILogger log,
