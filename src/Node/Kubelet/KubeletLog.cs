@@ -70,8 +70,8 @@ internal static partial class KubeletLog
     public static partial void StartingWithExpiredCertificate(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "no address of this machine was found, so pods in the host's network cannot be probed or reached; set --node-ip")]
-    public static partial void NoNodeAddress(this ILogger log);
+        Message = "no default route was found; using the node addresses [{Addresses}] until there is one. Set --node-ip to choose them")]
+    public static partial void NoDefaultRoute(this ILogger log, string addresses);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot read the certificate in {Kubeconfig}, keeping the current one: {Problem}")]
     public static partial void KubeconfigNotReloaded(this ILogger log, string kubeconfig, string problem);

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using MiniKube.Machinery.Hosting;
 using MiniKube.Machinery.Hosting.Logging;
 using MiniKube.Machinery.Hosting.Loops;
@@ -8,10 +9,12 @@ using MiniKube.Node.Kubelet.Registration;
 
 var flags = FlagBinder.Bind<KubeletOptions>("mk-kubelet", args, "MK_KUBELET");
 if (flags.Options is not { } options) return flags.Report();
+Func<AddressFamily, string?>[] sources = [DefaultRoute.SourceAddress, NodeIps.OfInterfaces];
+string[] addresses;
 KubeletSettings settings;
 try
 {
-    var addresses = NodeIps.Complete(options.NodeIp, DefaultRoute.SourceAddress, NodeIps.OfInterfaces);
+    addresses = NodeIps.Complete(options.NodeIp, sources);
     settings = KubeletSettings.From(options with { NodeIp = addresses }, Environment.MachineName);
 }
 catch (FlagException e)
@@ -24,10 +27,10 @@ using var logs = ComponentLogging.CreateFactory("kubelet", options.Logging.Verbo
 return await ComponentHost.RunAsync("mk-kubelet", logs, async ct =>
 {
     var log = logs.CreateLogger("kubelet");
-    if (settings.NodeAddresses.Count == 0) log.NoNodeAddress();
     var bootstrap = await NodeIdentity.BootstrapAsync(settings, TimeProvider.System, log, ct);
     await using var parts = new KubeletParts(settings, logs, TimeProvider.System);
     await using var kubelet = new KubeletProcess(parts);
-    var watchers = new LoopGroup().AddTask("bootstrap", bootstrap.WaitAsync);
+    var watchers = new LoopGroup().AddTask("bootstrap", bootstrap.WaitAsync)
+        .AddTask("node address", stop => NodeIps.WatchAsync(options.NodeIp, addresses, sources, TimeProvider.System, log, stop));
     await KubeletRestart.RunAsync(kubelet.RunAsync, watchers, ct);
 });

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Eviction;
@@ -91,9 +92,29 @@ public sealed class OptionTests : IDisposable
         Assert.Equal("fd00::1,10.0.0.2", string.Join(',', NodeIps.Complete(["::", "10.0.0.2"], Detect)));
         Assert.Equal("10.0.0.1", Assert.Single(NodeIps.Complete([], _ => null, Detect)));
         Assert.Empty(NodeIps.Complete([], _ => null));
+        Assert.Empty(NodeIps.Complete(["0.0.0.0", "fd00::2"], _ => null));
         Assert.NotEqual("127.0.0.1", NodeIps.OfInterfaces(AddressFamily.InterNetwork));
         Assert.Throws<FlagException>(() => NodeIps.Complete(["node-1"], Detect));
         Assert.NotEqual("0.0.0.0", DefaultRoute.SourceAddress(AddressFamily.InterNetwork));
+    }
+
+    [Theory]
+    [InlineData(null, "10.0.0.1", true)]
+    [InlineData("192.168.0.1", "10.0.0.1", true)]
+    [InlineData("10.0.0.1", "10.0.0.1", false)]
+    public async Task A_kubelet_is_restarted_if_a_late_default_route_has_another_address(string? first, string late, bool isRestarted)
+    {
+        var time = new TestTime();
+        string? route = null;
+        // The interface of the first address is down in the meantime.
+        var watch = NodeIps.WatchAsync([], NodeIps.Complete([], _ => first), [_ => route, _ => null], time, NullLogger.Instance, default);
+        Assert.False(watch.IsCompleted);
+
+        route = late;
+        time.Advance(5);
+
+        var failure = await Record.ExceptionAsync(() => watch.WaitAsync(TimeSpan.FromMinutes(1)));
+        Assert.Equal(isRestarted ? typeof(RestartException) : null, failure?.GetType());
     }
 
     [Fact]

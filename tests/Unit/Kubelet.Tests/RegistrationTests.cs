@@ -65,6 +65,34 @@ public sealed class RegistrationTests : IAsyncLifetime
         }
     }
 
+    [Fact]
+    public async Task A_node_without_an_address_is_not_ready_and_keeps_the_one_it_reported_before()
+    {
+        await ReportAsync("10.0.0.1");
+
+        var status = await ReportAsync();
+
+        Assert.Contains(status.Addresses!, a => a is { Type: "InternalIP", Address: "10.0.0.1" });
+        Assert.Contains(status.Conditions!,
+            c => c is { Type: "Ready", Status: "False", Message: "node has no IP address; set --node-ip" });
+    }
+
+    private async Task<NodeStatus> ReportAsync(params string[] addresses)
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k", NodeIp = addresses }, "node");
+        var bootId = Guid.NewGuid().ToString();
+        var agent = new NodeAgent(client, settings, MachineFacts.Read("/") with { BootId = bootId },
+            new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => [], _world,
+            _world.Time, NullLogger.Instance);
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.NodeInfo?.BootID != bootId) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+        await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        return agent.Node!.Status!;
+    }
+
     private async Task<IReadOnlyDictionary<string, string>> RegisterAsync(string architecture, params string[] labels)
     {
         await using var client = _api.Client("kubelet");

@@ -122,6 +122,7 @@ public sealed class NodeAgent(
     private async Task<bool> LookAsync(CancellationToken cancellationToken)
     {
         var readiness = await ReadinessAsync(cancellationToken);
+        if (settings.NodeAddresses.Count == 0) readiness = readiness with { Problem = "node has no IP address; set --node-ip" };
         if (_isShuttingDown) readiness = readiness with { Problem = "node is shutting down" };
         var pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
         var now = time.GetUtcNow();
@@ -174,6 +175,8 @@ public sealed class NodeAgent(
             if (readiness.Handlers.Count == 0) status["runtimeHandlers"] = null;
             // Addresses are merged by their type, but a dual-stack node has two of the type InternalIP.
             status["addresses"]!.AsArray().Add((JsonNode)new JsonObject { ["$patch"] = "replace" });
+            // Other nodes route to the pods of this one through the address of an earlier report.
+            if (settings.NodeAddresses.Count == 0) status.AsObject().Remove("addresses");
             var patch = new JsonObject { ["status"] = status };
             var written = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);
