@@ -59,8 +59,9 @@ public static class LoadBalancerProcess
         """;
 
     /// <summary>Only <c>apiservers</c> gets connections. Its check includes the store only while the backend named after the server is
-    /// down: when the server has lacked the store for 12 seconds during which <c>with-store</c> was not empty. Servers do not notice at
-    /// the same time that the store has lost or regained its quorum, and that must not close any connections.</summary>
+    /// down: when the server has lacked the store for at least 12 seconds during which <c>with-store</c> was not empty. Servers do not
+    /// notice at the same time that the store has lost or regained its quorum, and that must not close any connections. The checks run
+    /// one after the other, so removing a server takes about 20 to 30 seconds in all.</summary>
     private static string Backends(ClusterSpec spec)
     {
         const string Check = "check check-ssl verify none inter 4s fastinter 500ms downinter 500ms fall 2 rise 1";
