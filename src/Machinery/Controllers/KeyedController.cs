@@ -15,7 +15,8 @@ namespace MiniKube.Machinery.Controllers;
 /// <param name="name">The source of the controller's events, and part of its client's user agent.</param>
 /// <param name="workers">How many keys of a namespace are reconciled at the same time. As many again are reserved for other namespaces, one
 /// for each, because a webhook or an aggregated server can keep workers waiting. With 1, there is only one worker.</param>
-public abstract class KeyedController(ControllerContext context, string name, int workers = 5) : IController
+/// <param name="retries">The delays after a reconcile has failed; null for the default.</param>
+public abstract class KeyedController(ControllerContext context, string name, int workers = 5, RetryBackoff? retries = null) : IController
 {
     /// <summary>Marks the key of a pod among keys of another kind. Its upper-case letter tells it from a namespace.</summary>
     protected const string PodPrefix = "Pod/";
@@ -32,7 +33,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
     protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
-        ref _queue, () => new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: workers));
+        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, sharedWorkers: workers));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 

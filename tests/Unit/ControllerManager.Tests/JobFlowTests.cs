@@ -1,5 +1,7 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Jobs;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
@@ -82,5 +84,44 @@ public sealed class JobFlowTests
         Assert.Equal(["done", "marker"], world.All<Pod>().Select(p => p.Name));
 
         Task UntilReleasedAsync(string name) => world.UntilCachedAsync<Pod>(p => p.Name == name && !JobPods.HasTrackingFinalizer(p));
+    }
+
+    [Fact]
+    public async Task A_refused_pod_is_tried_again_after_a_second()
+    {
+        var time = new StoppedTime();
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["job-controller"] } };
+        await using var world = new ControllerWorld(options, time: time);
+        world.Api.OnWrite = (type, _) => { if (type.Kind == "Pod") throw ApiErrors.BadRequest("refused"); };
+
+        await world.CreateAsync(new Job
+        {
+            Metadata = new() { Namespace = "default", Name = "job" },
+            Spec = new() { Completions = 1, Selector = new() { MatchLabels = App }, Template = Template("v1") },
+        });
+
+        Assert.Equal(1, (await time.FirstDelay.Task).TotalSeconds, precision: 1);
+    }
+
+    /// <summary>Its timers never fire. It records the first delay that one of them is changed to.</summary>
+    private sealed class StoppedTime : TimeProvider
+    {
+        public TaskCompletionSource<TimeSpan> FirstDelay { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override long GetTimestamp() => 0;
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
+            new StoppedTimer(FirstDelay);
+
+        private sealed class StoppedTimer(TaskCompletionSource<TimeSpan> delay) : ITimer
+        {
+            public bool Change(TimeSpan dueTime, TimeSpan period) => delay.TrySetResult(dueTime);
+
+            public void Dispose()
+            {
+            }
+
+            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+        }
     }
 }

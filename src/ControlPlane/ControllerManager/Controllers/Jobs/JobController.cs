@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Batch;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
+using MiniKube.Machinery.Client.WorkQueues;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 
@@ -25,7 +26,7 @@ public sealed class JobController : KeyedController
     private readonly ConcurrentDictionary<string, string> _replaced = new(StringComparer.Ordinal);
 
     public JobController(ControllerContext context)
-        : base(context, "job-controller")
+        : base(context, "job-controller", retries: new RetryBackoff(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1)))
     {
         var jobs = Watch<Job>();
         _jobs = jobs.Lister;
