@@ -21,19 +21,21 @@ public sealed class OwnedObjects<TOwner, T>
     private readonly Func<TOwner, LabelSelector?> _selectorOf;
     private readonly ClaimWriter<TOwner, T> _claims;
     private readonly Expectations _expectations;
+    private readonly ReleaseBackoff _releases;
     private readonly WorkQueue<string> _queue;
     private readonly string _kind;
 
     internal OwnedObjects(
         KubeClient client, IEventRecorder events, SharedInformer<TOwner> owners, SharedInformer<T> objects,
         Func<TOwner, LabelSelector?> selectorOf, string? finalizer,
-        Expectations expectations, WorkQueue<string> queue)
+        Expectations expectations, ReleaseBackoff releases, WorkQueue<string> queue)
     {
         (_client, _events, _owners, _objects) = (client.Resource<T>(), events, owners.Lister, objects.Lister);
-        (_selectorOf, _expectations, _queue) = (selectorOf, expectations, queue);
+        (_selectorOf, _expectations, _releases, _queue) = (selectorOf, expectations, releases, queue);
         _claims = new ClaimWriter<TOwner, T>(client, finalizer);
         _kind = _client.Type.Kind.ToLowerInvariant();
         owners.AddHandler(deleted: o => _expectations.Forget(o.Uid));
+        owners.AddHandler(deleted: _releases.Forget);
         objects.AddHandler(o => Changed(null, o), Changed, Deleted);
     }
 
@@ -56,6 +58,7 @@ public sealed class OwnedObjects<TOwner, T>
         if (!upToDate) _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
         var candidates = _objects.ClaimableBy(owner).Where(o => o.ControllerRef is not null || mayAdopt?.Invoke(o) != false);
         var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), candidates);
+        foreach (var released in plan.Release) _releases.Released(owner, released);
         return (await _claims.ApplyAsync(owner, plan, cancellationToken), upToDate);
     }
 
@@ -102,7 +105,9 @@ public sealed class OwnedObjects<TOwner, T>
         try
         {
             OwnerSelector.RequireMatch(_selectorOf(owner), o);
+            _releases.RequireElapsed(owner);
             var created = await _client.CreateAsync(o, cancellationToken);
+            _releases.Created(owner, created);
             _events.Event(owner, "Normal", "SuccessfulCreate", $"Created {_kind}: {created.Name}");
             return null;
         }

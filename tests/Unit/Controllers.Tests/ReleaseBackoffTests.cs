@@ -1,0 +1,71 @@
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Controllers.Ownership;
+
+namespace MiniKube.Controllers.Tests;
+
+public sealed class ReleaseBackoffTests
+{
+    private static readonly ReplicaSet Owner = new() { Metadata = new() { Uid = "set", Generation = 1 } };
+    private readonly FakeTimeProvider _time = new();
+    private readonly ReleaseBackoff _backoff;
+
+    public ReleaseBackoffTests() => _backoff = new ReleaseBackoff(_time);
+
+    [Fact]
+    public void The_delay_doubles_once_for_all_replacements_that_are_released()
+    {
+        CreateAndRelease();
+        foreach (var seconds in new[] { 1, 2, 4, 8 })
+        {
+            CreateAndRelease();
+            _time.Advance(TimeSpan.FromSeconds(seconds - 0.5));
+            Assert.Throws<StatusException>(() => _backoff.RequireElapsed(Owner));
+            _time.Advance(TimeSpan.FromSeconds(0.5));
+        }
+    }
+
+    [Fact]
+    public void Older_pods_are_replaced_at_once()
+    {
+        for (var i = 0; i < 3; i++)
+        {
+            _backoff.Released(Owner, NewPod());
+            Assert.Null(Record.Exception(Create));
+        }
+    }
+
+    [Fact]
+    public void A_change_of_the_spec_ends_the_delay()
+    {
+        CreateAndRelease();
+        CreateAndRelease();
+        Assert.Null(Record.Exception(() => _backoff.RequireElapsed(Owner with { Metadata = Owner.Metadata! with { Generation = 2 } })));
+    }
+
+    [Fact]
+    public void A_pod_that_is_created_much_later_is_not_a_replacement()
+    {
+        CreateAndRelease();
+        _time.Advance(TimeSpan.FromHours(1));
+        CreateAndRelease();
+        Assert.Null(Record.Exception(Create));
+    }
+
+    private static Pod NewPod() => new() { Metadata = new() { Uid = Guid.NewGuid().ToString() } };
+
+    private Pod Create()
+    {
+        _backoff.RequireElapsed(Owner);
+        var pod = NewPod();
+        _backoff.Created(Owner, pod);
+        return pod;
+    }
+
+    private void CreateAndRelease()
+    {
+        foreach (var pod in new[] { Create(), Create() }) _backoff.Released(Owner, pod);
+    }
+}
