@@ -29,11 +29,12 @@ public sealed class ControllerContext(InformerFactory informers, Func<string, Ku
 
     public ILoggerFactory Logs => logs;
 
-    /// <summary>The informer of a kind in all namespaces, indexed by owner.</summary>
+    /// <summary>The informer of a kind in all namespaces, indexed by owner. Its first list is current, because a new leader must see
+    /// what the previous one wrote. Otherwise it could, for example, give the same CIDR to a second node.</summary>
     public SharedInformer<T> Watch<T>()
         where T : class, IKubeObject
     {
-        var informer = informers.For<T>();
+        var informer = informers.For<T>(startsCurrent: true);
         OwnerIndex.AddTo(informer);
         return informer;
     }
