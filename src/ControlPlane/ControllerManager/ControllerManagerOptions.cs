@@ -43,17 +43,17 @@ public sealed record ControllerManagerOptions
     [Flag("node-startup-grace-period", "Time that a starting node may be unresponsive before it is marked unhealthy.")]
     public TimeSpan NodeStartupGracePeriod { get; init; } = TimeSpan.FromSeconds(60);
 
-    [Flag("node-eviction-rate", "Nodes per second whose pods are evicted when the cluster is healthy.")]
+    [Flag("node-eviction-rate", "Nodes per second whose pods are evicted when their zone is healthy.")]
     public double NodeEvictionRate { get; init; } = 0.1;
 
     [Flag("secondary-node-eviction-rate",
-        "Nodes per second whose pods are evicted when the cluster is unhealthy. It is 0 if the cluster is smaller than --large-cluster-size-threshold.")]
+        "Nodes per second whose pods are evicted when their zone is unhealthy. It is 0 unless the zone is large.")]
     public double SecondaryNodeEvictionRate { get; init; } = 0.01;
 
-    [Flag("large-cluster-size-threshold", "Number of nodes above which the cluster is treated as large.")]
+    [Flag("large-cluster-size-threshold", "Number of nodes above which a zone is treated as large.")]
     public int LargeClusterSizeThreshold { get; init; } = 50;
 
-    [Flag("unhealthy-zone-threshold", "Fraction of nodes that must not be ready (at least 3) for the cluster to be treated as unhealthy.")]
+    [Flag("unhealthy-zone-threshold", "Fraction of nodes that must not be ready (at least 3) for a zone to be treated as unhealthy.")]
     public double UnhealthyZoneThreshold { get; init; } = 0.55;
 
     [Flag("terminated-pod-gc-threshold",

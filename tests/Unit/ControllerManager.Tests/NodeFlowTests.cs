@@ -116,6 +116,23 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
+    public async Task Each_zone_has_its_own_eviction_rate()
+    {
+        await using var world = new ControllerWorld(paused: true, time: _time);
+        foreach (var name in new[] { "a1", "a2", "b1", "b2", "c1" })
+        {
+            var zone = new Dictionary<string, string> { [WellKnownLabels.Zone] = name[..1] };
+            await world.CreateAsync(NodeWith(name == "c1" ? "True" : "False") with { Metadata = new() { Name = name, Labels = zone } });
+        }
+        await world.UntilCachedAsync<Node>(n => n.Name == "c1");
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => world.All<Node>().Count(n => n.Spec?.Taints is { Count: > 0 }) == 4, "taints");
+        Assert.Equal("ab", string.Concat(world.All<Node>().Where(NodeTaintPlan.HasNoExecute).Select(n => n.Name[0])));
+    }
+
+    [Fact]
     public async Task The_conditions_of_a_stale_node_do_not_revert_newer_ones()
     {
         await using var client = new InMemoryApi().Client("test");

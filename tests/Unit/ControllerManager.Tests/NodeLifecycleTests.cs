@@ -18,6 +18,9 @@ public sealed class NodeLifecycleTests
         Status = new NodeStatus { Conditions = ready is null ? null : [new NodeCondition { Type = "Ready", Status = ready }] },
     };
 
+    private static Node Labeled(string ready, string label) =>
+        Node(ready) with { Metadata = new ObjectMeta { Labels = new Dictionary<string, string> { [label] = "x" } } };
+
     private static string[] Keys(IEnumerable<Taint> taints) => [.. taints.Select(t => $"{t.Key}:{t.Effect}")];
 
     [Fact]
@@ -50,11 +53,24 @@ public sealed class NodeLifecycleTests
     [InlineData(3, 0, 0.1)]
     [InlineData(2, 1, 0.1)]
     [InlineData(1, 2, 0.1)]
-    [InlineData(0, 3, 0)]
+    [InlineData(0, 3, 0.1)]
     [InlineData(2, 4, 0)]
     [InlineData(20, 80, 0.01)]
-    public void EvictionSlowsDownOrStopsWhenMostNodesAreGone(int ready, int notReady, double expected) =>
-        Assert.Equal(expected, EvictionPace.For(ready, notReady, new ControllerManagerOptions()).NodesPerSecond);
+    public void EvictionSlowsDownOrStopsWhenMostNodesOfAZoneAreGone(int ready, int notReady, double expected)
+    {
+        var elsewhere = Enumerable.Repeat(Labeled("True", WellKnownLabels.Zone), 100);
+        Node[] nodes = [.. Enumerable.Repeat(Node("True"), ready), .. Enumerable.Repeat(Node("False"), notReady), .. elsewhere];
+        Assert.Equal(expected, EvictionPace.For(nodes[0], nodes, new ControllerManagerOptions()).NodesPerSecond);
+    }
+
+    [Fact]
+    public void AllZonesAreDownIfNoNodeThatCountsIsReady()
+    {
+        const string Excluded = "node.kubernetes.io/exclude-disruption";
+        Assert.True(EvictionPace.AllZonesAreDown([Node("False"), Labeled("Unknown", WellKnownLabels.Zone), Labeled("True", Excluded)]));
+        Assert.False(EvictionPace.AllZonesAreDown([Node("False"), Labeled("True", WellKnownLabels.Zone)]));
+        Assert.False(EvictionPace.AllZonesAreDown([Labeled("False", Excluded)]));
+    }
 
     [Fact]
     public void PodsLeaveWhenTheirTolerationEnds()

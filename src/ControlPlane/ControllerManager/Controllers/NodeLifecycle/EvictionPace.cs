@@ -1,16 +1,33 @@
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
+
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 
-/// <summary>How fast pods are evicted from unhealthy nodes. If most nodes of a cluster seem to have failed, the cause is probably on
-/// the side of the control plane, and evicting everything would do harm.</summary>
+/// <summary>How fast pods are evicted from the unhealthy nodes of a zone. If most of its nodes seem to have failed, the cause is probably
+/// on the side of the control plane, and evicting everything would do harm. A zone that has failed completely is evacuated at the normal
+/// rate, unless all others have failed too.</summary>
 public sealed record EvictionPace(double NodesPerSecond)
 {
-    /// <param name="ready">The number of nodes that are ready.</param>
-    /// <param name="notReady">The number of nodes that are not ready.</param>
-    public static EvictionPace For(int ready, int notReady, ControllerManagerOptions options)
+    private const string ExcludeLabel = "node.kubernetes.io/exclude-disruption";
+
+    /// <summary>Nodes without these labels form one zone.</summary>
+    public static (string Region, string Zone) ZoneOf(Node node) =>
+        (node.Labels.GetValueOrDefault(WellKnownLabels.Region, ""), node.Labels.GetValueOrDefault(WellKnownLabels.Zone, ""));
+
+    /// <summary>Whether the node counts for the health of its zone.</summary>
+    public static bool Counts(Node node) => !node.Labels.ContainsKey(ExcludeLabel);
+
+    public static bool AllZonesAreDown(IReadOnlyCollection<Node> nodes) => nodes.Any(Counts) && !nodes.Any(n => n.IsReady && Counts(n));
+
+    /// <summary>The pace in the zone of <paramref name="node"/>, provided that not all zones are down.</summary>
+    public static EvictionPace For(Node node, IReadOnlyCollection<Node> nodes, ControllerManagerOptions options)
     {
-        if (ready == 0) return new EvictionPace(0);
-        var total = ready + notReady;
-        if (notReady <= 2 || (double)notReady / total < options.UnhealthyZoneThreshold) return new EvictionPace(options.NodeEvictionRate);
+        var zone = ZoneOf(node);
+        var members = nodes.Where(n => Counts(n) && ZoneOf(n) == zone).ToList();
+        var (total, notReady) = (members.Count, members.Count(n => !n.IsReady));
+        if (notReady == total || notReady <= 2 || (double)notReady / total < options.UnhealthyZoneThreshold)
+            return new EvictionPace(options.NodeEvictionRate);
         return new EvictionPace(total > options.LargeClusterSizeThreshold ? options.SecondaryNodeEvictionRate : 0);
     }
 

@@ -22,7 +22,7 @@ public sealed class NodeLifecycleController : KeyedController
     private readonly NodeWriter _writer;
     private readonly ConcurrentDictionary<string, MarkedPods> _marked = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
-    private DateTimeOffset _nextEviction = DateTimeOffset.MinValue;
+    private readonly Dictionary<(string Region, string Zone), DateTimeOffset> _nextEviction = [];
 
     public NodeLifecycleController(ControllerContext context, ControllerManagerOptions options)
         : base(context, "node-lifecycle-controller")
@@ -82,27 +82,26 @@ public sealed class NodeLifecycleController : KeyedController
     }
 
     /// <summary>
-    /// Whether pods may be evicted from the node now. The rate depends on the health of the cluster. A node that has to wait is enqueued
+    /// Whether pods may be evicted from the node now. The rate depends on the health of its zone. A node that has to wait is enqueued
     /// again.
     /// </summary>
     private bool MayEvict(Node node)
     {
         if (node.IsReady) return false;
         var nodes = _nodes.List();
-        var ready = nodes.Count(n => n.IsReady);
-        var pace = EvictionPace.For(ready, nodes.Count - ready, _options);
-        if (ready == 0) return false;
+        if (EvictionPace.AllZonesAreDown(nodes)) return false;
         if (NodeTaintPlan.HasNoExecute(node)) return true;
+        var (zone, pace) = (EvictionPace.ZoneOf(node), EvictionPace.For(node, nodes, _options));
         if (pace.Stopped) return false;
         lock (_gate)
         {
-            if (_nextEviction > Now)
+            foreach (var (other, next) in _nextEviction)
             {
-                EnqueueAt(node.Name, _nextEviction);
-                return false;
+                if (next <= Now) _nextEviction.Remove(other);
             }
-            _nextEviction = Now + pace.Pause;
-            return true;
+            if (_nextEviction.TryAdd(zone, Now + pace.Pause)) return true;
+            EnqueueAt(node.Name, _nextEviction[zone]);
+            return false;
         }
     }
 
@@ -141,8 +140,10 @@ public sealed class NodeLifecycleController : KeyedController
     {
         _health.Reported(node, Grace);
         Queue.Add(node.Name);
-        // The health of the cluster decides whether pods are evicted from the other nodes.
-        if (node.IsReady != old?.IsReady) Queue.Add(NotReady);
+        // The health of the zones decides whether pods are evicted from the other nodes.
+        if (old is null || HealthOf(node) != HealthOf(old)) Queue.Add(NotReady);
+
+        static (bool, bool, (string, string)) HealthOf(Node n) => (n.IsReady, EvictionPace.Counts(n), EvictionPace.ZoneOf(n));
     }
 
     private void NodeGone(Node node)
