@@ -234,6 +234,8 @@ public sealed class VolumeBindingTests
         });
         Assert.Equal("standard", Plan(Claim(storageClass: null)).Claim!.Spec!.StorageClassName);
         Assert.Equal("FailedBinding", Plan(Claim(storageClass: "")).Event!.Reason);
+        var claim = Claim(storageClass: null);
+        Assert.Null(Plan(claim with { Metadata = claim.Metadata.Annotate((VolumeAnnotations.StorageClassBeta, "")) }).Claim);
     }
 
     [Theory]
