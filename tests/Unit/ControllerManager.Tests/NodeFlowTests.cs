@@ -133,6 +133,23 @@ public sealed class NodeFlowTests
     }
 
     [Fact]
+    public async Task A_node_keeps_its_turn_for_eviction_when_its_taint_cannot_be_written()
+    {
+        var options = new ControllerManagerOptions { Process = new() { Controllers = ["node-lifecycle-controller"] } };
+        await using var world = new ControllerWorld(options, time: _time);
+        await world.CreateAsync(NodeWith("True", "ready"));
+        var refused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        world.Api.OnWrite = (_, o) => { if (o["spec"]?["taints"] is not null && refused.TrySetResult()) throw ApiErrors.BadRequest("no"); };
+        var node = await world.CreateAsync(NodeWith("False"));
+        await refused.Task;
+
+        await world.PatchAsync(node, """{"metadata":{"labels":{"changed":"true"}}}""");
+
+        await world.Api.UntilAsync(() => world.All<Node>()[0].Spec?.Taints is { Count: > 0 }, "taints");
+        Assert.True(NodeTaintPlan.HasNoExecute(world.All<Node>()[0]));
+    }
+
+    [Fact]
     public async Task The_conditions_of_a_stale_node_do_not_revert_newer_ones()
     {
         await using var client = new InMemoryApi().Client("test");

@@ -22,7 +22,7 @@ public sealed class NodeLifecycleController : KeyedController
     private readonly NodeWriter _writer;
     private readonly ConcurrentDictionary<string, MarkedPods> _marked = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
-    private readonly Dictionary<(string Region, string Zone), DateTimeOffset> _nextEviction = [];
+    private readonly Dictionary<(string Region, string Zone), (string Node, DateTimeOffset Until)> _turns = [];
 
     public NodeLifecycleController(ControllerContext context, ControllerManagerOptions options)
         : base(context, "node-lifecycle-controller")
@@ -95,12 +95,14 @@ public sealed class NodeLifecycleController : KeyedController
         if (pace.Stopped) return false;
         lock (_gate)
         {
-            foreach (var (other, next) in _nextEviction)
+            foreach (var (other, turn) in _turns)
             {
-                if (next <= Now) _nextEviction.Remove(other);
+                if (turn.Until <= Now) _turns.Remove(other);
             }
-            if (_nextEviction.TryAdd(zone, Now + pace.Pause)) return true;
-            EnqueueAt(node.Name, _nextEviction[zone]);
+            _turns.TryAdd(zone, (node.Name, Now + pace.Pause));
+            // The node keeps its turn, because the write of its taint may fail.
+            if (_turns[zone].Node == node.Name) return true;
+            EnqueueAt(node.Name, _turns[zone].Until);
             return false;
         }
     }
