@@ -22,4 +22,12 @@ public sealed class ClusterReadinessTests
         Assert.Equal(ready, ClusterReadiness.IsReady(node, new ProcessRecord { StartedAt = Started }));
         Assert.False(ClusterReadiness.IsReady(node, null));
     }
+
+    [Fact]
+    public void The_error_names_the_node_and_how_to_go_on_without_it()
+    {
+        var text = ClusterReadiness.TimeoutText("node-3", "/logs");
+        Assert.StartsWith("node-3 is not Ready", text, StringComparison.Ordinal);
+        Assert.Contains("create configmap locked-out-node-3", text, StringComparison.Ordinal);
+    }
 }

@@ -13,28 +13,39 @@ namespace MiniKube.Machinery.Cluster.Addons;
 
 /// <summary>Applies the manifests of all add-ons, and waits for their pods.</summary>
 /// <param name="volumes">The folder on each node that persistent volumes are created in.</param>
-public sealed class AddonInstaller(KubeClient client, string volumes, TimeProvider time)
+public sealed class AddonInstaller(KubeClient client, ProgramImage image, string volumes, TimeProvider time)
 {
     private const string FieldManager = "mk";
     private static readonly TimeSpan TimeLimit = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
+    private readonly List<JsonObject> _manifests = [.. AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes))];
+
     /// <summary>Applies server-side, so that an unchanged manifest changes nothing. Fields that other managers have changed are reset.
-    /// Then waits until all pods have the image and are available.</summary>
-    /// <returns>What is missing after the time limit, in kubectl's words; empty if nothing is.</returns>
+    /// </summary>
+    /// <returns>What has prevented that until the time limit; empty if all objects are applied.</returns>
     /// <exception cref="ClusterException">The server refused an object.</exception>
-    public async Task<IReadOnlyList<string>> InstallAsync(ProgramImage image, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => RepeatAsync(async () =>
     {
-        var manifests = AddonManifest.Names.SelectMany(name => AddonManifest.Read(name, image, volumes)).ToList();
+        var resources = await new ApiDiscovery(client).ReadAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var manifest in _manifests) await ApplyAsync(manifest, resources, cancellationToken).ConfigureAwait(false);
+        return [];
+    }, cancellationToken);
+
+    /// <summary>Waits until all pods have the image and are available.</summary>
+    /// <returns>What is missing after the time limit, in kubectl's words; empty if nothing is.</returns>
+    public Task<IReadOnlyList<string>> WaitAsync(CancellationToken cancellationToken) =>
+        RepeatAsync(() => MissingAsync(cancellationToken), cancellationToken);
+
+    private async Task<IReadOnlyList<string>> RepeatAsync(Func<Task<IReadOnlyList<string>>> attempt, CancellationToken cancellationToken)
+    {
         var began = time.GetTimestamp();
-        for (var isApplied = false; ;)
+        while (true)
         {
             IReadOnlyList<string> missing;
             try
             {
-                if (!isApplied) await ApplyAsync(manifests, cancellationToken).ConfigureAwait(false);
-                isApplied = true;
-                missing = await MissingAsync(manifests, cancellationToken).ConfigureAwait(false);
+                missing = await attempt().ConfigureAwait(false);
             }
             catch (Exception e) when (e is HttpRequestException or IOException || IsTemporary(e))
             {
@@ -48,12 +59,6 @@ public sealed class AddonInstaller(KubeClient client, string volumes, TimeProvid
 
     /// <summary>The store may have no leader for a moment.</summary>
     private static bool IsTemporary(Exception error) => error is StatusException { Code: 429 or >= 500 };
-
-    private async Task ApplyAsync(IEnumerable<JsonObject> manifests, CancellationToken cancellationToken)
-    {
-        var resources = await new ApiDiscovery(client).ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var manifest in manifests) await ApplyAsync(manifest, resources, cancellationToken).ConfigureAwait(false);
-    }
 
     private async Task ApplyAsync(JsonObject manifest, DiscoveredResources resources, CancellationToken cancellationToken)
     {
@@ -74,10 +79,10 @@ public sealed class AddonInstaller(KubeClient client, string volumes, TimeProvid
         }
     }
 
-    private async Task<IReadOnlyList<string>> MissingAsync(IEnumerable<JsonObject> manifests, CancellationToken cancellationToken)
+    private async Task<IReadOnlyList<string>> MissingAsync(CancellationToken cancellationToken)
     {
         List<string> missing = [];
-        foreach (var manifest in manifests)
+        foreach (var manifest in _manifests)
         {
             var status = (string?)manifest["kind"] switch
             {

@@ -21,6 +21,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
 
     private string? _appliedNetworks;
     private string? _filterProblem;
+    private string? _awaitedNode;
 
     /// <exception cref="ClusterException">The API does not respond in time, or one of the processes has ended.</exception>
     public Task WaitForApiAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
@@ -51,10 +52,15 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new ClusterException(
-                $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {cluster.Paths.Logs}");
+            throw new ClusterException(TimeoutText(_awaitedNode, cluster.Paths.Logs));
         }
     }
+
+    /// <param name="node">The first one that is neither Ready nor locked out, if any.</param>
+    internal static string TimeoutText(string? node, string logs) => node is null
+        ? $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {logs}"
+        : $"{node} is not Ready after {Timeout.TotalMinutes:0} minutes; see `mk describe node {node}` and the logs in {logs}\n"
+            + $"To go on without it, lock it out: `mk create configmap locked-out-{node} -n kube-system`, then `mk delete node {node}`";
 
     private static async Task<string?> IsApiReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,
@@ -85,9 +91,12 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         foreach (var name in NodeNames.Except(ready.Select(n => n.Name)))
         {
             var lockOut = client.Resource<ConfigMap>().FindAsync("kube-system", $"locked-out-{name}", cancellationToken);
-            if (await lockOut.ConfigureAwait(false) is null) return null;
+            if (await lockOut.ConfigureAwait(false) is not null) continue;
+            _awaitedNode = name;
+            return null;
         }
 
+        _awaitedNode = null;
         return ready;
     }
 

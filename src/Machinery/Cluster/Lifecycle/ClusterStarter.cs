@@ -41,7 +41,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
-        await StartAsync(await images.ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+        await StartAsync(await images.ConfigureAwait(false), saved is null, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task CreateNodesAsync(CancellationToken cancellationToken)
@@ -56,7 +56,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     /// <param name="ControlPlane">Null unless it consists of static pods.</param>
     private sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane);
 
-    private async Task StartAsync(NodeImageSet images, CancellationToken cancellationToken)
+    private async Task StartAsync(NodeImageSet images, bool isNew, CancellationToken cancellationToken)
     {
         var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
         var first = processes.FindAll(p => StartsBeforeApi(p.Spec));
@@ -73,8 +73,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await Task.WhenAll(imported, new ClusterReadiness(cluster, first, progress, time).WaitForApiAsync(cancellationToken))
             .ConfigureAwait(false);
         await StartAsync("components", [.. processes.Except(first)], cancellationToken).ConfigureAwait(false);
-        await new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken).ConfigureAwait(false);
-        await InstallAddonsAsync(images.Addons, cancellationToken).ConfigureAwait(false);
+        var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
+        await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
@@ -217,11 +217,18 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     }
 
     /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
-    private async Task InstallAddonsAsync(ProgramImage image, CancellationToken cancellationToken)
+    /// <param name="nodes">Completes when the nodes are Ready.</param>
+    internal async Task InstallAddonsAsync(ProgramImage image, Task nodes, bool isNew, CancellationToken cancellationToken)
     {
+        // In a new cluster, all replicas would go to the first node that is Ready.
+        if (isNew) await nodes.ConfigureAwait(false);
         await using var client = cluster.Connect();
-        var installer = new AddonInstaller(client, _paths.Volumes, time);
-        var missing = await progress.StepAsync("add-ons", () => installer.InstallAsync(image, cancellationToken),
+        var installer = new AddonInstaller(client, image, _paths.Volumes, time);
+        // A stolen node must not be able to keep the admission policies from being restored by staying NotReady.
+        var applied = installer.ApplyAsync(cancellationToken);
+        await Task.WhenAll(applied, nodes).ConfigureAwait(false);
+        var problems = await applied.ConfigureAwait(false);
+        var missing = await progress.StepAsync("add-ons", () => problems.Count > 0 ? applied : installer.WaitAsync(cancellationToken),
             missing => missing.Count == 0 ? string.Join(", ", Addon.All.Select(a => a.Name)) + " ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Line("!", "add-ons", text);
     }
