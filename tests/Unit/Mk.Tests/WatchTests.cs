@@ -12,6 +12,26 @@ public sealed class WatchTests : IDisposable
     [Fact]
     public async Task The_key_q_quits()
     {
+        // script provides the terminal.
+        var result = await RunAsync(watch => $"script -qec \"{watch}\" /dev/null", "xq");
+        Assert.True(result.ExitCode == 0, result.Output);
+    }
+
+    [Fact]
+    public async Task A_pipe_gets_no_terminal_escapes() => Assert.DoesNotContain('\e', await FirstFrameAsync());
+
+    [Fact]
+    public async Task The_first_frame_has_no_CPU_usage() => Assert.DoesNotContain('%', await FirstFrameAsync());
+
+    private async Task<string> FirstFrameAsync()
+    {
+        var frame = (await RunAsync(watch => $"{watch} | sed '/In total/q'", "")).Output;
+        Assert.Contains("In total", frame, StringComparison.Ordinal);
+        return frame;
+    }
+
+    private async Task<ToolResult> RunAsync(Func<string, string> script, string input)
+    {
         var paths = ClusterPaths.From(_folder);
         Directory.CreateDirectory(paths.Conf);
         await File.WriteAllTextAsync(paths.SpecFile,
@@ -22,11 +42,7 @@ public sealed class WatchTests : IDisposable
             current-context: a
             """);
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-
-        // script provides the terminal.
-        var command = $"'{Path.Combine(AppContext.BaseDirectory, "mk")}' watch --state '{_folder}'";
-        var result = await Tool.RunAsync("script", ["-qec", command, "/dev/null"], "xq", cancellationToken: limit.Token);
-
-        Assert.True(result.ExitCode == 0, result.Output);
+        var watch = $"'{Path.Combine(AppContext.BaseDirectory, "mk")}' watch --state '{_folder}'";
+        return await Tool.RunAsync("sh", ["-c", script(watch)], input, cancellationToken: limit.Token);
     }
 }

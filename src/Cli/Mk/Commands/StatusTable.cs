@@ -15,11 +15,11 @@ public static class StatusTable
     {
         var table = TextTable.Format(["PROCESS", "PID", "STATE", "UPTIME", "RESTARTS", "CPU", "MEMORY", "ROLE", "HEALTH"],
             processes.Select(Row));
-        var cpu = processes.Sum(p => p.CpuPercent ?? 0);
+        // The first view of `mk watch` has no CPU usage, which takes two readings.
+        var cpu = processes.Any(p => p.CpuPercent is not null) ? $"{Cpu(processes.Sum(p => p.CpuPercent))} of one CPU and " : "";
         var memory = Memory(processes.Sum(p => p.ResidentBytes ?? 0));
-        return table
-            + string.Create(CultureInfo.InvariantCulture,
-                $"{processes.Count(p => p.IsHealthy)} of {processes.Count} processes are healthy. In total they use {cpu:0.0}% of one CPU and {memory} of memory.\n");
+        var healthy = processes.Count(p => p.IsHealthy);
+        return $"{table}{healthy} of {processes.Count} processes are healthy. In total they use {cpu}{memory} of memory.\n";
     }
 
     private static string[] Row(ProcessStatus p) =>

@@ -15,9 +15,10 @@ public static class TerminalText
     /// <summary>For text that must stay on one line, where a line break could forge a row or an entry.</summary>
     public static string Line(string text) => Escape(text).Replace("\n", @"\n", StringComparison.Ordinal);
 
-    /// <summary>The text that replaces what a terminal shows. Write it to <see cref="StandardOutput"/>, which does not escape it.</summary>
+    /// <summary>The text that replaces what a terminal shows; in a pipe, an empty line follows it instead. Write it to
+    /// <see cref="StandardOutput"/>, which does not escape it.</summary>
     public static string Screen(string text) =>
-        "\e[H\e[2J" + (Console.IsOutputRedirected ? Escape(text) : Crop(Escape(text), Console.WindowWidth, Console.WindowHeight));
+        Console.IsOutputRedirected ? Escape(text) + "\n" : "\e[H\e[2J" + Crop(Escape(text), Console.WindowWidth, Console.WindowHeight);
 
     /// <summary>Truncates the text to the size of the window, so that its first lines stay visible.</summary>
     public static string Crop(string text, int width, int height)
