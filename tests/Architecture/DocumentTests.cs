@@ -10,7 +10,7 @@ public sealed partial class DocumentTests
         "src/Machinery/Api/Apply/", "src/Machinery/Api/Patch/", "src/Machinery/Api/Schema/", "src/ControlPlane/ApiServer/Objects/",
 
         // Clients compare the document in a ControllerRevision byte by byte with what Go writes.
-        "src/ControlPlane/ControllerManager/Controllers/Revisions/RevisionPlan.cs",
+        "src/Machinery/Api/Rules/ControllerRevisions.cs",
         "src/ControlPlane/ControllerManager/Controllers/Deployments/TemplateFingerprint.cs",
 
         // Custom resources have no records.

@@ -1,6 +1,7 @@
 using MiniKube.ControlPlane.ControllerManager.Controllers.DaemonSets;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControllerManager.Tests.Scenario;
@@ -115,6 +116,6 @@ public sealed class DaemonSetPlanTests
         Assert.Equal(second.Current.Metadata!.Name, Assert.Single(undone.Delete).Metadata!.Name);
         Assert.Empty(RevisionPlan.For(Set, "DaemonSet", Template("v2"), DaemonPods.HashLabel, [first.Current, second.Current], -1, null,
             new HashSet<string>()).Delete);
-        Assert.Equal("v1", RevisionPlan.TemplateOf(undone.Current)!.Spec!.Containers[0].Image);
+        Assert.Equal("v1", undone.Current.Template()!.Spec!.Containers[0].Image);
     }
 }

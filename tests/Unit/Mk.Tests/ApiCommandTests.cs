@@ -51,6 +51,19 @@ public abstract class ApiCommandTests : IAsyncLifetime
         _ => respond(http),
     };
 
+    /// <summary>Sets the responses of a server that has one kind, and accepts every change.</summary>
+    /// <param name="objects">The response for each last segment of a path. All other lists are empty.</param>
+    protected void ServeKind(string group, string kind, Dictionary<string, string> objects)
+    {
+        objects["apis"] = $$$"""
+            {"items": [{"metadata": {"name": "{{{group}}}"}, "versions": [{"version": "v1", "resources": [
+              {"resource": "{{{kind.ToLowerInvariant()}}}s", "singularResource": "{{{kind.ToLowerInvariant()}}}", "scope": "Namespaced",
+               "responseKind": {"kind": "{{{kind}}}"}}]}]}]}
+            """;
+        Api.Handler = (http, _) =>
+            FakeApi.JsonAsync(http, objects.GetValueOrDefault(http.Request.Path.Value!.Split('/')[^1], """{"items": []}"""));
+    }
+
     /// <summary>The requests that would change something.</summary>
     private protected IReadOnlyList<SeenRequest> Changes() => [.. Api.Requests.Where(r => r.Method != "GET")];
 

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Resources;
 
-/// <summary>The pod templates of replica sets beside that of their deployment.</summary>
+/// <summary>The pod templates of revisions beside that of their workload.</summary>
 internal static class PodTemplates
 {
     private const string HashLabel = "pod-template-hash";
@@ -16,5 +16,15 @@ internal static class PodTemplates
 
     /// <summary>Whether both describe the same pods, apart from that label.</summary>
     public static bool AreSame(PodTemplateSpec? a, PodTemplateSpec? b) =>
-        a is not null && b is not null && JsonNode.DeepEquals(ApiJson.ToDocument(WithoutHash(a)), ApiJson.ToDocument(WithoutHash(b)));
+        a is not null && b is not null && JsonNode.DeepEquals(Comparable(a), Comparable(b));
+
+    /// <summary>In a ControllerRevision, a container has <c>resources</c> even if they are empty.</summary>
+    private static JsonObject Comparable(PodTemplateSpec template)
+    {
+        static Container[] Filled(IReadOnlyList<Container>? all) =>
+            [.. (all ?? []).Select(c => c with { Resources = c.Resources ?? new() })];
+        var spec = template.Spec ?? new();
+        spec = spec with { Containers = Filled(spec.Containers), InitContainers = Filled(spec.InitContainers) };
+        return ApiJson.ToDocument(WithoutHash(template) with { Spec = spec });
+    }
 }

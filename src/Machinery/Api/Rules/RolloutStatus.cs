@@ -37,4 +37,20 @@ public sealed record RolloutStatus(string Text, bool IsDone = false, bool HasFai
 
         RolloutStatus Waiting(string what) => new($"Waiting for daemon set \"{name}\" rollout to finish: {what}...");
     }
+
+    public static RolloutStatus Of(StatefulSet set)
+    {
+        if (set.Status is not { ObservedGeneration: > 0 } status || status.ObservedGeneration < set.Metadata?.Generation)
+            return new("Waiting for statefulset spec update to be observed...");
+        var (wanted, ready, updated) = (set.Spec?.Replicas ?? 1, status.ReadyReplicas ?? 0, status.UpdatedReplicas ?? 0);
+        if (ready < wanted) return new($"Waiting for {wanted - ready} pods to be ready...");
+        if (set.Spec?.UpdateStrategy?.RollingUpdate is { } rolling)
+            return wanted - rolling.Partition is { } affected && updated < affected
+                ? new($"Waiting for partitioned roll out to finish: {updated} out of {affected} new pods have been updated...")
+                : new($"partitioned roll out complete: {updated} new pods have been updated...", IsDone: true);
+        var revision = status.UpdateRevision;
+        return revision == status.CurrentRevision
+            ? new($"statefulset rolling update complete {status.CurrentReplicas ?? 0} pods at revision {revision}...", IsDone: true)
+            : new($"waiting for statefulset rolling update to complete {updated} pods at revision {revision}...");
+    }
 }

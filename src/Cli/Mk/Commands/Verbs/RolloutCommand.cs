@@ -2,84 +2,76 @@ using System.CommandLine;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using MiniKube.Cli.Mk.Printing;
+using MiniKube.Cli.Mk.Printing.Describing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Meta;
-using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 
 namespace MiniKube.Cli.Mk.Commands.Verbs;
 
-/// <summary><c>mk rollout status|history|undo|restart|pause|resume</c> for deployments.</summary>
+/// <summary><c>mk rollout status|history|undo|restart|pause|resume</c> for Deployments, StatefulSets and DaemonSets.</summary>
 public sealed class RolloutCommand(TimeProvider time)
 {
-    private const string Revision = "deployment.kubernetes.io/revision";
     private const string MergePatch = "application/merge-patch+json";
 
     public static Command Build(TimeProvider time)
     {
         var rollout = new RolloutCommand(time);
-        var command = new Command("rollout", "Manage the rollout of a deployment")
+        var command = new Command("rollout", "Manage the rollout of a deployment, statefulset or daemonset")
         {
             rollout.Status(),
             History(),
             Undo(),
-            Patch("restart", "Restart a resource", "restarted", Restart(time)),
-            Patch("pause", "Mark the provided resource as paused", "paused",
-                d => Paused(d.Spec?.Paused == true ? throw Refused(d, "is already paused") : true)),
-            Patch("resume", "Resume a paused resource", "resumed",
-                d => Paused(d.Spec?.Paused == true ? null : throw Refused(d, "is not paused"))),
+            Patch("restart", "Restart a resource", "restarted", rollout.Restart),
+            Patch("pause", "Mark the provided resource as paused", "paused", Pause),
+            Patch("resume", "Resume a paused resource", "resumed", Resume),
         };
         return command;
     }
 
-    private static JsonObject Paused(bool? value) => new() { ["spec"] = new JsonObject { ["paused"] = value } };
+    /// <summary>The patch of an object's spec, or why there is none.</summary>
+    private sealed record Change(JsonObject? Spec = null, string? Refusal = null);
 
-    private static CommandException Refused(Deployment deployment, string why) => new($"deployments.apps \"{deployment.Name}\" {why}");
+    private static Change Pause(Workload? workload) =>
+        workload?.Item is not Deployment ? new(Refusal: "pausing is not supported")
+        : workload.IsPaused ? new(Refusal: "is already paused")
+        : new(new JsonObject { ["paused"] = true });
 
-    private static Argument<string[]> Words() =>
-        new("RESOURCE") { Description = "deployment NAME, or deployment/NAME", Arity = ArgumentArity.ZeroOrMore };
+    private static Change Resume(Workload? workload) =>
+        workload?.Item is not Deployment ? new(Refusal: "resuming is not supported")
+        : !workload.IsPaused ? new(Refusal: "is not paused")
+        : new(new JsonObject { ["paused"] = null });
 
-    private static async Task<ResourceTarget> DeploymentAsync(ApiSession session, string[] words, CancellationToken cancellationToken)
+    private Change Restart(Workload? workload)
     {
-        if (words.Length == 0) throw new CommandException("required resource not specified");
-        var target = ResourceArguments.One(words, await ResourceCatalog.ReadAsync(session, cancellationToken));
-        if (target.Type.Kind == "Deployment") return target;
-        await session.GetAsync(target.Type.Path(session.Namespace, target.Name), cancellationToken);
-        throw new CommandException(target.Type.Kind is "StatefulSet" or "DaemonSet"
-            ? $"mk rollout supports only Deployments; use kubectl rollout for a {target.Type.Kind}"
-            : $"no status viewer has been implemented for {target.Type.Kind}");
+        if (workload is null) return new(Refusal: "restarting is not supported");
+        if (workload.IsPaused) return new(Refusal: "can't restart paused deployment (run rollout resume first)");
+        var now = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+        var metadata = new JsonObject { ["annotations"] = new JsonObject { ["kubectl.kubernetes.io/restartedAt"] = now } };
+        return new(new JsonObject { ["template"] = new JsonObject { ["metadata"] = metadata } });
     }
 
-    private static Func<Deployment, JsonObject> Restart(TimeProvider time) => _ => new JsonObject
-    {
-        ["spec"] = new JsonObject
-        {
-            ["template"] = new JsonObject
-            {
-                ["metadata"] =
-                    new JsonObject
-                    {
-                        ["annotations"] =
-                        new JsonObject
-                        {
-                            ["kubectl.kubernetes.io/restartedAt"] = time.GetUtcNow().ToString("yyyy-MM-dd'T'HH:mm:ss'Z'",
-                            CultureInfo.InvariantCulture)
-                        }
-                    },
-            },
-        },
-    };
+    private static Argument<string[]> Words() =>
+        new("RESOURCE") { Description = "TYPE NAME, or TYPE/NAME", Arity = ArgumentArity.ZeroOrMore };
 
-    private static Command Patch(string verb, string description, string done, Func<Deployment, JsonObject> patch)
+    private static async Task<ResourceTarget> TargetAsync(ApiSession session, string[] words, CancellationToken cancellationToken) =>
+        words.Length == 0
+            ? throw new CommandException("required resource not specified")
+            : ResourceArguments.One(words, await ResourceCatalog.ReadAsync(session, cancellationToken));
+
+    private static string GroupKind(ResourceTarget target) => $"{target.Type.Kind}.{target.Type.Group}".TrimEnd('.');
+
+    private static Command Patch(string verb, string description, string done, Func<Workload?, Change> plan)
     {
         var words = Words();
         return new Connection().Verb(new Command(verb, description) { words }, async (session, arguments, cancellation) =>
         {
-            var target = await DeploymentAsync(session, arguments.GetValue(words)!, cancellation);
-            var path = target.Type.Path(session.Namespace, target.Name);
-            var current = await session.GetAsync<Deployment>(path, cancellation);
-            await session.SendAsync(HttpMethod.Patch, path + "?fieldManager=mk", patch(current), MergePatch, cancellation);
+            var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
+            var (spec, refusal) = plan(await Workload.ReadAsync(session, target, cancellation));
+            if (spec is null) throw new CommandException($"{target.Type.GroupResource} \"{target.Name}\" {refusal}");
+            var path = target.Type.Path(session.Namespace, target.Name) + "?fieldManager=mk";
+            await session.SendAsync(HttpMethod.Patch, path, new JsonObject { ["spec"] = spec }, MergePatch, cancellation);
             await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} {done}");
             return 0;
         });
@@ -102,7 +94,7 @@ public sealed class RolloutCommand(TimeProvider time)
         return new Connection().Verb(new Command("status", "Show the status of the rollout") { words, watch, timeout },
             async (session, arguments, cancellation) =>
             {
-                var target = await DeploymentAsync(session, arguments.GetValue(words)!, cancellation);
+                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
                 if (ShortDuration.Parse(arguments.GetValue(timeout)!) is { Ticks: > 0 } span) limit.CancelAfter(span);
                 try
@@ -121,8 +113,8 @@ public sealed class RolloutCommand(TimeProvider time)
         var last = "";
         while (true)
         {
-            var status =
-                RolloutStatus.Of(await session.GetAsync<Deployment>(target.Type.Path(session.Namespace, target.Name), cancellationToken));
+            var status = (await Workload.ReadAsync(session, target, cancellationToken))?.Status
+                ?? throw new CommandException($"no status viewer has been implemented for {GroupKind(target)}");
             if (status.HasFailed) throw new CommandException(status.Text);
             if (status.Text != last) await Console.Out.WriteLineAsync(status.Text);
             if (status.IsDone || !watch) return 0;
@@ -138,24 +130,25 @@ public sealed class RolloutCommand(TimeProvider time)
         return new Connection().Verb(new Command("history", "View rollout history") { words, revision },
             async (session, arguments, cancellation) =>
             {
-                var target = await DeploymentAsync(session, arguments.GetValue(words)!, cancellation);
-                var deployment = await session.GetAsync<Deployment>(target.Type.Path(session.Namespace, target.Name), cancellation);
-                var sets = await RevisionsAsync(session, deployment, cancellation);
+                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
+                var workload = await Workload.ReadAsync(session, target, cancellation)
+                    ?? throw new CommandException($"no history viewer has been implemented for \"{GroupKind(target)}\"");
+                var history = await workload.HistoryAsync(session, cancellation);
                 if (arguments.GetValue(revision) is > 0 and var wanted)
                 {
-                    var set = sets.FirstOrDefault(s => Number(s) == wanted)
+                    var found = history.FirstOrDefault(r => r.Number == wanted)
                         ?? throw new CommandException("unable to find the specified revision");
                     await Console.Out.WriteAsync(
-                        $"{target.Type.Named(target.Name!)} with revision #{wanted}\nPod Template:\n{Printing.Describing.PodTemplateText.Of(set.Spec?.Template ?? new())}");
+                        $"{target.Type.Named(target.Name!)} with revision #{wanted}\nPod Template:\n{PodTemplateText.Of(found.Template)}");
                     return 0;
                 }
 
                 await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} ");
-                var rows = sets.Select(
-                    s => new[]
+                var rows = history.Select(
+                    r => new[]
                     {
-                        Number(s).ToString(CultureInfo.InvariantCulture),
-                        s.Annotations.GetValueOrDefault("kubernetes.io/change-cause") ?? "<none>",
+                        r.Number.ToString(CultureInfo.InvariantCulture),
+                        r.Item.Annotations.GetValueOrDefault("kubernetes.io/change-cause") ?? "<none>",
                     });
                 await Console.Out.WriteLineAsync(TextTable.Format(["REVISION", "CHANGE-CAUSE"], rows, gap: 2));
                 return 0;
@@ -169,28 +162,23 @@ public sealed class RolloutCommand(TimeProvider time)
         return new Connection().Verb(new Command("undo", "Undo a previous rollout") { words, to },
             async (session, arguments, cancellation) =>
             {
-                var target = await DeploymentAsync(session, arguments.GetValue(words)!, cancellation);
-                var path = target.Type.Path(session.Namespace, target.Name);
-                var deployment = await session.GetAsync<Deployment>(path, cancellation);
-                if (deployment.Spec?.Paused == true)
+                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
+                var workload = await Workload.ReadAsync(session, target, cancellation)
+                    ?? throw new CommandException($"no rollbacker has been implemented for \"{GroupKind(target)}\"");
+                if (workload.IsPaused)
                     throw new CommandException(
                         "you cannot rollback a paused deployment; "
                         + $"resume it first with 'mk rollout resume deployment/{target.Name}' and try again");
-                var sets = await RevisionsAsync(session, deployment, cancellation);
-                var wanted = arguments.GetValue(to);
-                var set = wanted > 0 ? sets.FirstOrDefault(s => Number(s) == wanted) : sets.Count > 1 ? sets[^2] : null;
-                if (set is null)
-                    throw new CommandException(wanted > 0
-                        ? $"unable to find specified revision {wanted} in history"
-                        : "no rollout history found for deployment \"" + target.Name + "\"");
-                if (PodTemplates.AreSame(set.Spec?.Template, deployment.Spec?.Template))
+                var revision = Earlier(workload, await workload.HistoryAsync(session, cancellation), arguments.GetValue(to));
+                if (PodTemplates.AreSame(revision.Template, workload.Template))
                 {
-                    await Console.Out.WriteLineAsync(
-                        $"{target.Type.Named(target.Name!)} skipped rollback (current template already matches revision {Number(set)})");
+                    await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} skipped rollback "
+                        + $"(current template already matches revision {revision.Number})");
                     return 0;
                 }
 
-                var template = ApiJson.ToDocument(PodTemplates.WithoutHash(set.Spec?.Template ?? new()));
+                var path = target.Type.Path(session.Namespace, target.Name);
+                var template = ApiJson.ToDocument(PodTemplates.WithoutHash(revision.Template));
                 var patch = new JsonArray(new JsonObject { ["op"] = "replace", ["path"] = "/spec/template", ["value"] = template });
                 await session.SendAsync(HttpMethod.Patch, path + "?fieldManager=mk", patch, "application/json-patch+json", cancellation);
                 await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} rolled back");
@@ -198,11 +186,14 @@ public sealed class RolloutCommand(TimeProvider time)
             });
     }
 
-    private static long Number(ReplicaSet set) =>
-        long.TryParse(set.Annotations.GetValueOrDefault(Revision), CultureInfo.InvariantCulture, out var number) ? number : 0;
-
-    /// <summary>The deployment's replica sets, the oldest revision first.</summary>
-    private static async Task<IReadOnlyList<ReplicaSet>> RevisionsAsync(ApiSession session, Deployment deployment,
-        CancellationToken cancellationToken) =>
-            [.. (await OwnedObjects.ReplicaSetsAsync(session, deployment, cancellationToken)).OrderBy(Number)];
+    /// <param name="number">0 for the previous revision.</param>
+    private static WorkloadRevision Earlier(Workload workload, IReadOnlyList<WorkloadRevision> history, long number)
+    {
+        if (number != 0)
+            return history.FirstOrDefault(r => r.Number == number)
+                ?? throw new CommandException($"unable to find specified revision {number} in history");
+        return history.Count > 1 ? history[^2] : throw new CommandException(workload.Item is Deployment
+            ? $"no rollout history found for deployment \"{workload.Item.Name}\""
+            : "no last revision to roll back to");
+    }
 }

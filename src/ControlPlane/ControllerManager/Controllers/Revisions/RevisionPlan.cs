@@ -26,25 +26,13 @@ public sealed record RevisionPlan(ControllerRevision Current, ControllerRevision
     {
         var ordered = known.OrderBy(r => r.Revision).ThenBy(r => r.Name, StringComparer.Ordinal).ToList();
         var highest = ordered.Count == 0 ? 0 : ordered[^1].Revision;
-        var same = ordered.LastOrDefault(r => TemplateFingerprint.Same(TemplateOf(r), template));
+        var same = ordered.LastOrDefault(r => TemplateFingerprint.Same(r.Template(), template));
         var current = same is null
             ? New(owner, kind, template, hashLabel, highest + 1, collisions)
             : same.Revision == highest ? same : same with { Revision = highest + 1 };
         var idle = ordered.Where(r => limit >= 0 && r.Name != current.Name && !inUse.Contains(r.Name)).ToList();
         return new RevisionPlan(current, same is null ? current : null,
             same is not null && !ReferenceEquals(same, current) ? current : null, [.. idle.Take(Math.Max(0, idle.Count - limit))]);
-    }
-
-    /// <summary>The template in a revision, or null if it is missing or invalid.</summary>
-    public static PodTemplateSpec? TemplateOf(ControllerRevision revision)
-    {
-        if (revision.Data is not { ValueKind: JsonValueKind.Object } data || !data.TryGetProperty("spec", out var spec)
-            || !spec.TryGetProperty("template", out var template) || template.ValueKind == JsonValueKind.Null)
-            return null;
-        var read = ApiJson.FromElement<PodTemplateSpec>(template);
-        // The patch directive is not part of the template.
-        read.UnknownFields?.Remove("$patch");
-        return read;
     }
 
     private static ControllerRevision New(IKubeObject owner, string kind, PodTemplateSpec template, string hashLabel, long number,

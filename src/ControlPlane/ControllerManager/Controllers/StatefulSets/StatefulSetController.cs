@@ -77,7 +77,7 @@ public sealed class StatefulSetController : KeyedController
     }
 
     private static PodTemplateSpec? TemplateOf(IEnumerable<ControllerRevision> known, string revision) =>
-        known.FirstOrDefault(r => r.Name == revision) is { } found ? RevisionPlan.TemplateOf(found) : null;
+        known.FirstOrDefault(r => r.Name == revision)?.Template();
 
     private async Task CreateAsync(StatefulSet set, PodTemplateSpec template, string revision, int ordinal,
         CancellationToken cancellationToken)
