@@ -256,12 +256,12 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
     private static string Words(ToolResult result) => Plain($"{result.ExitCode}\n{result.Output}\n{result.Error}");
 
     /// <summary>
-    /// Removes ages, column widths, the name of the program, and an empty member that kubectl 1.32 prints and later versions omit.
+    /// Removes ages, column widths, the name of the program, and what has changed since kubectl 1.32: an empty member and port names.
     /// </summary>
     private static string Plain(string text)
     {
         text = ChosenPod().Replace(CreationTimestamp().Replace(text, ""), "$1ONE");
-        text = Ages().Replace(text, "AGE");
+        text = Ages().Replace(PortName().Replace(text, ""), "AGE");
         return Gaps()
             .Replace(Program().Replace(Moments().Replace(text, "MOMENT"), "PROGRAM"), " ")
             .Replace("'PROGRAM", "PROGRAM", StringComparison.Ordinal);
@@ -269,6 +269,9 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 
     [GeneratedRegex(@"^ *creationTimestamp: null\n", RegexOptions.Multiline)]
     private static partial Regex CreationTimestamp();
+
+    [GeneratedRegex(@"(?<=\d/(TCP|UDP)) \([a-z0-9-]+\)")]
+    private static partial Regex PortName();
 
     /// <summary>If several pods are equally suitable, the two programs may choose different ones.</summary>
     [GeneratedRegex(@"(using pod/|not valid for pod )\S+")]

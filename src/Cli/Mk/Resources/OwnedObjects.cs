@@ -11,7 +11,7 @@ internal static class OwnedObjects
         CancellationToken cancellationToken) =>
             Of(owner, (await session.GetAsync<ReplicaSetList>(ApiPath.Of<ReplicaSet>(owner.Namespace), cancellationToken)).Items);
 
-    public static async Task<IReadOnlyList<Pod>> PodsAsync(ApiSession session, ReplicaSet owner, CancellationToken cancellationToken) =>
+    public static async Task<IReadOnlyList<Pod>> PodsAsync(ApiSession session, IKubeObject owner, CancellationToken cancellationToken) =>
         Of(owner, (await session.GetAsync<PodList>(ApiPath.Of<Pod>(owner.Namespace), cancellationToken)).Items);
 
     public static async Task<IReadOnlyList<ControllerRevision>> RevisionsAsync(ApiSession session, IKubeObject owner,

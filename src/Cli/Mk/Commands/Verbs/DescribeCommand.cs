@@ -106,10 +106,14 @@ public sealed class DescribeCommand(TimeProvider time)
         var now = time.GetUtcNow();
         var text = type.Kind switch
         {
+            _ when type.Schema is null => Generic.Of(item, type), // a custom resource may have the name of a built-in kind
             "Pod" => PodDescription.Of(ApiJson.FromDocument<Pod>(item), now),
             "Node" => await NodeAsync(session, ApiJson.FromDocument<Node>(item), now, cancellationToken),
             "Deployment" => await DeploymentAsync(session, ApiJson.FromDocument<Deployment>(item), cancellationToken),
             "ReplicaSet" => await ReplicaSetAsync(session, ApiJson.FromDocument<ReplicaSet>(item), cancellationToken),
+            "StatefulSet" => await StatefulSetAsync(session, ApiJson.FromDocument<StatefulSet>(item), cancellationToken),
+            "PersistentVolumeClaim" => await ClaimAsync(session, ApiJson.FromDocument<PersistentVolumeClaim>(item), now, cancellationToken),
+            "CronJob" => WorkloadDescription.CronJob(ApiJson.FromDocument<CronJob>(item)),
             "Job" => WorkloadDescription.Job(ApiJson.FromDocument<Job>(item)),
             "Service" => await ServiceAsync(session, ApiJson.FromDocument<Service>(item), cancellationToken),
             "ConfigMap" => ConfigurationDescription.ConfigMap(ApiJson.FromDocument<ConfigMap>(item)),
@@ -146,6 +150,13 @@ public sealed class DescribeCommand(TimeProvider time)
 
     private static async Task<TabbedText> ReplicaSetAsync(ApiSession session, ReplicaSet set, CancellationToken cancellationToken) =>
         WorkloadDescription.ReplicaSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
+
+    private static async Task<TabbedText> StatefulSetAsync(ApiSession session, StatefulSet set, CancellationToken cancellationToken) =>
+        WorkloadDescription.StatefulSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
+
+    private static async Task<TabbedText> ClaimAsync(ApiSession session, PersistentVolumeClaim claim, DateTimeOffset now,
+        CancellationToken cancellationToken) =>
+            ClaimDescription.Of(claim, (await session.GetAsync<PodList>(ApiPath.Of<Pod>(claim.Namespace), cancellationToken)).Items, now);
 
     private static async Task<TabbedText> ServiceAsync(ApiSession session, Service service, CancellationToken cancellationToken)
     {

@@ -42,7 +42,8 @@ internal static class ContainerText
     }
 
     private static string Ports(IReadOnlyList<ContainerPort> ports, Func<ContainerPort, int> number) =>
-        ports.Count == 0 ? "<none>" : string.Join(", ", ports.Select(p => $"{number(p)}/{p.Protocol ?? "TCP"}"));
+        ports.Count == 0 ? "<none>" : string.Join(", ",
+            ports.Select(p => $"{number(p)}/{p.Protocol ?? "TCP"}{(p.Name is { Length: > 0 } name ? $" ({name})" : "")}"));
 
     private static void Words(TabbedText text, string title, IReadOnlyList<string>? words)
     {

@@ -7,6 +7,8 @@ namespace MiniKube.Cli.Mk.Printing.Describing;
 /// <summary>What many descriptions have in common, in the forms that kubectl prints.</summary>
 internal static class Pieces
 {
+    public const string Unset = "<unset>";
+
     private const int LongAnnotation = 140;
 
     /// <summary>The entries in the order of their keys.</summary>
@@ -14,9 +16,23 @@ internal static class Pieces
         (map ?? new Dictionary<string, T>()).OrderBy(p => p.Key, StringComparer.Ordinal);
 
     public static string Moment(DateTimeOffset? time) =>
-        time?.ToUniversalTime().ToString("ddd, dd MMM yyyy HH:mm:ss +0000", CultureInfo.InvariantCulture) ?? "<unset>";
+        time?.ToUniversalTime().ToString("ddd, dd MMM yyyy HH:mm:ss +0000", CultureInfo.InvariantCulture) ?? Unset;
 
     public static string Truth(bool? value, string unset = "false") => value switch { null => unset, true => "true", false => "false" };
+
+    /// <summary>One line for each field whose value is not null.</summary>
+    public static TabbedText Fields(this TabbedText text, int level, params ReadOnlySpan<(string Title, object? Value)> fields)
+    {
+        foreach (var (title, value) in fields)
+            if (value is not null) text.Add(level, string.Create(CultureInfo.InvariantCulture, $"{title}:\t{value}"));
+        return text;
+    }
+
+    /// <summary>Fields under a title, which is left out if none of them has a value.</summary>
+    public static TabbedText Section(this TabbedText text, string title, params (string Title, object? Value)[] fields) =>
+        fields.Any(f => f.Value is not null) ? text.Add(0, title + ":").Fields(1, fields) : text;
+
+    public static object OrUnset(object? value) => value ?? Unset;
 
     public static TabbedText Labels(this TabbedText text, IReadOnlyDictionary<string, string>? labels, string title = "Labels",
         int level = 0)

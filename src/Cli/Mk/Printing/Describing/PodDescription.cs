@@ -1,4 +1,5 @@
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Printing.Describing;
@@ -22,6 +23,8 @@ internal static class PodDescription
         text.Controller(pod);
         text.Containers("Init Containers", spec?.InitContainers, status?.InitContainerStatuses, template: false);
         text.Containers("Containers", spec?.Containers, status?.ContainerStatuses, template: false);
+        text.Containers("Ephemeral Containers", spec?.EphemeralContainers?.Select(c => c.AsContainer()).ToList(),
+            status?.EphemeralContainerStatuses, template: false);
         if (spec?.ReadinessGates is { Count: > 0 } gates)
             text.Add(0, "Readiness Gates:").Add(1, string.Join('\n', gates.Select(g => g.ConditionType)));
         if (status?.Conditions is { Count: > 0 } conditions)

@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Printing.Describing;
 
-/// <summary>Deployments, ReplicaSets and Jobs.</summary>
+/// <summary>Deployments, ReplicaSets, StatefulSets, Jobs and CronJobs.</summary>
 internal static class WorkloadDescription
 {
     /// <param name="sets">The deployment's replica sets.</param>
@@ -32,17 +32,56 @@ internal static class WorkloadDescription
     /// <param name="pods">The pods that the set owns.</param>
     public static TabbedText ReplicaSet(ReplicaSet set, IReadOnlyList<Pod> pods)
     {
-        int In(string phase) => pods.Count(p => p.Status?.Phase == phase);
         var text = Head(set)
             .Add(0, $"Selector:\t{Selected(set.Spec?.Selector)}")
             .Labels(set.Labels)
             .Annotations(set.Annotations)
             .Controller(set);
         text.Add(0, $"Replicas:\t{set.Status?.Replicas ?? 0} current / {set.Spec?.Replicas ?? 0} desired");
-        text.Add(0, $"Pods Status:\t{In("Running")} Running / {In("Pending")} Waiting / {In("Succeeded")} Succeeded / {In("Failed")} Failed");
+        text.Fields(0, ("Pods Status", Phases(pods)));
         text.Add(0, "Pod Template:").Template(set.Spec?.Template);
         Conditions(text, set.Status?.Conditions?.Select(c => (c.Type, c.Status, c.Reason)));
         return text;
+    }
+
+    /// <param name="pods">The pods that the set owns.</param>
+    public static TabbedText StatefulSet(StatefulSet set, IReadOnlyList<Pod> pods)
+    {
+        var spec = set.Spec ?? new();
+        var (rolling, retention) = (spec.UpdateStrategy?.RollingUpdate, spec.PersistentVolumeClaimRetentionPolicy);
+        var text = Head(set)
+            .Fields(0, ("CreationTimestamp", Pieces.Moment(set.Metadata?.CreationTimestamp)), ("Selector", Selected(spec.Selector)))
+            .Labels(set.Labels)
+            .Annotations(set.Annotations)
+            .Fields(0, ("Service Name", spec.ServiceName), ("Pod Management Policy", spec.PodManagementPolicy),
+                ("Replicas", $"{spec.Replicas} desired | {set.Status?.Replicas ?? 0} total"),
+                ("Update Strategy", spec.UpdateStrategy?.Type))
+            .Fields(1, ("Partition", rolling?.Partition), ("MaxUnavailable", rolling?.MaxUnavailable))
+            .Section("Persistent Volume Claim Retention Policy",
+                ("WhenDeleted", retention?.WhenDeleted), ("WhenScaled", retention?.WhenScaled))
+            .Fields(0, ("Pods Status", Phases(pods)));
+        text.Add(0, "Pod Template:").Template(spec.Template);
+        return text.ClaimTemplates(spec.VolumeClaimTemplates ?? []);
+    }
+
+    public static TabbedText CronJob(CronJob cron)
+    {
+        var (spec, job) = (cron.Spec ?? new(), cron.Spec?.JobTemplate?.Spec ?? new());
+        var text = Head(cron).Labels(cron.Labels).Annotations(cron.Annotations).Fields(0,
+            ("Schedule", spec.Schedule),
+            ("Concurrency Policy", spec.ConcurrencyPolicy),
+            ("Suspend", Pieces.OrUnset(spec.Suspend)),
+            ("Time Zone", Pieces.OrUnset(spec.TimeZone)),
+            ("Successful Job History Limit", Pieces.OrUnset(spec.SuccessfulJobsHistoryLimit)),
+            ("Failed Job History Limit", Pieces.OrUnset(spec.FailedJobsHistoryLimit)),
+            ("Starting Deadline Seconds", Pieces.OrUnset(Seconds(spec.StartingDeadlineSeconds))),
+            ("Selector", job.Selector is null ? Pieces.Unset : Selected(job.Selector)),
+            ("Parallelism", Pieces.OrUnset(job.Parallelism)),
+            ("Completions", Pieces.OrUnset(job.Completions)),
+            ("Active Deadline Seconds", Seconds(job.ActiveDeadlineSeconds)));
+        text.Add(0, "Pod Template:").Template(job.Template);
+        return text.Fields(0, ("Last Schedule Time", Pieces.Moment(cron.Status?.LastScheduleTime)),
+            ("Active Jobs", cron.Status?.Active is { Count: > 0 } active ? string.Join(", ", active.Select(j => j.Name)) : "<none>"));
     }
 
     public static TabbedText Job(Job job)
@@ -66,6 +105,14 @@ internal static class WorkloadDescription
         text.Add(0, $"Pods Statuses:\t{status?.Active ?? 0} Active{ready} / {status?.Succeeded ?? 0} Succeeded / {status?.Failed ?? 0} Failed");
         text.Add(0, "Pod Template:").Template(spec?.Template);
         return text;
+    }
+
+    private static string? Seconds(long? seconds) => seconds is null ? null : $"{seconds}s";
+
+    private static string Phases(IReadOnlyList<Pod> pods)
+    {
+        int In(string phase) => pods.Count(p => p.Status?.Phase == phase);
+        return $"{In("Running")} Running / {In("Pending")} Waiting / {In("Succeeded")} Succeeded / {In("Failed")} Failed";
     }
 
     private static TabbedText Head(IKubeObject item) =>

@@ -1,5 +1,6 @@
 using MiniKube.ControlPlane.ApiServer.Printing;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
 using static MiniKube.ControlPlane.ApiServer.Printing.TableColumns;
 
@@ -28,7 +29,7 @@ public sealed class PersistentVolumeTable : TablePrinter<PersistentVolume>
         ObjectReference? claim = obj.Spec?.ClaimRef;
         cells.Add(obj.Name);
         cells.Add(VolumeText.Storage(obj.Spec?.Capacity));
-        cells.Add(VolumeText.AccessModes(obj.Spec?.AccessModes));
+        cells.Add(VolumeAccess.Abbreviate(obj.Spec?.AccessModes));
         cells.Add(obj.Spec?.PersistentVolumeReclaimPolicy);
         cells.Add(obj.IsBeingDeleted ? "Terminating" : obj.Status?.Phase);
         cells.Add(claim is null ? "" : $"{claim.Namespace}/{claim.Name}");
@@ -63,7 +64,7 @@ public sealed class PersistentVolumeClaimTable : TablePrinter<PersistentVolumeCl
         cells.Add(obj.IsBeingDeleted ? "Terminating" : obj.Status?.Phase);
         cells.Add(obj.Spec?.VolumeName);
         cells.Add(bound ? VolumeText.Storage(obj.Status?.Capacity) : "");
-        cells.Add(bound ? VolumeText.AccessModes(obj.Status?.AccessModes) : "");
+        cells.Add(bound ? VolumeAccess.Abbreviate(obj.Status?.AccessModes) : "");
         cells.Add(VolumeText.Class(obj, obj.Spec?.StorageClassName));
         cells.Add(obj.Spec?.VolumeAttributesClassName ?? VolumeText.Unset);
         cells.Add(Ages.Since(obj.Metadata?.CreationTimestamp, cells.Now));

@@ -11,12 +11,6 @@ internal static class VolumeText
 
     private const string BetaClass = "volume.beta.kubernetes.io/storage-class";
 
-    private static readonly (string Mode, string Short)[] Modes =
-        [("ReadWriteOnce", "RWO"), ("ReadOnlyMany", "ROX"), ("ReadWriteMany", "RWX"), ("ReadWriteOncePod", "RWOP")];
-
-    public static string AccessModes(IReadOnlyList<string>? modes) =>
-        string.Join(',', Modes.Where(m => modes?.Contains(m.Mode) == true).Select(m => m.Short));
-
     public static string Storage(IReadOnlyDictionary<string, Quantity>? amounts) =>
         amounts?.TryGetValue("storage", out Quantity size) == true ? size.ToString() : "0";
 
