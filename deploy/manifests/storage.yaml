@@ -95,14 +95,15 @@ spec:
       && object.metadata.?ownerReferences == oldObject.metadata.?ownerReferences
       && object.metadata.?finalizers == oldObject.metadata.?finalizers
     message: the provisioner of a node can only reject claims for the node and report their size
+  # A write that changes nothing else could still add field managers, until the claim is too large to be scheduled.
   - expression: >-
-      variables.isVolume || variables.status == variables.oldStatus
+      variables.isVolume || variables.status == variables.oldStatus && variables.annotations != variables.oldAnnotations
       || variables.oldStatus.?phase.orValue('') == 'Bound'
       && variables.oldAnnotations[?'volume.kubernetes.io/storage-provisioner'].orValue('mk.dev/local') == 'mk.dev/local'
       && [variables.status, variables.oldStatus].all(s, s.all(k, k == 'capacity' || variables.status[?k] == variables.oldStatus[?k]))
       && variables.status.?capacity.orValue({}) == dyn({'storage': dyn(object).spec.resources.requests.storage})
       && quantity(variables.status.capacity.storage).isGreaterThan(quantity(variables.oldStatus.?capacity.?storage.orValue('0')))
-    message: the provisioner of a node can only report that a bound claim has grown to the size that it requests
+    message: the provisioner of a node can only reject a claim, or report that a bound claim has grown to the size that it requests
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -26,6 +26,9 @@ public sealed record FieldWrite
 
     /// <summary>Whether an update is known to leave the spec unchanged, so that it need not be compared again.</summary>
     public bool KeepsSpec { get; init; }
+
+    /// <summary>Whether the <c>managedFields</c> that the writer sends are ignored. For a subresource, they always are.</summary>
+    public bool IgnoresSentOwners { get; init; }
 }
 
 /// <summary>Keeps <c>metadata.managedFields</c>: who set which field, so that appliers can share an object, drop what they no
@@ -44,7 +47,7 @@ public static class FieldManager
     /// <param name="updated">With its defaults, but without what admission and the server add: the writer does not own that.</param>
     public static JsonArray AfterUpdate(JsonObject live, JsonObject updated, FieldWrite write)
     {
-        var managed = Managed(live, write.Subresource.Length == 0 ? updated : live); // the writer of a subresource cannot rewrite them
+        var managed = Managed(live, write.Subresource.Length > 0 || write.IgnoresSentOwners ? live : updated);
         // Fields of an existing object that has no managers are tracked from the first apply on.
         if (managed.IsEmpty && live["metadata"]?["uid"] is not null) return [];
         var self = new Manager(write.Manager, Manager.UpdateOperation, write.ApiVersion, write.Subresource);

@@ -72,9 +72,20 @@ public sealed class ProvisionerPolicyTests
     [InlineData("{\"metadata\":{\"name\":\"a\"," + Selected + "},\"spec\":{}}", "{\"metadata\":{\"name\":\"a\"},\"spec\":{}}", false)]
     public Task Claims(string now, string old, bool isAllowed) => CheckAsync("persistentvolumeclaims", now, old, isAllowed);
 
+    /// <summary>Each apply could add a field manager, until the claim is too large to be scheduled.</summary>
+    [Theory]
+    [InlineData("", "")]
+    [InlineData("", "status")]
+    [InlineData("," + Selected, "")]
+    public Task A_write_to_a_claim_must_change_it(string metadata, string subresource)
+    {
+        var claim = $$"""{"metadata":{"name":"a"{{metadata}} },"spec":{} }""";
+        return CheckAsync("persistentvolumeclaims", claim, claim, isAllowed: false, subresource);
+    }
+
     [Theory]
     [InlineData("1Gi", "2Gi", "", "mk.dev/local", true)]
-    [InlineData("2Gi", "2Gi", "", "mk.dev/local", true)]
+    [InlineData("2Gi", "2Gi", "", "mk.dev/local", false)]
     [InlineData("1Gi", "1Ti", "", "mk.dev/local", false)]
     [InlineData("2Gi", "1", "", "mk.dev/local", false)]
     [InlineData("3Gi", "2Gi", "", "mk.dev/local", false)]

@@ -1,4 +1,6 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
+using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Apply;
@@ -26,6 +28,8 @@ public sealed class FieldTracking(TimeProvider time)
         Manager = FieldManagerNames.From(c.FieldManager, c.UserAgent),
         ApiVersion = c.Resource.GroupVersion,
         Subresource = c.Subresource,
+        // A stolen node could fill an object up to its size limit, or make another manager's next apply remove fields.
+        IgnoresSentOwners = NodeIdentity.IsNode(c.User) || c.User.Name == LocalVolumes.Provisioner,
         Now = time.GetUtcNow(),
         ResetFields = c.Subresource switch
         {
