@@ -4,6 +4,8 @@ using MiniKube.ControlPlane.ApiServer.Admission.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api.Errors;
 using static MiniKube.ApiServer.Tests.Fakes.Requests;
 
@@ -77,6 +79,31 @@ public sealed class StolenNodeTests
         var gone = Node("{}", """{"providerID":"local://gone"}""");
         await WriteNodeAsync(gone, Node("{}"), Kubelet("n1"), "cannot set its providerID");
         await WriteNodeAsync(gone, gone, Kubelet("n1"), null);
+    }
+
+    /// <summary>It could take the name of an administrator's field manager, whose next apply would then remove the taints.</summary>
+    [Theory]
+    [InlineData("", "server-side apply")]
+    [InlineData("status", null)]
+    public Task A_node_can_only_apply_its_status(string subresource, string? refusal)
+    {
+        var usual = Context(_objects, "", "nodes");
+        var apply = new RequestContext
+        {
+            User = Kubelet("n1"),
+            Verb = "patch",
+            IsApply = true,
+            Resource = usual.Resource,
+            Subresource = subresource,
+            Name = "n1",
+            Time = usual.Time,
+            Objects = usual.Objects,
+            Writer = usual.Writer,
+            Services = usual.Services,
+        };
+        var node = new ApiObject(Json(Node("{}")));
+        return CheckAsync(_restriction, new() { Context = apply, Operation = AdmissionOperation.Update, Object = node, OldObject = node },
+            refusal);
     }
 
     [Theory]
