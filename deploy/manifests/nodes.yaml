@@ -28,31 +28,36 @@ metadata: {name: mk-mirror-pods}
 spec: {policyName: mk-mirror-pods, validationActions: [Deny]}
 ---
 # Labels attract pods, and a node can read the Secrets of its pods. Without this policy, as in Kubernetes, a stolen node can give itself
-# a label such as pool=secure. The policy does not apply to registration, so --node-labels works; a node cannot delete its Node object.
+# a label such as pool=secure. It allows any labels at registration, so --node-labels works; a node cannot delete its Node object.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: mk-node-labels}
 spec:
   failurePolicy: Fail
   matchConstraints:
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [nodes, nodes/status]}]
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE, UPDATE], resources: [nodes, nodes/status]}]
   matchConditions:
   - name: node
     expression: request.userInfo.username.startsWith('system:node:')
   variables:
+  - {name: isNew, expression: "request.operation == 'CREATE'"}
+  - {name: providerID, expression: "object.?spec.?providerID.orValue('')"}
   - {name: before, expression: "oldObject.metadata.?labels.orValue({})"}
   - {name: after, expression: "object.metadata.?labels.orValue({})"}
   - name: maintained
     expression: "['kubernetes.io/hostname', 'kubernetes.io/os', 'kubernetes.io/arch', 'beta.kubernetes.io/os', 'beta.kubernetes.io/arch']"
   validations:
   - expression: >-
-      variables.before.all(key, key in variables.after) && variables.after.all(key, key in variables.maintained ||
+      variables.isNew || variables.before.all(key, key in variables.after) && variables.after.all(key, key in variables.maintained ||
         (key in variables.before ? variables.before[key] == variables.after[key] : key.startsWith('topology.') && key.contains('/')))
     message: a registered node cannot change its labels, except to update its hostname, os and arch, or to add topology.*/* labels
     reason: Forbidden # as from NodeRestriction: the kubelet then goes on with the labels of other CSI drivers
   # The cloud controller manager deletes a node whose providerID names a machine that is gone. The node could then register again.
-  - expression: object.?spec.?providerID.orValue('') == oldObject.?spec.?providerID.orValue('')
+  - expression: variables.isNew || variables.providerID == oldObject.?spec.?providerID.orValue('')
     message: a registered node cannot set its providerID
+  # Other clouds may need the kubelet's --provider-id. The local one finds a machine by its name.
+  - expression: "!variables.isNew || !variables.providerID.startsWith('local://')"
+    message: a node cannot register with a providerID of the local cloud; the cloud controller manager sets it
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

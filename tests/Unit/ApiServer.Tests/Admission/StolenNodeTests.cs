@@ -79,6 +79,8 @@ public sealed class StolenNodeTests
         var gone = Node("{}", """{"providerID":"local://gone"}""");
         await WriteNodeAsync(gone, Node("{}"), Kubelet("n1"), "cannot set its providerID");
         await WriteNodeAsync(gone, gone, Kubelet("n1"), null);
+        await WriteNodeAsync(gone, null, Kubelet("n1"), "cannot register with a providerID");
+        await WriteNodeAsync(Node("{}", """{"providerID":"aws:///zone/i-1"}"""), null, Kubelet("n1"), null);
     }
 
     /// <summary>It could take the name of an administrator's field manager, whose next apply would then remove the taints.</summary>
