@@ -23,6 +23,22 @@ public sealed class GarbageCollectorFlowTests
     }
 
     [Fact]
+    public async Task An_orphaning_deletion_in_a_namespace_ignores_cluster_scoped_objects()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner" } });
+        var reference = new OwnerReference { ApiVersion = "v1", Kind = "ConfigMap", Name = "owner", Uid = owner.Uid };
+        await world.CreateAsync(new Node { Metadata = new() { Name = "a", OwnerReferences = [reference] } });
+        var absent = new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = "absent", Uid = "absent" };
+        await world.UntilCollectorHasSeenAsync(m => new Node { Metadata = new() { Name = m.Name, OwnerReferences = [absent] } });
+
+        await world.Client.Resource<ConfigMap>().DeleteAsync("default", "owner", new() { PropagationPolicy = "Orphan" }, default);
+
+        await world.Api.UntilAsync(() => world.All<ConfigMap>().Count == 0, "the deletion of the owner");
+        Assert.Equal([reference], Assert.Single(world.All<Node>()).Metadata!.OwnerReferences);
+    }
+
+    [Fact]
     public async Task A_restored_dependent_stays_although_its_owner_is_reported_later()
     {
         await using var world = new ControllerWorld();

@@ -181,9 +181,9 @@ public sealed class GarbageCollector : KeyedController
             return;
         }
 
-        // Skip objects in other namespaces. They cannot be dependents, and constant updates of them would delay the deletion.
+        // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
         foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>()
-            .Where(d => owner.Namespace.Length == 0 || d.Namespace.Length == 0 || d.Namespace == owner.Namespace))
+            .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace))
         {
             if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
                 await _client.KeepOwnersAsync(latest, latest.Owners.Where(o => o.Uid != owner.Uid), cancellationToken);
