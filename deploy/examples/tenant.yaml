@@ -72,6 +72,13 @@ spec:
   hard: { pods: "0" }
   scopes: [CrossNamespacePodAffinity]
 ---
+apiVersion: v1
+kind: ResourceQuota
+metadata: { name: no-volume-attributes-classes, namespace: tenant-a }
+spec:
+  hard: { persistentvolumeclaims: "0" }
+  scopes: [VolumeAttributesClass]
+---
 # Pods can reach each other and the cluster's DNS.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
