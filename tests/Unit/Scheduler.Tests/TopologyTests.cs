@@ -33,6 +33,16 @@ public sealed class TopologyTests
         Assert.Equal(node, await world.ScheduleAsync(Replica("r2")));
     }
 
+    [Fact]
+    public async Task Pods_in_other_namespaces_do_not_count_as_replicas()
+    {
+        using var world = new World().Nodes(Zoned("a", "x"), Zoned("b", "y"));
+        world.Watch.PodAdded(Replica("r1", "a"));
+        foreach (var pod in new[] { Replica("f1", "b"), Replica("f2", "b"), Replica("f3", "b") })
+            world.Watch.PodAdded(pod with { Metadata = pod.Metadata! with { Namespace = "other" } });
+        Assert.Equal("b", await world.ScheduleAsync(Replica("r2")));
+    }
+
     [Theory]
     [InlineData(true, "b")]
     [InlineData(false, "c")]

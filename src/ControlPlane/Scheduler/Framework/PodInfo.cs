@@ -30,7 +30,9 @@ public sealed class PodInfo : IKubeObject
         NodeName = string.IsNullOrEmpty(Spec.NodeName) ? null : Spec.NodeName;
         SchedulerName = Spec.SchedulerName ?? Configuration.ProfileConfiguration.DefaultName;
         Priority = Spec.Priority ?? 0;
-        Owner = pod.ControllerRef is { Kind: "ReplicaSet" or "StatefulSet" or "ReplicationController" } owner ? owner.Uid : null;
+        Owner = pod.ControllerRef is { Kind: "ReplicaSet" or "StatefulSet" or "ReplicationController" } owner
+            ? $"{pod.Namespace}/{owner.Uid}"
+            : null;
         IsTerminal = pod.IsTerminal || Metadata.DeletionGracePeriodSeconds == 0;
         IsPreempted = pod.IsBeingDeleted && pod.Condition("DisruptionTarget") is { Status: "True", Reason: PreemptionReason };
         StartTime = Status.StartTime?.Value ?? DateTimeOffset.MaxValue;
@@ -66,7 +68,7 @@ public sealed class PodInfo : IKubeObject
 
     public int Priority { get; }
 
-    /// <summary>The UID of the ReplicaSet, StatefulSet or ReplicationController, whose pods are alike.</summary>
+    /// <summary>The namespace and UID of the ReplicaSet, StatefulSet or ReplicationController, whose pods are alike.</summary>
     public string? Owner { get; }
 
     /// <summary>Whether the pod has ended, or is kept only by finalizers. Quotas do not count such pods either.</summary>
