@@ -1,6 +1,7 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 
 namespace MiniKube.ApiServer.Tests.Composition;
@@ -32,6 +33,22 @@ public sealed class ServiceHooksTests
         Assert.Equal(
             """[{"addresses":[{"ip":"10.89.0.2"}],"ports":[{"name":"https","port":7443,"protocol":"TCP"}]}]""",
             endpoints!.Document["subsets"]!.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("kubernetes", false, false)]
+    [InlineData("kubernetes", true, true)]
+    [InlineData("other", false, true)]
+    public async Task Only_the_claim_of_a_failed_creation_is_released(string holder, bool serviceExists, bool isKept)
+    {
+        var claims = IPAddressResource.Descriptor;
+        if (serviceExists) await HookAsync("10.89.0.1", 6443);
+        await _objects.CreateAsync(null, claims, ServiceClaims.NewClaim(claims, "10.96.0.1", "default", holder), CancellationToken.None);
+
+        await HookAsync("10.89.0.1", 6443);
+
+        // Strategies do not run here, so the new Service does not claim the address again.
+        Assert.Equal(isKept, await _objects.FindAsync(claims, "", "10.96.0.1", CancellationToken.None) is not null);
     }
 
     private Task HookAsync(string address, int port) =>

@@ -32,14 +32,30 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 
     public string Name => "bootstrap-controller";
 
+    private string ClusterIp => network.ClusterIps[0].Address(1).ToString();
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await EnsureAsync(ServiceCIDRResource.Descriptor, "", Range(), cancellationToken);
+        await ReleaseUnusedClaimAsync(cancellationToken);
         await EnsureAsync(ServiceResource.Descriptor, Namespace, TheService(), cancellationToken);
         if (address is null || IPAddress.IsLoopback(IPAddress.Parse(address)))
             return; // no pod could reach it there
         await EnsureAsync(EndpointsResource.Descriptor, Namespace, TheEndpoints(), cancellationToken);
         await EnsureAsync(EndpointSliceResource.Descriptor, Namespace, TheSlice(), cancellationToken);
+    }
+
+    /// <summary>A failed creation of the Service can leave its claim behind, which would block every further attempt. If another server is
+    /// still creating the Service, <see cref="ServiceRepair"/> restores the claim.</summary>
+    private async Task ReleaseUnusedClaimAsync(CancellationToken cancellationToken)
+    {
+        ResourceDescriptor claims = IPAddressResource.Descriptor;
+        var claim = (await reader.GetFreshAsync(claims, "", ClusterIp, cancellationToken))?.As<Machinery.Api.Types.Networking.IPAddress>();
+        if (claim?.Spec?.ParentRef is not { Resource: "services", Namespace: Namespace, Name: Service }
+            || await reader.GetFreshAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is not null)
+            return;
+        var options = new DeleteOptions { Preconditions = new Preconditions { Uid = claim.Uid } };
+        await writer.DeleteAsync(null, claims, "", ClusterIp, options, cancellationToken);
     }
 
     /// <summary>Creates the object, or brings its endpoints up to date.</summary>
@@ -81,7 +97,7 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
         Spec = new ServiceSpec
         {
             Type = "ClusterIP",
-            ClusterIP = network.ClusterIps[0].Address(1).ToString(),
+            ClusterIP = ClusterIp,
             Ports = [new ServicePort { Name = PortName, Protocol = "TCP", Port = 443, TargetPort = port }],
         },
     };
