@@ -159,6 +159,26 @@ public sealed class StaleEndpointsTests
         Assert.Contains(uid, deletion, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task EndpointsOfAUserAreDeletedWithTheirServiceUnlessTheyAreWrittenAfterwards()
+    {
+        await using var world = new ControllerWorld(paused: true);
+        var replaced = await world.CreateAsync(new Service { Metadata = Named("replaced"), Spec = new ServiceSpec() });
+        var gone = await world.CreateAsync(new Service { Metadata = Named("gone"), Spec = new ServiceSpec() });
+        await world.CreateAsync(new Endpoints { Metadata = Named("gone") });
+        await world.UntilCachedAsync<Service>(s => s.Name == "gone");
+
+        await world.DeleteAsync(replaced);
+        await world.CreateAsync(new Endpoints { Metadata = Named("replaced") });
+        await world.DeleteAsync(gone);
+        await world.UntilCachedAsync<Endpoints>(e => e.Name == "replaced");
+        world.Resume();
+
+        await world.Api.UntilAsync(() => world.All<Endpoints>().All(e => e.Name != "gone"), "the deletion");
+        await UntilReconciledAsync(world, "marker");
+        Assert.Contains(world.All<Endpoints>(), e => e.Name == "replaced");
+    }
+
     /// <summary>Waits for the Endpoints of another Service, which is queued after all earlier work.</summary>
     private static async Task UntilReconciledAsync(ControllerWorld world, string marker)
     {

@@ -65,7 +65,7 @@ public sealed class ServiceStrategy : DefaultingStrategy<Service>
         allocation.Drop(service.Spec);
         try
         {
-            // The controller deletes only its own Endpoints. Others would give their addresses to the next Service of this name.
+            // The controller can miss the deletion. A user's Endpoints would then give their addresses to the next Service of this name.
             await c.Writer.DeleteAsync(null, EndpointsResource.Descriptor, service.Namespace, service.Name, null, cancellationToken);
         }
         catch (StatusException)

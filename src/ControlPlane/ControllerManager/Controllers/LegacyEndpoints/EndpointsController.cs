@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Globalization;
 using MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -15,6 +17,9 @@ public sealed class EndpointsController : KeyedController
     private readonly ILister<Endpoints> _endpoints;
     private readonly ILister<Pod> _pods;
 
+    /// <summary>By key, the version at which a Service was deleted, until that has been reconciled.</summary>
+    private readonly ConcurrentDictionary<string, long> _deletions = new(StringComparer.Ordinal);
+
     public EndpointsController(ControllerContext context)
         : base(context, "endpoints-controller")
     {
@@ -23,6 +28,7 @@ public sealed class EndpointsController : KeyedController
         var pods = Watch<Pod>();
         endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _endpoints, _pods) = (services.Lister, endpoints.Lister, pods.Lister);
+        services.AddHandler(deleted: s => _deletions[s.Key] = VersionOf(s));
         EnqueueOnChange(services);
         endpoints.AddHandler(EndpointsWritten, (_, now) => EndpointsWritten(now), e => Queue.Add(e.Key));
         Resync(endpoints, e => Queue.Add(e.Key));
@@ -31,10 +37,21 @@ public sealed class EndpointsController : KeyedController
 
     protected override async Task ReconcileAsync(string key, CancellationToken cancellationToken)
     {
+        var deletedAt = _deletions.GetValueOrDefault(key);
+        await SyncAsync(key, deletedAt, cancellationToken);
+        _deletions.TryRemove(KeyValuePair.Create(key, deletedAt));
+    }
+
+    private static long VersionOf(IKubeObject o) => long.Parse(o.ResourceVersion, CultureInfo.InvariantCulture);
+
+    private async Task SyncAsync(string key, long deletedAt, CancellationToken cancellationToken)
+    {
         var existing = _endpoints.Get(key);
         if (_services.Get(key) is not { } service)
         {
-            if (existing is not null && EndpointsPlan.IsGenerated(existing)) await DeleteAsync(existing, cancellationToken);
+            // The API server can fail to delete a user's Endpoints with their Service. Newer ones are meant for the next Service.
+            if (existing is not null && (EndpointsPlan.IsGenerated(existing) || VersionOf(existing) < deletedAt))
+                await DeleteAsync(existing, cancellationToken);
             return;
         }
         if (!ServicePods.IsManaged(service))
