@@ -146,6 +146,22 @@ public sealed class DeploymentPlanTests
     }
 
     [Fact]
+    public void ARolloutHasADeadlineEvenIfItsFirstStatusWasNotWritten()
+    {
+        var world = new DeploymentWorld(Deployment(3, "v1"));
+        world.Settle();
+        world.Broken.Add("v2");
+        world.SetImage("v2");
+        var before = world.Deployment;
+        world.Step();
+
+        world.Deployment = before;
+        world.Settle();
+
+        Assert.NotNull(world.Step().CheckAgainAt);
+    }
+
+    [Fact]
     public void PausedDeploymentScalesButDoesNotRoll()
     {
         var world = new DeploymentWorld(Deployment(3, "v1"));

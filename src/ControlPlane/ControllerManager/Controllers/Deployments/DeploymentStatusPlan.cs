@@ -98,7 +98,8 @@ public static class DeploymentStatusPlan
         var who = current is null ? $"Deployment \"{deployment.Name}\"" : $"ReplicaSet \"{current.Name}\"";
         if (IsComplete(deployment, status))
             return Set(status, Progressing, "True", "NewReplicaSetAvailable", $"{who} has successfully progressed.", now);
-        if (MadeProgress(deployment.Status, status))
+        // Old pods after a complete rollout mean that another has begun, even if the status of its first step was not written.
+        if (known?.Reason == "NewReplicaSetAvailable" || MadeProgress(deployment.Status, status))
         {
             var moved = Set(status with { Conditions = Without(status.Conditions, Progressing) }, Progressing, "True", "ReplicaSetUpdated",
                 $"{who} is progressing.", now);
