@@ -41,6 +41,23 @@ public sealed class InterruptedWorkTests : IAsyncLifetime
         Assert.Equal(isDisruption, status.Conditions!.Any(c => c.Type == DisruptionTarget.Type));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_container_that_was_killed_for_a_restart_is_still_restarted(bool onlyInCheckpoint)
+    {
+        var running = await StartAsync();
+        (_world.Runtime.StopExitCode, _world.Runtime.PullError) = (0, "not found");
+        _pods!.Apply(Job.With(s => s with { Containers = [Container("main", "busybox:1.37")] }));
+        var waiting = await _world.SeeAsync(s => s.ContainerStatuses![0].State!.Waiting is not null);
+        await StopKubeletAsync();
+
+        var (stored, checkpointed) = onlyInCheckpoint ? (running, waiting) : (waiting, running);
+        var status = await RestartAsync(stored, checkpointed, s => s.Phase != "Running" || s.ContainerStatuses![0].RestartCount == 1);
+
+        Assert.Equal("Running", status.Phase);
+    }
+
     private Task<PodStatus> StartAsync()
     {
         var services = _world.Services();
