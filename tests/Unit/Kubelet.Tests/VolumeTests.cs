@@ -26,6 +26,28 @@ public sealed class VolumeTests : IDisposable
     }
 
     [Fact]
+    public void A_write_that_was_interrupted_before_the_links_is_finished()
+    {
+        var writer = new AtomicWriter(_time);
+        writer.Write(_folder, Files(("a", "1")), null);
+        File.Delete(Path.Combine(_folder, "a"));
+        var old = Directory.CreateDirectory(Path.Combine(_folder, "..old")).FullName;
+        writer.Write(_folder, Files(("a", "1")), null);
+        Assert.Equal("1", Read("a"));
+        Assert.False(Directory.Exists(old));
+    }
+
+    [Fact]
+    public async Task A_volume_whose_first_write_was_interrupted_is_not_mounted_empty()
+    {
+        await using var world = new WorkerWorld { ObjectsAway = true };
+        var services = world.Services();
+        var pod = Samples.Pod().Mounting(new Volume { Name = "v", ConfigMap = new() { Name = "cfg" } });
+        Directory.CreateDirectory(services.Paths.Volume(pod.Uid, "kubernetes.io/configmap", "v"));
+        await Assert.ThrowsAsync<VolumeException>(() => services.Volumes.SetUpAsync(pod, services.Node.Facts(pod, []), default));
+    }
+
+    [Fact]
     public void An_update_keeps_the_mount_points_of_nested_volumes()
     {
         var writer = new AtomicWriter(_time);

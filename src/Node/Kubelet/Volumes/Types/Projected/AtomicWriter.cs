@@ -15,7 +15,7 @@ public sealed class AtomicWriter(TimeProvider time)
 
     /// <summary>Makes the folder hold exactly these files. If two have the same path, the last one counts.</summary>
     /// <param name="group">Group that gets to read the files, or null.</param>
-    /// <returns>False when it already did.</returns>
+    /// <returns>False if the content was unchanged.</returns>
     public bool Write(string folder, IReadOnlyDictionary<string, VolumeFile> contents, long? group)
     {
         var files = new Dictionary<string, VolumeFile>(StringComparer.Ordinal);
@@ -23,22 +23,18 @@ public sealed class AtomicWriter(TimeProvider time)
         Directory.CreateDirectory(folder, FolderMode);
         var link = new FileInfo(Path.Combine(folder, Data));
         var current = link.LinkTarget is { } target ? Path.Combine(folder, target) : null;
-        if (current is not null && Same(current, files)) return false;
-        var stamp = $"..{time.GetUtcNow().ToString("yyyy_MM_dd_HH_mm_ss", CultureInfo.InvariantCulture)}.{Random.Shared.NextInt64(1_000_000_000):D9}";
+        var isChanged = current is null || !Same(current, files);
         try
         {
-            Fill(Path.Combine(folder, stamp), files, group);
-            var temporary = Path.Combine(folder, NewData);
-            File.Delete(temporary);
-            File.CreateSymbolicLink(temporary, stamp);
-            Posix.Rename(temporary, link.FullName);
+            if (isChanged) Swap(folder, files, group);
+            // Even if the content is unchanged, because the previous call may have been interrupted after the swap.
             Link(folder, files.Keys);
         }
         finally
         {
             RemoveStale(folder, new FileInfo(link.FullName).LinkTarget);
         }
-        return true;
+        return isChanged;
     }
 
     public static bool HasContent(string folder) => Directory.Exists(Path.Combine(folder, Data));
@@ -51,6 +47,17 @@ public sealed class AtomicWriter(TimeProvider time)
         Fill(staging, new Dictionary<string, VolumeFile>(StringComparer.Ordinal) { ["file"] = file }, group);
         Posix.Rename(Path.Combine(staging, "file"), target);
         Directory.Delete(staging);
+    }
+
+    private void Swap(string folder, IReadOnlyDictionary<string, VolumeFile> files, long? group)
+    {
+        var now = time.GetUtcNow().ToString("yyyy_MM_dd_HH_mm_ss", CultureInfo.InvariantCulture);
+        var stamp = $"..{now}.{Random.Shared.NextInt64(1_000_000_000):D9}";
+        Fill(Path.Combine(folder, stamp), files, group);
+        var temporary = Path.Combine(folder, NewData);
+        File.Delete(temporary);
+        File.CreateSymbolicLink(temporary, stamp);
+        Posix.Rename(temporary, Path.Combine(folder, Data));
     }
 
     // The content before this one, and what an attempt that failed has left.

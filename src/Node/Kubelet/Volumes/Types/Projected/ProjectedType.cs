@@ -30,7 +30,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         {
             return await UpdateAsync(context, mounted, cancellationToken);
         }
-        catch (ObjectUnavailableException e) when (!e.IsOverLimit && Directory.Exists(folder))
+        catch (ObjectUnavailableException e) when (!e.IsOverLimit && AtomicWriter.HasContent(folder))
         {
             // What is on disk was right when it was last seen: a pod must be able to restart without the API server.
             return mounted with { RefreshAt = context.Now + RetryInterval };
