@@ -62,6 +62,15 @@ public sealed class PodPlannerTests
         Assert.True(PodPlanner.Plan(pod, State(Running(init), Exited(debug.AsContainer(), 1)), Healthy).IsNoOp);
     }
 
+    [Fact]
+    public void An_ephemeral_container_that_was_only_created_is_started()
+    {
+        var debug = new EphemeralContainer { Name = "debug", Image = "busybox:1.36" };
+        var pod = Pod(Main).With(s => s with { EphemeralContainers = [debug] });
+        var state = State(Running(Main), Running(debug.AsContainer()) with { Phase = ContainerPhase.Created });
+        Assert.Equal(["debug"], Names(PodPlanner.Plan(pod, state, Healthy).StartEphemeral));
+    }
+
     [Theory]
     [InlineData("Always", 0, true)]
     [InlineData("Always", 1, true)]
