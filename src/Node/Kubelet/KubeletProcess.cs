@@ -50,7 +50,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _objects = new ReferencedObjects(parts.Client, ServerSeen, parts.Time, parts.Log, uids => _pods!.RefreshVolumes(uids));
         _tokens = new TokenSource(parts.Client, ServerSeen, parts.Time);
         _checkpoint = new PodCheckpoint(parts.Paths, parts.Log);
-        _status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => _checkpoint.Save(pod with { Status = status }));
+        _status = new StatusManager(parts.Client, parts.Time, parts.Log, (pod, status) => _pods!.SaveStatus(pod, status));
         _unusedImages = new ImageCollector(parts.Runtime, parts.Runtime, CriRuntime.PauseImage, parts.Time, parts.Log);
         var access = new ImageAccess(parts.Paths.ImageAccess);
         _images = new ImagePuller(parts.Runtime, _objects, Doubling(), parts.Events, parts.Time,

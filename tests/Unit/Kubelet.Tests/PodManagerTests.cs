@@ -11,6 +11,7 @@ public sealed class PodManagerTests : IAsyncLifetime
     private readonly CancellationTokenSource _stop = new();
     private readonly PodManager _pods;
     private readonly PodServices _services;
+    private readonly PodCheckpoint _checkpoint;
     private MiniKube.Machinery.Api.Types.Core.Node _node = new() { Metadata = new ObjectMeta { Name = "node-1" } };
 
     public PodManagerTests()
@@ -18,7 +19,8 @@ public sealed class PodManagerTests : IAsyncLifetime
         var services = _world.Services();
         var allocatable = new Dictionary<string, Quantity> { ["cpu"] = new("4") };
         _services = services with { Node = services.Node with { Allocatable = allocatable } };
-        _pods = new PodManager(_services, new PodCheckpoint(_services.Paths, NullLogger.Instance), () => _node);
+        _checkpoint = new PodCheckpoint(_services.Paths, NullLogger.Instance);
+        _pods = new PodManager(_services, _checkpoint, () => _node);
         _pods.Start(_stop.Token);
     }
 
@@ -167,6 +169,24 @@ public sealed class PodManagerTests : IAsyncLifetime
         await _stop.CancelAsync();
         await _pods.DrainAsync();
         Assert.True(_world.Runtime.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_new_status_is_checkpointed_unless_the_pod_was_removed(bool isRemoved)
+    {
+        _pods.Apply(Pod());
+        var status = await _world.SeeAsync(s => s.Phase == "Running");
+        _world.Runtime.Stopping = _ => Task.FromException(new RuntimeException("Unavailable", "connection refused"));
+        if (isRemoved) _pods.Remove(Pod().Uid);
+
+        _pods.SaveStatus(Pod(), status with { Message = "new" });
+
+        var writing = _checkpoint.RunAsync(_stop.Token); // writes what is pending before it first waits
+        await _stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => writing);
+        Assert.Equal(isRemoved ? [] : ["new"], _checkpoint.Load().Select(p => p.Status?.Message ?? ""));
     }
 
     private EvictionLoop OnFullDisk(Func<CancellationToken, Task<bool>> freeDisk) =>
