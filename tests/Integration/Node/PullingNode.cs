@@ -23,15 +23,16 @@ public sealed class PullingNode : IAsyncLifetime, IDisposable
 
     private ImageAccess Access => new(_folder["access"]);
 
-    private string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
+    public string Socket => new ClusterPaths(_folder.Path).ContainerdSocket(1);
 
     public async Task InitializeAsync()
     {
         _containerd = await RunningContainerd.StartAsync(new ClusterPaths(_folder.Path));
         _channel = CriRuntime.Connect(Socket);
-        var images = await LocalImages.EnsureAsync(_folder.Path, default);
-        await NodeImages.ImportAsync(Socket, _folder.Path, [images], TimeProvider.System, default);
+        await ImportAsync(await LocalImages.EnsureAsync(_folder.Path, default));
     }
+
+    public Task<bool> ImportAsync(string archive) => NodeImages.ImportAsync(Socket, [archive], TimeProvider.System, default);
 
     public Task<Image> PullAsync(string name, AuthConfig? credentials = null, ImageShares? shares = null, string owner = "owner",
         CancellationToken cancellationToken = default, PullMemory? memory = null) =>

@@ -135,7 +135,7 @@ public sealed class RunningNode : IAsyncDisposable
         _containerd = await RunningContainerd.StartAsync(new ClusterPaths(_folder.Path), runc);
         _channel = GrpcChannels.Open("unix://" + Socket);
         var images = await LocalImages.EnsureAsync(_folder.Path, CancellationToken.None);
-        await NodeImages.ImportAsync(Socket, _folder.Path, [images], TimeProvider.System, CancellationToken.None);
+        await NodeImages.ImportAsync(Socket, [images], TimeProvider.System, CancellationToken.None);
     }
 
     private void StartKubelet(string spec, TimeProvider time)

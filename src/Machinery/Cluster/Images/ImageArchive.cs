@@ -21,6 +21,8 @@ public sealed record ImageSpec(IReadOnlyList<string> Names, IReadOnlyList<string
 /// </summary>
 public static class ImageArchive
 {
+    private const string Manifest = "manifest.json";
+
     public static void Write(string file, IReadOnlyList<ImageSpec> images)
     {
         var temporary = file + ".tmp";
@@ -28,10 +30,23 @@ public static class ImageArchive
         {
             var manifest = new JsonArray();
             foreach (var image in images) manifest.Add((JsonNode)WriteImage(archive, image));
-            Add(archive, "manifest.json", JsonBytes(manifest));
+            Add(archive, Manifest, JsonBytes(manifest));
         }
 
         File.Move(temporary, file, overwrite: true);
+    }
+
+    /// <summary>The names of the images in an archive that <see cref="Write"/> has written.</summary>
+    public static IReadOnlyList<string> NamesIn(string file)
+    {
+        using var archive = new TarReader(File.OpenRead(file));
+        while (archive.GetNextEntry() is { } entry)
+        {
+            if (entry is { Name: Manifest, DataStream: { } json })
+                return [.. JsonNode.Parse(json)!.AsArray().SelectMany(image => image!["RepoTags"]!.AsArray().GetValues<string>())];
+        }
+
+        throw new ClusterException($"{file} is not an image archive");
     }
 
     private static JsonObject WriteImage(TarWriter archive, ImageSpec image)

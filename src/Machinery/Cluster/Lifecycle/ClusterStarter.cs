@@ -75,6 +75,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await StartAsync("components", [.. processes.Except(first)], cancellationToken).ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
+        await Task.WhenAll(_spec.NodeNumbers.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
@@ -210,10 +211,17 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     private async Task<int> ImportImagesAsync(NodeImageSet images, CancellationToken cancellationToken)
     {
         string[] archives = [images.Local, images.Addons.EnsureArchive(_paths.Images)];
-        var imported = await Task.WhenAll(_spec.NodeNumbers.Select(n => NodeImages.ImportAsync(_paths.ContainerdSocket(n), _paths.Node(n),
+        var imported = await Task.WhenAll(_spec.NodeNumbers.Select(n => NodeImages.ImportAsync(_paths.ContainerdSocket(n),
             ClusterNetwork.IsControlPlaneNode(n) ? [.. archives, images.ControlPlane!.EnsureArchive(_paths.Images)] : archives, time,
             cancellationToken))).ConfigureAwait(false);
         return imported.Count(done => done);
+    }
+
+    /// <summary>Each changed build has new images. Pods need the old ones until they have been replaced.</summary>
+    private async Task RemoveOldImagesAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
+    {
+        foreach (var image in new[] { images.Addons, images.ControlPlane }.OfType<ProgramImage>())
+            await NodeImages.RemoveOtherTagsAsync(_paths.ContainerdSocket(node), image.Name, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
