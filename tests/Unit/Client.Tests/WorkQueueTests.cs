@@ -153,6 +153,20 @@ public sealed class WorkQueueTests
         Assert.Equal(3, tries);
     }
 
+    [Fact]
+    public async Task No_timer_keeps_a_queue_alive_after_its_loop_has_ended()
+    {
+        var time = new OneTimer();
+        var queue = new WorkQueue<string>(time);
+        queue.AddAfter("weekly", TimeSpan.FromDays(7));
+
+        await ReconcileLoop.RunAsync(queue, 1, (_, _) => Task.CompletedTask, NullLogger.Instance, new CancellationToken(canceled: true));
+
+        Assert.False(time.IsSet);
+        queue.AddAfter("weekly", TimeSpan.FromDays(7));
+        Assert.True(time.IsSet);
+    }
+
     private static int RetriedAfter(WorkQueue<string> queue, FakeTimeProvider time)
     {
         queue.AddRateLimited("a");
@@ -163,6 +177,26 @@ public sealed class WorkQueueTests
             var got = queue.GetAsync(None).AsTask().GetAwaiter().GetResult();
             queue.Done(got);
             return seconds;
+        }
+    }
+
+    private sealed class OneTimer : TimeProvider
+    {
+        public bool IsSet { get; private set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) => new Timer(this);
+
+        private sealed class Timer(OneTimer time) : ITimer
+        {
+            public bool Change(TimeSpan dueTime, TimeSpan period)
+            {
+                time.IsSet = dueTime != Timeout.InfiniteTimeSpan;
+                return true;
+            }
+
+            public void Dispose() => time.IsSet = false;
+
+            public ValueTask DisposeAsync() => ValueTask.CompletedTask;
         }
     }
 }

@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace MiniKube.Machinery.Client.WorkQueues;
 
 /// <summary>Keys that are added to a queue later. One timer is set to the earliest of them.</summary>
-[SuppressMessage("Design", "CA1001", Justification = "A queue lives as long as its process, and an idle timer holds nothing.")]
+[SuppressMessage("Design", "CA1001", Justification = "Clear stops the timer, and an idle timer holds nothing.")]
 internal sealed class DelayedKeys<TKey>
     where TKey : notnull
 {
@@ -45,6 +45,16 @@ internal sealed class DelayedKeys<TKey>
         lock (_gate)
         {
             if (_entries.Remove(key, out var entry)) _order.Remove(entry);
+        }
+    }
+
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _entries.Clear();
+            _order.Clear();
+            _timer.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
     }
 

@@ -8,14 +8,16 @@ public static class ReconcileLoop
 {
     /// <summary>
     /// Runs until cancelled. If a reconcile throws, the error is logged and the key is retried with growing delay. Success resets the
-    /// delay.
+    /// delay. Keys that are still delayed at the end are dropped.
     /// </summary>
-    public static Task RunAsync<TKey>(WorkQueue<TKey> queue, int workers, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
+    public static async Task RunAsync<TKey>(WorkQueue<TKey> queue, int workers, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
         CancellationToken cancellationToken)
-        where TKey : notnull =>
-        Task.WhenAll(
-            Enumerable.Range(0,
-                workers).Select(_ => Task.Run(() => WorkAsync(queue, reconcile, log, cancellationToken), CancellationToken.None)));
+        where TKey : notnull
+    {
+        await Task.WhenAll(Enumerable.Range(0, workers)
+            .Select(_ => Task.Run(() => WorkAsync(queue, reconcile, log, cancellationToken), CancellationToken.None)));
+        queue.DropDelays();
+    }
 
     private static async Task WorkAsync<TKey>(WorkQueue<TKey> queue, Func<TKey, CancellationToken, Task> reconcile, ILogger log,
         CancellationToken cancellationToken)

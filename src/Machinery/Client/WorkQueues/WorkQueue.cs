@@ -126,6 +126,16 @@ public sealed class WorkQueue<TKey>
         }
     }
 
+    /// <summary>Until its last delay has passed, the timer keeps the queue alive, and with it the controller and its caches.</summary>
+    internal void DropDelays()
+    {
+        lock (_gate)
+        {
+            _delayed.Clear();
+            _failures.Clear();
+        }
+    }
+
     /// <summary>The delay may be that of a retry, and then no worker would call <see cref="Forget"/>.</summary>
     private void DropDelay(TKey key)
     {
