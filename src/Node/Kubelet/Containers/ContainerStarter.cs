@@ -84,7 +84,7 @@ public sealed class ContainerStarter(
             var values = environment.ToDictionary(p => p.Key, p => p.Value, StringComparer.Ordinal);
             var mounts = ContainerMounts.Build(container, context.Volumes.ByName, values, subPaths).ToList();
             mounts.AddRange(new SystemFiles(paths, node).Write(context, container));
-            var message = TerminationFile(context.Pod, container, restartCount, mounts);
+            var message = TerminationFile(context, container, restartCount, mounts);
             Directory.CreateDirectory(Path.Combine(context.Sandbox.LogDirectory, container.Name));
             return Admit(new ContainerInputs
             {
@@ -151,13 +151,15 @@ public sealed class ContainerStarter(
         }
     }
 
-    private string TerminationFile(Pod pod, Container container, int restartCount, List<Cri.Mount> mounts)
+    private string TerminationFile(StartContext context, Container container, int restartCount, List<Cri.Mount> mounts)
     {
         var path = container.TerminationMessagePath ?? ContainerConfigs.DefaultTerminationMessagePath;
         if (path.Length == 0) return "";
-        var folder = paths.Container(pod.Uid, container.Name);
-        Directory.CreateDirectory(folder);
-        var file = Path.Combine(folder, $"{restartCount}-{Random.Shared.Next():x8}");
+        var folder = Directory.CreateDirectory(paths.Container(context.Pod.Uid, container.Name));
+        // The files of removed instances and failed attempts would use up the pod's disk.
+        var kept = context.Runtime.Containers.Where(c => c.Name == container.Name).Select(c => $"{c.RestartCount}");
+        foreach (var old in folder.GetFiles("*-*").Where(f => !kept.Contains(f.Name.Split('-')[0]))) old.Delete();
+        var file = Path.Combine(folder.FullName, $"{restartCount}-{Random.Shared.Next():x8}");
         File.WriteAllBytes(file, []);
         File.SetUnixFileMode(file, (UnixFileMode)0b110_110_110);
         mounts.Add(new Cri.Mount { ContainerPath = path, HostPath = file });
