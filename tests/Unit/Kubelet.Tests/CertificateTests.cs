@@ -76,6 +76,33 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task AReplacedCertificateIsRenewedByItsOwnDeadline()
+    {
+        var time = new TestTime();
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        await using var api = await EmptyApi.StartAsync();
+        await using var client = api.Client();
+        using var stop = new CancellationTokenSource();
+        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
+        Issue(days: 365);
+        var rotation = new CertificateRotation(client, file, CertificateTemplate.Client("n1"), time, NullLogger.Instance)
+            .RunAsync(stop.Token);
+
+        Issue(days: 1);
+        time.Advance(TimeSpan.FromHours(23).TotalSeconds);
+
+        await api.FirstRequest.WaitAsync(TimeSpan.FromMinutes(1));
+        await stop.CancelAsync();
+        await rotation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        void Issue(int days)
+        {
+            var issued = authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(days) });
+            file.Save(issued.CertificatePem, issued.PrivateKeyPem);
+        }
+    }
+
+    [Fact]
     public void ARequestContainsTheIdentityOfTheNodeAndItsAddresses()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -8,12 +8,15 @@ namespace MiniKube.Kubelet.Tests;
 internal sealed class EmptyApi : IAsyncDisposable
 {
     private readonly WebApplication _app;
+    private readonly TaskCompletionSource _firstRequest = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _asked;
 
     private EmptyApi(WebApplication app) => _app = app;
 
     /// <summary>The number of requests so far.</summary>
     public int Asked => Volatile.Read(ref _asked);
+
+    public Task FirstRequest => _firstRequest.Task;
 
     public static async Task<EmptyApi> StartAsync(params int[] firstCodes)
     {
@@ -24,6 +27,7 @@ internal sealed class EmptyApi : IAsyncDisposable
         app.Run(http =>
         {
             var number = Interlocked.Increment(ref api._asked);
+            api._firstRequest.TrySetResult();
             http.Response.StatusCode = number <= firstCodes.Length ? firstCodes[number - 1] : 404;
             return Task.CompletedTask;
         });

@@ -15,7 +15,7 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
 {
     /// <summary>How long to wait for the approval and the signer before making a new request.</summary>
     private static readonly TimeSpan SigningTimeout = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan LongestWait = TimeSpan.FromDays(1);
+    private static readonly TimeSpan LongestWait = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
@@ -32,7 +32,7 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
     {
         while (true)
         {
-            if (file.Current is { } current) await WaitUntilAsync(DeadlineOf(current, Random.Shared.NextDouble()), cancellationToken);
+            await WaitUntilDueAsync(Random.Shared.NextDouble(), cancellationToken);
             await RenewAsync(cancellationToken);
             // The new certificate is due at once if the authority expires soon, or the clocks of the machines differ much.
             await Task.Delay(LongestPause, time, cancellationToken);
@@ -46,9 +46,10 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
             await Task.Delay(pause, time, cancellationToken);
     }
 
-    private async Task WaitUntilAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    /// <summary>Waits in short steps, because an administrator can replace the certificate with one that expires earlier.</summary>
+    private async Task WaitUntilDueAsync(double random, CancellationToken cancellationToken)
     {
-        while (deadline - time.GetUtcNow() is { Ticks: > 0 } rest)
+        while (file.Current is { } current && DeadlineOf(current, random) - time.GetUtcNow() is { Ticks: > 0 } rest)
             await Task.Delay(rest < LongestWait ? rest : LongestWait, time, cancellationToken);
     }
 
