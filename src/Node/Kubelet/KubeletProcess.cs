@@ -230,7 +230,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         new OrphanCollector(_pods, _parts.Runtime, _volumes, _parts.Cgroups, _parts.Paths, _parts.Settings.CgroupRoot,
             _manifests?.Applied ?? Task.CompletedTask, _parts.Log),
         new LogRotation(_parts.Runtime, _parts.Settings.LogMaxBytes, _parts.Settings.LogMaxFiles, _parts.Time),
-        _unusedImages, Task.WhenAll(_source.Synced, _manifests?.Tried ?? Task.CompletedTask), () => Pressures().HasFullDisk,
+        _unusedImages, _images, Task.WhenAll(_source.Synced, _manifests?.Tried ?? Task.CompletedTask), () => Pressures().HasFullDisk,
         _parts.Time, _parts.Log);
 
     private EvictionLoop Eviction() => new(

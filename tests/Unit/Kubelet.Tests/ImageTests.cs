@@ -127,6 +127,31 @@ public sealed class ImageTests
     }
 
     [Fact]
+    public void The_access_record_of_a_removed_image_is_deleted_unless_it_is_recent()
+    {
+        var folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
+        try
+        {
+            var (access, name) = (new ImageAccess(folder), ImageName.Parse("ghcr.io/team/app:1")!);
+            access.Restrict(name, "sha256:kept");
+            var kept = Assert.Single(Directory.GetFiles(folder));
+            access.Pulled(Samples.Pod(), name, "sha256:gone", new Cri.AuthConfig { Username = "t" });
+            access.Forget(Samples.Pod().Uid);
+            var written = new DateTimeOffset(File.GetLastWriteTimeUtc(kept));
+
+            access.ForgetImagesExcept([], written.AddMinutes(1));
+            Assert.Equal(2, Directory.GetFiles(folder).Length);
+
+            access.ForgetImagesExcept(["sha256:kept"], written.AddDays(1));
+            Assert.Equal([kept], Directory.GetFiles(folder));
+        }
+        finally
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    [Fact]
     public void A_huge_name_is_refused() => Assert.Null(ImageName.Parse(new string('a', 2000)));
 
     [Fact]

@@ -8,10 +8,12 @@ namespace MiniKube.Node.Kubelet.Images;
 /// <summary>Remembers which images were pulled with credentials. A pod that does not have them must pull such an image, too, even if it is
 /// on the node, so that the registry decides. Images that everybody can pull, or that were there before, are for all pods.
 /// Thread-safe.</summary>
-/// <param name="folder">There is a file for each image that is not for all. Its lines name credentials and pods.</param>
+/// <param name="folder">There is a file for each image that is not for all. Its lines name the image, credentials and pods.</param>
 public sealed class ImageAccess(string folder)
 {
     private const int MaxLines = 1000;
+    private const string ImagePrefix = "image ";
+    private static readonly TimeSpan MinimumAge = TimeSpan.FromHours(1);
     private readonly Lock _gate = new();
 
     /// <summary>Where <see cref="RuntimePulls"/> saves the pulls in progress.</summary>
@@ -58,6 +60,23 @@ public sealed class ImageAccess(string folder)
         }
     }
 
+    /// <summary>Deletes the files of images that have been removed. Recent files stay: their images may be newer than the list, and would
+    /// become public.</summary>
+    /// <param name="ids">All images on the node.</param>
+    public void ForgetImagesExcept(IEnumerable<string> ids, DateTimeOffset now)
+    {
+        var present = ids.Select(id => ImagePrefix + id).ToHashSet(StringComparer.Ordinal);
+        lock (_gate)
+        {
+            foreach (var file in Directory.Exists(folder) ? Directory.GetFiles(folder) : [])
+            {
+                if (now.UtcDateTime - File.GetLastWriteTimeUtc(file) < MinimumAge) continue;
+                var image = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(ImagePrefix, StringComparison.Ordinal));
+                if (image is not null && !present.Contains(image)) File.Delete(file);
+            }
+        }
+    }
+
     /// <summary>Writes a file durably, because losing it in a power failure would make a private image public.</summary>
     public static void WriteDurably(string path, IEnumerable<string> lines)
     {
@@ -82,8 +101,9 @@ public sealed class ImageAccess(string folder)
         lock (_gate) return File.Exists(FileOf(name, id)) ? File.ReadAllLines(FileOf(name, id)) : null;
     }
 
-    private void Add(ImageName name, string id, params string[] lines)
+    private void Add(ImageName name, string id, params string[] users)
     {
+        string[] lines = [ImagePrefix + id, .. users];
         lock (_gate)
         {
             KubeletPaths.MakePrivate(folder);

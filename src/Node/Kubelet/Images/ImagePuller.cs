@@ -114,6 +114,10 @@ public sealed class ImagePuller(
         foreach (var key in _failures.Keys.Where(k => k.StartsWith(podUid + "/", StringComparison.Ordinal))) Forget(key);
     }
 
+    /// <exception cref="RuntimeException">The runtime did not answer.</exception>
+    public async Task ForgetRemovedImagesAsync(CancellationToken cancellationToken) =>
+        access.ForgetImagesExcept((await images.ListImagesAsync(cancellationToken)).Select(image => image.Id), time.GetUtcNow());
+
     private void Forget(string key)
     {
         _failures.TryRemove(key, out _);
