@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Hosting.Metrics;
 using MiniKube.Node.Proxy.Commands;
@@ -28,7 +29,7 @@ public sealed partial class EndpointConnections(ProxyOptions options, ICommandRu
     /// the time.</summary>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        var begin = time.GetUtcNow();
+        var begin = time.GetSteadyNow();
         lock (_gate)
         {
             if (_isReading || begin < _next) return;
@@ -45,7 +46,7 @@ public sealed partial class EndpointConnections(ProxyOptions options, ICommandRu
         }
         finally
         {
-            var pause = (time.GetUtcNow() - begin) * 10;
+            var pause = (time.GetSteadyNow() - begin) * 10;
             lock (_gate) (_isReading, _next) = (false, begin + (pause > ShortestPause ? pause : ShortestPause));
         }
     }

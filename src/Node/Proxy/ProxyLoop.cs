@@ -100,11 +100,11 @@ public sealed class ProxyLoop
         _ => CheckAsync(cancellationToken),
     };
 
-    private async Task SyncRulesAsync(CancellationToken cancellationToken)
+    internal async Task SyncRulesAsync(CancellationToken cancellationToken)
     {
-        var wait = _lastRules + _options.IptablesMinSyncPeriod - _time.GetUtcNow();
+        var wait = _lastRules + _options.IptablesMinSyncPeriod - _time.GetSteadyNow();
         if (wait > TimeSpan.Zero) await Task.Delay(wait, _time, cancellationToken);
-        _lastRules = _time.GetUtcNow();
+        _lastRules = _time.GetSteadyNow();
         var started = _time.GetTimestamp();
         _healthChecks.SyncStarted();
         var writing = Task.WhenAll(_families.Select(rules => WriteAsync(rules, cancellationToken)));
