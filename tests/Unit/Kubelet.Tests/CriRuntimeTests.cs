@@ -19,6 +19,15 @@ public sealed class CriRuntimeTests
     }
 
     [Fact]
+    public async Task The_latest_attempt_comes_first_even_if_the_clock_was_set_back()
+    {
+        using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new SetBackRuntime() });
+        var runtime = new CriRuntime(channel, TimeProvider.System);
+        Assert.Equal([1u, 0u], (await runtime.ListPodSandboxesAsync("p", default)).Select(s => s.Metadata.Attempt));
+        Assert.Equal([1u, 0u], (await runtime.ListContainersAsync("p", default)).Select(c => c.Metadata.Attempt));
+    }
+
+    [Fact]
     public async Task Images_are_listed_even_if_the_list_is_too_large()
     {
         using var channel = GrpcChannel.ForAddress("http://runtime", new GrpcChannelOptions { HttpHandler = new HugeImageRuntime() });
@@ -54,6 +63,21 @@ public sealed class CriRuntimeTests
                 _ => new Cri.ListContainerStatsResponse { Stats = { new Cri.ContainerStats() } },
             });
         }
+    }
+
+    /// <summary>Each second attempt has an earlier creation time than the first.</summary>
+    private sealed class SetBackRuntime : HttpMessageHandler
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(Response(StatusCode.OK, request.RequestUri!.Segments[^1] == "ListPodSandbox"
+                ? new Cri.ListPodSandboxResponse { Items = { Sandbox(0), Sandbox(1) } }
+                : new Cri.ListContainersResponse { Containers = { Container(0), Container(1) } }));
+
+        private static Cri.PodSandbox Sandbox(uint attempt) =>
+            new() { Metadata = new() { Attempt = attempt }, CreatedAt = 9 - attempt, Labels = { [RuntimeLabels.PodUid] = "p" } };
+
+        private static Cri.Container Container(uint attempt) =>
+            new() { Metadata = new() { Attempt = attempt }, CreatedAt = 9 - attempt, Labels = { [RuntimeLabels.PodUid] = "p" } };
     }
 
     private sealed class ElapsedTime : TimeProvider

@@ -69,7 +69,8 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     private async Task<IReadOnlyList<Cri.PodSandbox>> ListAsync(Cri.PodSandboxFilter filter, CancellationToken cancellationToken)
     {
         var response = await Call(_runtime.ListPodSandboxAsync(new() { Filter = filter }, Options(cancellationToken)), cancellationToken);
-        return [.. response.Items.Where(s => s.Labels.ContainsKey(RuntimeLabels.PodUid)).OrderByDescending(s => s.CreatedAt)];
+        return [.. response.Items.Where(s => s.Labels.ContainsKey(RuntimeLabels.PodUid))
+            .OrderByDescending(s => (s.Metadata?.Attempt, s.CreatedAt))];
     }
 
     public async Task<Cri.PodSandboxStatus?> PodSandboxStatusAsync(string id, CancellationToken cancellationToken)
@@ -141,7 +142,8 @@ public sealed partial class CriRuntime(GrpcChannel channel, TimeProvider time) :
     private async Task<IReadOnlyList<Cri.Container>> ListAsync(Cri.ContainerFilter filter, CancellationToken cancellationToken)
     {
         var response = await Call(_runtime.ListContainersAsync(new() { Filter = filter }, Options(cancellationToken)), cancellationToken);
-        return [.. response.Containers.Where(c => c.Labels.ContainsKey(RuntimeLabels.PodUid)).OrderByDescending(c => c.CreatedAt)];
+        return [.. response.Containers.Where(c => c.Labels.ContainsKey(RuntimeLabels.PodUid))
+            .OrderByDescending(c => (c.Metadata?.Attempt, c.CreatedAt))];
     }
 
     public async Task<Cri.ContainerStatus?> ContainerStatusAsync(string id, CancellationToken cancellationToken)

@@ -76,7 +76,7 @@ public sealed record ContainerRecord
     public bool Succeeded => Phase == ContainerPhase.Exited && ExitCode == 0;
 }
 
-/// <summary>Everything the runtime knows about one pod, newest first.</summary>
+/// <summary>Everything the runtime knows about one pod. Sandboxes, and containers of the same name, are listed newest first.</summary>
 public sealed record PodRuntimeState
 {
     public static PodRuntimeState Empty { get; } = new();
