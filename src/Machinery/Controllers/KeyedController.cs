@@ -37,6 +37,9 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 
+    /// <summary>For times that are kept only in memory; see <see cref="SteadyClock"/>.</summary>
+    protected DateTimeOffset SteadyNow => context.Time.GetSteadyNow();
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await Task.WhenAll(_synced.Select(wait => wait(cancellationToken)));
@@ -112,10 +115,12 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Enqueues the key again at this time; null does nothing. Without <see cref="EnqueueOnChange{T}"/>, the controller must
     /// cancel a distant time itself when the object is deleted.</summary>
-    protected void EnqueueAt(string key, DateTimeOffset? time)
+    protected void EnqueueAt(string key, DateTimeOffset? time) => EnqueueAfter(key, time - Now);
+
+    /// <summary>Like <see cref="EnqueueAt"/>, but after a delay.</summary>
+    protected void EnqueueAfter(string key, TimeSpan? delay)
     {
-        if (time is not { } at) return;
-        var wait = at - Now;
+        if (delay is not { } wait) return;
         Queue.AddAfter(key, wait > TimeSpan.Zero ? wait : TimeSpan.FromMilliseconds(1));
     }
 

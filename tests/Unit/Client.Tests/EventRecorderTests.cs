@@ -72,6 +72,15 @@ public sealed class EventRecorderTests
     }
 
     [Fact]
+    public void An_object_keeps_its_allowance_when_the_clock_is_set_back()
+    {
+        var correlator = new EventCorrelator("c", null, new FakeTimeProvider());
+        var recorded = RecordedEvent.Of(Subject, "Normal", "Started", "same", DateTimeOffset.UnixEpoch.AddDays(1));
+        Assert.NotNull(correlator.Correlate(recorded));
+        Assert.NotNull(correlator.Correlate(recorded with { At = DateTimeOffset.UnixEpoch }));
+    }
+
+    [Fact]
     public async Task Recording_never_blocks_even_when_nobody_writes()
     {
         await using var api = await FakeApi.StartAsync();

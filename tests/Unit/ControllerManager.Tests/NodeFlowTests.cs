@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.Client.Tests;
 using MiniKube.ControllerManager.Tests.World;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
@@ -99,6 +100,20 @@ public sealed class NodeFlowTests
         await UntilMarkedAsync("a");
 
         Task UntilMarkedAsync(string name) => world.Api.UntilAsync(() => !world.All<Pod>().Single(p => p.Name == name).IsReady, "a mark");
+    }
+
+    [Fact]
+    public void A_silent_node_is_late_although_the_clock_was_set_back()
+    {
+        var time = new AdjustableTime();
+        var health = new NodeHealth(time);
+        health.LastHeard("n1");
+
+        time.SetBack(TimeSpan.FromHours(1));
+        time.Advance(TimeSpan.FromMinutes(2));
+
+        var status = new NodeStatus { Conditions = [new() { Type = "Ready", Status = "True", LastHeartbeatTime = Now }] };
+        Assert.True(health.Reported(new Node { Metadata = new() { Name = "n1" }, Status = status }, TimeSpan.FromMinutes(1)));
     }
 
     [Fact]

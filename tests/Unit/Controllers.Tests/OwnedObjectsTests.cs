@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
+using MiniKube.Client.Tests;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -145,12 +145,13 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
     [Fact]
     public async Task An_owner_is_enqueued_when_an_expected_event_never_comes()
     {
-        var time = new FakeTimeProvider();
+        var time = new AdjustableTime();
         var (expectations, queue) = (new Expectations(time), new WorkQueue<string>(time));
         var (owned, owner) = (PodsOfSecrets(expectations, queue: queue), await CreateSecretAsync());
         expectations.ExpectCreations(owner.Uid, 1);
         Assert.False((await owned.ClaimAsync(owner, default)).UpToDate);
 
+        time.SetBack(TimeSpan.FromHours(1));
         time.Advance(TimeSpan.FromMinutes(5));
 
         Assert.Equal(1, queue.Count);

@@ -74,6 +74,22 @@ public sealed class AccessReviewsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_answer_expires_although_the_clock_was_set_back()
+    {
+        await using var client = Client();
+        var time = new TestTime();
+        var reviews = new AccessReviews(client, "n1", time);
+        var logs = Request("GET", "/containerLogs/default/web/app", "Bearer secret");
+        await reviews.CheckAsync(logs, null);
+
+        time.SetBack(TimeSpan.FromHours(1));
+        time.Advance(60);
+        await reviews.CheckAsync(logs, null);
+
+        Assert.Equal(2, _asked.Count);
+    }
+
+    [Fact]
     public async Task Nobody_passes_a_review_that_fails()
     {
         await using var api = await EmptyApi.StartAsync();

@@ -30,6 +30,24 @@ public sealed class BackOffTests
         Assert.Equal(TimeSpan.FromSeconds(10), backOff.Get("k"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_delay_ends_although_the_clock_was_set_back(bool isSeenBefore)
+    {
+        var backOff = new BackOff(TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(5), _time);
+        backOff.Next("k", _time.Now);
+        _time.Advance(1);
+        var failed = _time.Now;
+        if (isSeenBefore) backOff.Remaining("k", failed);
+
+        _time.SetBack(TimeSpan.FromHours(1));
+
+        Assert.Equal(TimeSpan.FromSeconds(10), backOff.Remaining("k", failed));
+        _time.Advance(10);
+        Assert.Equal(TimeSpan.Zero, backOff.Remaining("k", failed));
+    }
+
     [Fact]
     public void A_pods_entries_are_forgotten_together()
     {

@@ -157,6 +157,20 @@ public sealed class RecoveryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_container_that_started_before_the_clock_was_set_back_is_probed()
+    {
+        var probe = new Probe { InitialDelaySeconds = 5 };
+        var loop = new ProbeLoop(new ProbeTarget(Pod(Main), Main, "main-1", ""), ProbeKind.Startup, probe, _world.Time.Now.AddHours(1),
+            _world, new ProbeResults(), new ProbeMetrics(), _world, _world.Time, () => { });
+
+        var probing = loop.RunAsync(CancellationToken.None);
+        Assert.False(probing.IsCompleted);
+        _world.Time.Advance(5);
+
+        await probing.WaitAsync(TimeSpan.FromSeconds(30));
+    }
+
+    [Fact]
     public async Task The_startup_probe_of_a_started_container_does_not_run_again()
     {
         var results = new ProbeResults();

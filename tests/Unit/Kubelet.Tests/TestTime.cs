@@ -5,10 +5,14 @@ internal sealed class TestTime : TimeProvider
 {
     private readonly Lock _gate = new();
     private readonly List<TestTimer> _timers = [];
+    private TimeSpan _behind;
 
     public DateTimeOffset Now { get; set; } = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    public override DateTimeOffset GetUtcNow() => Now;
+    public override DateTimeOffset GetUtcNow() => Now - _behind;
+
+    /// <summary>Sets the wall clock back. <see cref="Now"/>, timestamps and timers are not affected.</summary>
+    public void SetBack(TimeSpan step) => _behind += step;
 
     public override long GetTimestamp() => Now.UtcTicks;
 

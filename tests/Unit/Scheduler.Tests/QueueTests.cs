@@ -43,6 +43,16 @@ public sealed class QueueTests : IDisposable
     }
 
     [Fact]
+    public async Task Backoff_ends_although_the_clock_was_set_back()
+    {
+        Queue.AddOrUpdate(Make.Info(Make.Pod("p")));
+        Queue.Reject(await Queue.PopAsync(default), new HashSet<string>());
+        _world.Time.SetBack(TimeSpan.FromHours(1));
+        _world.Time.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(1, Queue.Count(QueuePlace.Active));
+    }
+
+    [Fact]
     public async Task Only_events_that_may_help_the_rejecting_plugin_move_a_pod()
     {
         await RejectAsync(Make.Pod("p", cpu: "2"), NodeResourcesFit.PluginName);

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
+using MiniKube.Client.Tests;
 using MiniKube.ControlPlane.Scheduler;
 using MiniKube.ControlPlane.Scheduler.Cache;
 using MiniKube.ControlPlane.Scheduler.Configuration;
@@ -51,7 +51,7 @@ internal sealed class World : IPodBinder, IPreemptionWriter, IPodStatusWriter, I
         Watch = new ClusterWatch(Cache, Queue, p => _profiles.ContainsKey(p.SchedulerName), NullLogger.Instance);
     }
 
-    public FakeTimeProvider Time { get; } = new();
+    public AdjustableTime Time { get; } = new();
 
     public FakeStorage Storage { get; }
 

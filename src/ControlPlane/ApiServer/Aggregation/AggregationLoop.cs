@@ -47,9 +47,9 @@ internal sealed class AggregationLoop(AggregatedApis apis, CacheSet caches, IObj
             {
                 TimeSpan interval = apis.Current.All(a => a.Availability.IsAvailable) ? CheckInterval : RetryInterval;
                 await _changes.WaitAsync(_isStarted ? interval : TimeSpan.Zero, cancellationToken);
-                bool isDue = time.GetUtcNow() - checkedAt >= interval;
+                bool isDue = time.GetSteadyNow() - checkedAt >= interval;
                 if (isDue)
-                    checkedAt = time.GetUtcNow();
+                    checkedAt = time.GetSteadyNow();
                 await SyncAsync(isDue, cancellationToken);
             }
             catch (StatusException)

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 
@@ -24,8 +25,8 @@ internal sealed class AvailabilityCheck(TimeProvider time)
             byte[] answer = await ReadAnyAsync(api, url, Attempts, either.Token);
             byte[] hash = SHA256.HashData(answer);
             bool isSame = hash.AsSpan().SequenceEqual(api.ResourceListHash);
-            if (readsOpenApi || !isSame || api.OpenApi.IsDue(time.GetUtcNow()))
-                api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, time.GetUtcNow(), either.Token) };
+            if (readsOpenApi || !isSame || api.OpenApi.IsDue(time.GetSteadyNow()))
+                api = api with { OpenApi = await AggregatedOpenApi.ReadAsync(api, time.GetSteadyNow(), either.Token) };
             return isSame
                 ? api with { Availability = Availability.Passed }
                 : api with

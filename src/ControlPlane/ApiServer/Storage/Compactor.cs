@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
@@ -40,7 +41,7 @@ public sealed class Compactor(StoreClient client, TimeSpan interval, TimeSpan re
             {
                 try
                 {
-                    if (_pace.IsDue(time.GetUtcNow(), await client.SizeAsync(cancellationToken)))
+                    if (_pace.IsDue(time.GetSteadyNow(), await client.SizeAsync(cancellationToken)))
                         await CompactAsync(cancellationToken);
                 }
                 catch (RpcException e)

@@ -84,7 +84,7 @@ public sealed class ClusterCache(TimeProvider time)
         lock (_gate)
         {
             if (!_pods.TryGetValue(uid, out var placement) || !placement.Assumed) return;
-            var expires = time.GetUtcNow() + AssumedFor;
+            var expires = time.GetSteadyNow() + AssumedFor;
             _pods[uid] = placement with { Expires = expires };
             _expiries.Enqueue(uid, expires);
         }
@@ -138,7 +138,7 @@ public sealed class ClusterCache(TimeProvider time)
 
     private void Expire()
     {
-        var now = time.GetUtcNow();
+        var now = time.GetSteadyNow();
         while (_expiries.TryPeek(out var uid, out var at) && at <= now)
         {
             _expiries.Dequeue();

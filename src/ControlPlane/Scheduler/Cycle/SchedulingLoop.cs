@@ -151,7 +151,7 @@ public sealed class SchedulingLoop
         SchedulerLog.Bound(_parts.Log, queued.Pod.Key, choice.Node, queued.Attempts);
         _parts.Events.Event(queued.Pod, "Normal", "Scheduled", $"Successfully assigned {queued.Pod.Key} to {choice.Node}");
         _parts.Metrics.Attempted("scheduled", profile.SchedulerName, _parts.Time.GetElapsedTime(choice.Began));
-        _parts.Metrics.Scheduled(queued.Attempts, _parts.Time.GetUtcNow() - queued.Added);
+        _parts.Metrics.Scheduled(queued.Attempts, _parts.Time.GetSteadyNow() - queued.Added);
     }
 
     private void BindingFailed(Profile profile, QueuedPod queued, PluginStatus status, Choice choice)

@@ -1,4 +1,5 @@
 using MiniKube.ControlPlane.Scheduler.Framework;
+using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.Scheduler.Queue;
 
@@ -68,7 +69,7 @@ public sealed partial class SchedulingQueue
     {
         lock (_gate)
         {
-            var now = _time.GetUtcNow();
+            var now = _time.GetSteadyNow();
             while (_backoff.TryPeek(out var pod, out var until) && until <= now)
             {
                 _backoff.Dequeue();
@@ -92,10 +93,10 @@ public sealed partial class SchedulingQueue
 
     private void SetTimer()
     {
-        if (_unschedulable.Count > 0 && _nextSweep == DateTimeOffset.MaxValue) _nextSweep = _time.GetUtcNow() + SweepPeriod;
+        if (_unschedulable.Count > 0 && _nextSweep == DateTimeOffset.MaxValue) _nextSweep = _time.GetSteadyNow() + SweepPeriod;
         var next = _backoff.TryPeek(out _, out var until) && until < _nextSweep ? until : _nextSweep;
         if (next == DateTimeOffset.MaxValue) return;
-        var wait = next - _time.GetUtcNow();
+        var wait = next - _time.GetSteadyNow();
         _timer.Change(wait > TimeSpan.Zero ? wait + TimeSpan.FromMilliseconds(1) : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
     }
 }

@@ -124,7 +124,7 @@ public sealed partial class SchedulingQueue : IDisposable
         {
             if (!Contains(pod) || pod.Place != QueuePlace.InFlight) return;
             pod.RejectedBy = rejectedBy;
-            pod.Since = _time.GetUtcNow();
+            pod.Since = _time.GetSteadyNow();
             var missed = _events.Where(e => e.Number > pod.PoppedAt).Select(e => e.Change).ToList();
             var hasWaited = !_inFlight.Contains(pod); // see Waits
             if (rejectedBy.Count == 0 || hasWaited || missed.Exists(change => Helps(pod, change))) ToBackoff(pod);
@@ -144,7 +144,7 @@ public sealed partial class SchedulingQueue : IDisposable
 
     private void AddNew(PodInfo pod)
     {
-        var queued = new QueuedPod(pod, _time.GetUtcNow());
+        var queued = new QueuedPod(pod, _time.GetSteadyNow());
         _pods.Add(pod.Uid, queued);
         ToActive(queued);
     }
@@ -181,7 +181,7 @@ public sealed partial class SchedulingQueue : IDisposable
     private void ToBackoff(QueuedPod pod)
     {
         pod.BackoffUntil = pod.Since + Backoff(pod.Attempts);
-        if (pod.BackoffUntil <= _time.GetUtcNow())
+        if (pod.BackoffUntil <= _time.GetSteadyNow())
         {
             ToActive(pod);
             return;

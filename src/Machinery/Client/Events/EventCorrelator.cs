@@ -113,7 +113,8 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
             _allowances[key] = allowance = new Allowance { Left = Burst, Filled = recorded.At };
         }
 
-        allowance.Left = Math.Min(Burst, allowance.Left + ((recorded.At - allowance.Filled) / Refill));
+        var earned = Math.Max(0, (recorded.At - allowance.Filled) / Refill); // the clock may have been set back
+        allowance.Left = Math.Min(Burst, allowance.Left + earned);
         allowance.Filled = recorded.At;
         if (allowance.Left < 1) return false;
         allowance.Left--;

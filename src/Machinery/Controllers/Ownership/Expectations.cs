@@ -16,7 +16,7 @@ internal sealed class Expectations(TimeProvider time)
         lock (_gate)
         {
             if (!_byOwner.TryGetValue(owner, out var pending)) return true;
-            if ((pending.Creations > 0 || pending.Deletions.Count > 0) && time.GetUtcNow() - pending.Since < Expiry) return false;
+            if ((pending.Creations > 0 || pending.Deletions.Count > 0) && time.GetSteadyNow() - pending.Since < Expiry) return false;
             _byOwner.Remove(owner);
             return true;
         }
@@ -24,12 +24,12 @@ internal sealed class Expectations(TimeProvider time)
 
     public void ExpectCreations(string owner, int count)
     {
-        lock (_gate) _byOwner[owner] = new Outstanding(time.GetUtcNow()) { Creations = count };
+        lock (_gate) _byOwner[owner] = new Outstanding(time.GetSteadyNow()) { Creations = count };
     }
 
     public void ExpectDeletions(string owner, IEnumerable<string> uids)
     {
-        lock (_gate) _byOwner[owner] = new Outstanding(time.GetUtcNow()) { Deletions = [.. uids] };
+        lock (_gate) _byOwner[owner] = new Outstanding(time.GetSteadyNow()) { Deletions = [.. uids] };
     }
 
     /// <summary>Created objects appeared in the cache, or will never appear because creating them failed.</summary>

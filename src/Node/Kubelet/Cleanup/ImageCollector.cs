@@ -37,7 +37,7 @@ public sealed class ImageCollector(IContainerRuntime runtime, IImageService imag
     {
         using var running = await _locks.EnterAsync("images", cancellationToken);
         var removed = false;
-        var now = time.GetUtcNow();
+        var now = time.GetSteadyNow();
         var all = await images.ListImagesAsync(cancellationToken);
         var used = (await runtime.ListContainersAsync(null, cancellationToken))
             .SelectMany(c => new[] { c.ImageRef, c.Image?.Image ?? "" })

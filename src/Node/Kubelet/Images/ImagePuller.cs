@@ -101,9 +101,9 @@ public sealed class ImagePuller(
         catch (RuntimeException e)
         {
             events.Event(subject, "Warning", "Failed", $"Failed to pull image \"{text}\": {e.Message}");
-            _failures[key] = new Failure(time.GetUtcNow(), e.Message);
-            backOff.Next(key, time.GetUtcNow());
-            throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, time.GetUtcNow()));
+            _failures[key] = failure = new Failure(time.GetUtcNow(), e.Message);
+            backOff.Next(key, failure.At);
+            throw new StartException("ErrImagePull", e.Message, backOff.Remaining(key, failure.At));
         }
     }
 

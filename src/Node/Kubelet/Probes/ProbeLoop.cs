@@ -15,7 +15,9 @@ public sealed class ProbeLoop(
     {
         // The container may have started before this kubelet did.
         if (kind == ProbeKind.Startup && results.Get(target.ContainerId, kind) == ProbeVerdict.Success) return;
-        var first = startedAt + TimeArithmetic.WaitOfSeconds(probe.InitialDelaySeconds ?? 0) - time.GetUtcNow();
+        var first = TimeArithmetic.WaitOfSeconds(probe.InitialDelaySeconds ?? 0);
+        // The start is in the future if the clock was set back.
+        if (time.GetUtcNow() - startedAt is { Ticks: > 0 } age) first -= age;
         if (first > TimeSpan.Zero) await Task.Delay(first, time, cancellationToken);
         await WaitForStartAsync(cancellationToken);
         while (await ProbeOnceAsync(cancellationToken))

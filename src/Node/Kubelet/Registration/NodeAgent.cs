@@ -125,15 +125,15 @@ public sealed class NodeAgent(
         if (settings.NodeAddresses.Count == 0) readiness = readiness with { Problem = "node has no IP address; set --node-ip" };
         if (_isShuttingDown) readiness = readiness with { Problem = "node is shutting down" };
         var pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
-        var now = time.GetUtcNow();
         var before = _conditions.Count > 0 ? _conditions : _node?.Status?.Conditions ?? [];
-        var conditions = NodeConditions.Build(readiness, pressures, before, now);
+        var conditions = NodeConditions.Build(readiness, pressures, before, time.GetUtcNow());
         var flipped = _ready != (readiness.Problem is null);
         _ready = readiness.Problem is null;
         if (flipped)
             log.NodeReadiness(settings.NodeName, _ready == true ? "Ready" : "NotReady",
                 readiness.Problem ?? "kubelet is posting ready status");
-        if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && now - _reported < ReportEvery && !ServerDisagrees()
+        var isRecent = time.GetSteadyNow() - _reported < ReportEvery;
+        if (!NodeConditions.Differ(conditions, before) && _conditions.Count > 0 && isRecent && !ServerDisagrees()
             && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers))
             return _ready == true;
         return await WriteAsync(readiness, conditions, flipped, cancellationToken) && _ready == true;
@@ -181,7 +181,7 @@ public sealed class NodeAgent(
             var written = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);
             EndVolumeReport(written, volumes);
-            (_conditions, _handlers, _reported) = (conditions, readiness.Handlers, time.GetUtcNow());
+            (_conditions, _handlers, _reported) = (conditions, readiness.Handlers, time.GetSteadyNow());
             if (flipped) Tell(readiness);
             return true;
         }

@@ -33,7 +33,7 @@ public sealed class AccessReviews(KubeClient client, string node, TimeProvider t
         var key = $"{verb} {subresources[0]} {Convert.ToHexString(credential)}";
         (int Code, DateTimeOffset Until) known;
         lock (_gate) known = _verdicts.GetValueOrDefault(key);
-        if (known.Until > time.GetUtcNow()) return known.Code;
+        if (known.Until > time.GetSteadyNow()) return known.Code;
 
         // Anybody can send tokens, so some reviews are reserved for those that were accepted before.
         if (Interlocked.Increment(ref _reviews) > (known.Code == StatusCodes.Status200OK ? 2 : 1) * MaxConcurrentReviews)
@@ -62,7 +62,7 @@ public sealed class AccessReviews(KubeClient client, string node, TimeProvider t
         {
             if (_verdicts.Count >= MaxRemembered)
                 _verdicts.Remove(_verdicts.MinBy(v => (v.Value.Code == StatusCodes.Status200OK, v.Value.Until)).Key);
-            _verdicts[key] = (code, time.GetUtcNow() + RememberedFor);
+            _verdicts[key] = (code, time.GetSteadyNow() + RememberedFor);
         }
         return code;
     }

@@ -151,10 +151,10 @@ public sealed class AttachDetachController : KeyedController
     /// again.</summary>
     private bool HasTimedOut(string name, Node? node, VolumeAttachment attachment)
     {
-        var since = _unneeded.GetOrAdd(attachment.Uid, Now);
+        var since = _unneeded.GetOrAdd(attachment.Uid, SteadyNow);
         if (node is { IsReady: true }) return false;
-        if (since + UnmountTimeout <= Now) return true;
-        EnqueueAt(name, since + UnmountTimeout);
+        if (since + UnmountTimeout <= SteadyNow) return true;
+        EnqueueAfter(name, since + UnmountTimeout - SteadyNow);
         return false;
     }
 

@@ -62,8 +62,8 @@ public sealed class DaemonSetController : KeyedController
     private DaemonSetPlan Plan(string key, DaemonSet set, IReadOnlyCollection<Pod> pods, string hash)
     {
         var plan = DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now);
-        if (_backoff.Admit(key, plan.Delete, Now).RetryAt is not { } retryAt) return plan;
-        EnqueueAt(key, retryAt);
+        if (_backoff.Admit(key, plan.Delete, SteadyNow).RetryAt is not { } retryAt) return plan;
+        EnqueueAfter(key, retryAt - SteadyNow);
         return DaemonSetPlan.For(set, _nodes.List(), pods, hash, Now, isBackingOff: true);
     }
 

@@ -1,10 +1,11 @@
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Coordination;
 using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 
-/// <summary>When each node reported last, by the clock of this process. The times in reports come from other clocks and are only
-/// compared with each other. Safe for concurrent use.</summary>
+/// <summary>When each node reported last, by the steady clock of this process. The times in reports come from other clocks and are
+/// only compared with each other. Safe for concurrent use.</summary>
 public sealed class NodeHealth(TimeProvider time)
 {
     private readonly Lock _gate = new();
@@ -48,7 +49,7 @@ public sealed class NodeHealth(TimeProvider time)
 
     private bool Touch(Heard heard, TimeSpan grace)
     {
-        var now = time.GetUtcNow();
+        var now = time.GetSteadyNow();
         var late = now - heard.At > grace;
         heard.At = now;
         return late;
@@ -56,7 +57,7 @@ public sealed class NodeHealth(TimeProvider time)
 
     private Heard Of(string node)
     {
-        if (!_nodes.TryGetValue(node, out var heard)) _nodes[node] = heard = new Heard { At = time.GetUtcNow() };
+        if (!_nodes.TryGetValue(node, out var heard)) _nodes[node] = heard = new Heard { At = time.GetSteadyNow() };
         return heard;
     }
 

@@ -55,7 +55,7 @@ public sealed class NodeLifecycleController : KeyedController
             return;
         }
         var deadline = _health.LastHeard(key) + NodeConditionPlan.GraceOf(node, Grace, _options.NodeStartupGracePeriod);
-        var isSilent = deadline <= Now;
+        var isSilent = deadline <= SteadyNow;
         if (isSilent)
         {
             if (NodeConditionPlan.WhenSilent(node, Now) is { } conditions)
@@ -67,7 +67,7 @@ public sealed class NodeLifecycleController : KeyedController
         }
         else
         {
-            EnqueueAt(key, deadline);
+            EnqueueAfter(key, deadline - SteadyNow);
         }
         if (node.IsReady || isSilent) _marked.TryRemove(key, out _);
         var marking = node.IsReady ? Task.CompletedTask : MarkPodsAsync(node, cancellationToken);
@@ -97,12 +97,12 @@ public sealed class NodeLifecycleController : KeyedController
         {
             foreach (var (other, turn) in _turns)
             {
-                if (turn.Until <= Now) _turns.Remove(other);
+                if (turn.Until <= SteadyNow) _turns.Remove(other);
             }
-            _turns.TryAdd(zone, (node.Name, Now + pace.Pause));
+            _turns.TryAdd(zone, (node.Name, SteadyNow + pace.Pause));
             // The node keeps its turn, because the write of its taint may fail.
             if (_turns[zone].Node == node.Name) return true;
-            EnqueueAt(node.Name, _turns[zone].Until);
+            EnqueueAfter(node.Name, _turns[zone].Until - SteadyNow);
             return false;
         }
     }

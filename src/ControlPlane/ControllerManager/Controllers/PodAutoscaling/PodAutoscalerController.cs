@@ -82,7 +82,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         var current = scale.Spec?.Replicas ?? 0;
         if (current == 0 || string.IsNullOrEmpty(scale.Status?.Selector)) _selectors.TryRemove(key, out _);
-        _histories.TryAdd(key, ScalingHistory.Start(current, Now));
+        _histories.TryAdd(key, ScalingHistory.Start(current, SteadyNow));
         var status = (round.Status with { CurrentReplicas = current }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededGetScale", "the HPA controller was able to get the target's current scale"), Now);
         var min = round.Spec.MinReplicas ?? 1;
@@ -122,8 +122,8 @@ public sealed class PodAutoscalerController : KeyedController
         if (wanted is null) return status;
 
         var history = _histories[key];
-        var limited = new ScalingLimits(round.Spec, _flags.DownscaleStabilization, history, Now).Apply(current, wanted.Replicas);
-        _histories[key] = history.Recommend(wanted.Replicas, Now);
+        var limited = new ScalingLimits(round.Spec, _flags.DownscaleStabilization, history, SteadyNow).Apply(current, wanted.Replicas);
+        _histories[key] = history.Recommend(wanted.Replicas, SteadyNow);
         status = status.With(AutoscalerStatus.AbleToScale, true, limited.Stabilization, Now)
             .With(AutoscalerStatus.ScalingLimited, limited.IsLimited, limited.Limit, Now);
         if (limited.Replicas == current) return status with { DesiredReplicas = current };
@@ -191,7 +191,7 @@ public sealed class PodAutoscalerController : KeyedController
                 new Reason("FailedUpdateScale", $"the HPA controller was unable to update the target scale: {e.Message}"), Now);
         }
         Events.Event(round.Autoscaler, "Normal", "SuccessfulRescale", $"New size: {replicas}; reason: {reason}");
-        _histories[key] = _histories[key].Change(scale.Spec?.Replicas ?? 0, replicas, Now);
+        _histories[key] = _histories[key].Change(scale.Spec?.Replicas ?? 0, replicas, SteadyNow);
         return (status with { DesiredReplicas = replicas, LastScaleTime = new Time(Now) }).With(AutoscalerStatus.AbleToScale, true,
             new Reason("SucceededRescale", $"the HPA controller was able to update the target scale to {replicas}"), Now);
     }

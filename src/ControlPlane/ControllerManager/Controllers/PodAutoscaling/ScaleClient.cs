@@ -51,9 +51,9 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
     {
         var version = string.IsNullOrEmpty(target.ApiVersion) ? "v1" : target.ApiVersion;
         if (BuiltInResources.ForKind(version, target.Kind) is { } known) return known;
-        if (_discovered is not { } last || last.Until <= time.GetUtcNow())
+        if (_discovered is not { } last || last.Until <= time.GetSteadyNow())
             _discovered = last = new Discovered(await new ApiDiscovery(client).ReadAsync(cancellationToken),
-                time.GetUtcNow() + DiscoveryLasts);
+                time.GetSteadyNow() + DiscoveryLasts);
         return last.Resources.ForKind(version, target.Kind) ?? throw ApiErrors.NotFound(new GroupResource("", target.Kind), target.Name);
     }
 }

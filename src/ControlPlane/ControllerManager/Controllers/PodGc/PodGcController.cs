@@ -67,7 +67,7 @@ public sealed class PodGcController : KeyedController
 
     private void NodeDeleted(Node node)
     {
-        _quarantineEnds[node.Name] = Now + Quarantine;
+        _quarantineEnds[node.Name] = SteadyNow + Quarantine;
         Queue.AddAfter(MissingNode + node.Name, Quarantine);
     }
 
@@ -87,9 +87,9 @@ public sealed class PodGcController : KeyedController
     private async Task CollectFromAsync(string node, CancellationToken cancellationToken)
     {
         // The timer may have been set before the node's latest deletion.
-        if (_quarantineEnds.TryGetValue(node, out var end) && end > Now)
+        if (_quarantineEnds.TryGetValue(node, out var end) && end > SteadyNow)
         {
-            EnqueueAt(MissingNode + node, end);
+            EnqueueAfter(MissingNode + node, end - SteadyNow);
             return;
         }
         _quarantineEnds.TryRemove(KeyValuePair.Create(node, end));

@@ -58,8 +58,8 @@ public sealed class StatefulSetController : KeyedController
             if (!set.IsBeingDeleted) await CorrectClaimsAsync(set, pods, plan, cancellationToken);
             foreach (var (ordinal, revision) in plan.Create)
                 await CreateAsync(set, TemplateOf(known, revision) ?? template, revision, ordinal, cancellationToken);
-            var (delete, retryAt) = _backoff.Admit(key, plan.Delete, Now);
-            EnqueueAt(key, retryAt);
+            var (delete, retryAt) = _backoff.Admit(key, plan.Delete, SteadyNow);
+            EnqueueAfter(key, retryAt - SteadyNow);
             foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
         }
         finally

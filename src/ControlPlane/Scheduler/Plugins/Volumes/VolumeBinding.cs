@@ -96,12 +96,12 @@ public sealed class VolumeBinding : IPreFilterPlugin, IFilterPlugin, IReservePlu
     private async Task WaitAsync(VolumePlan plan, CancellationToken cancellationToken)
     {
         var (time, signal) = (_context.Time, _context.StorageChanges);
-        var until = time.GetUtcNow() + _context.ArgumentsOf(PluginName, DefaultTimeout);
+        var until = time.GetSteadyNow() + _context.ArgumentsOf(PluginName, DefaultTimeout);
         while (true)
         {
             var next = signal.Next;
             if (new VolumeProgress(_storage.Cache.Latest, plan).IsComplete()) return;
-            var left = until - time.GetUtcNow();
+            var left = until - time.GetSteadyNow();
             if (left <= TimeSpan.Zero) throw new VolumeBindingException("context deadline exceeded");
             await next.WaitAsync(left, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             cancellationToken.ThrowIfCancellationRequested();

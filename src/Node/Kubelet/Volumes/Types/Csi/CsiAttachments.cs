@@ -19,7 +19,7 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
     /// <exception cref="ObjectUnavailableException">The attachment cannot be read, or the use of the volume cannot be reported.</exception>
     public async Task<IReadOnlyDictionary<string, string>> WaitAsync(string driver, string handle, CancellationToken cancellationToken)
     {
-        var end = time.GetUtcNow() + Longest;
+        var end = time.GetSteadyNow() + Longest;
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
             var isProtected = isReported(VolumeAttachments.UniqueNameOf(handle, driver));
@@ -30,7 +30,7 @@ public sealed class CsiAttachments(IStorageObjects objects, string nodeName, Fun
             if (isProtected && status?.Attached == true) return status.AttachmentMetadata ?? new Dictionary<string, string>();
             if (status is { Attached: not true, AttachError: { } error })
                 throw new VolumeException(error.Message ?? "the volume cannot be attached");
-            var isLate = time.GetUtcNow() + pause > end;
+            var isLate = time.GetSteadyNow() + pause > end;
             if (isLate && status?.Attached == true)
                 throw new ObjectUnavailableException("the node status does not list the volume in volumesInUse and volumesAttached yet");
             if (isLate)
