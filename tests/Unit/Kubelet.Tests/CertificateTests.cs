@@ -65,6 +65,24 @@ public sealed class CertificateTests : IDisposable
             authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(days) });
     }
 
+    [Theory]
+    [InlineData(2, true)]
+    [InlineData(5, false)]
+    public void ACertificateFromTheFutureIsReplacedOnlyByOneThatIsValid(int hoursBack, bool isReplaced)
+    {
+        var time = new TestTime();
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        var offered = authority.Issue(new CertificateSpec { CommonName = "offered" });
+        time.Advance(TimeSpan.FromHours(3).TotalSeconds);
+        var future = authority.Issue(new CertificateSpec { CommonName = "future" });
+        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
+        file.Save(future.CertificatePem, future.PrivateKeyPem);
+
+        file.Offer(offered.CertificatePem, offered.PrivateKeyPem, time.Now.AddHours(-hoursBack));
+
+        Assert.Equal(isReplaced ? "CN=offered" : "CN=future", file.Current!.Subject);
+    }
+
     [Fact]
     public void ACertificateIsRenewedWellBeforeItExpires()
     {

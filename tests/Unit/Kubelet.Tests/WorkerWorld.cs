@@ -32,6 +32,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     /// <summary>What is found under any name.</summary>
     public Secret? Secret { get; set; }
 
+    public ITokenSource Tokens { get; set; } = null!;
+
     public FakeImageContents ImageFiles { get; } = new();
 
     public List<string> Events { get; } = [];
@@ -257,7 +259,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         var probes = new ProbeResults();
         var hooks = new HookRunner(new Probers(new HttpProber(), new TcpProber(), new ExecProber(Runtime), new GrpcProber(Time)), Time);
         var ids = new RuntimeIdIndex();
-        var plugin = new ProjectedType(paths, new ProjectedSources(this, null!), new AtomicWriter(Time));
+        var plugin = new ProjectedType(paths, new ProjectedSources(this, Tokens), new AtomicWriter(Time));
         var starts = new StartQueue(2, Time);
         var disks = new PodDisks(paths, this, (_, _) => Task.FromResult<string?>(null));
         var killer = new ContainerKiller(Runtime, hooks, this, Time);

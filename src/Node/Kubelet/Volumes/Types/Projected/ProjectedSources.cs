@@ -59,7 +59,10 @@ public sealed class ProjectedSources(IReferencedObjects objects, ITokenSource to
 }
 
 /// <summary>A bound token, the moment from which it should be replaced, and the one at which it expires.</summary>
-public sealed record BoundToken(string Token, DateTimeOffset RefreshAt, DateTimeOffset ExpiresAt);
+public sealed record BoundToken(string Token, DateTimeOffset RefreshAt, DateTimeOffset ExpiresAt)
+{
+    public DateTimeOffset ReceivedAt { get; init; }
+}
 
 /// <summary>Gives service-account tokens bound to pods, cached until they want replacing.</summary>
 public interface ITokenSource

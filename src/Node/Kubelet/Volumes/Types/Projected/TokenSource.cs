@@ -17,7 +17,9 @@ public sealed class TokenSource(KubeClient client, Func<bool> serverSeen, TimePr
     public async Task<BoundToken> GetAsync(Pod pod, string? audience, long expirationSeconds, CancellationToken cancellationToken)
     {
         var key = (pod.Uid, audience ?? "", expirationSeconds);
-        if (_tokens.TryGetValue(key, out var cached) && cached.RefreshAt > time.GetUtcNow()) return cached;
+        var now = time.GetUtcNow();
+        // The API server refuses a token from the future, which it becomes when the clock is set back.
+        if (_tokens.TryGetValue(key, out var cached) && cached.ReceivedAt <= now && now < cached.RefreshAt) return cached;
         if (!serverSeen()) throw new ObjectUnavailableException("failed to fetch token: the API server has not answered yet");
         var account = pod.Spec?.ServiceAccountName is { Length: > 0 } name ? name : "default";
         var request = new TokenRequest
@@ -60,6 +62,6 @@ public sealed class TokenSource(KubeClient client, Func<bool> serverSeen, TimePr
         var end = answer.Status?.ExpirationTimestamp?.Value ?? now.AddHours(1);
         var life = end - now;
         var use = life * 0.8 < LongestUse ? life * 0.8 : LongestUse;
-        return new BoundToken(answer.Status?.Token ?? "", now + use, end);
+        return new BoundToken(answer.Status?.Token ?? "", now + use, end) { ReceivedAt = now };
     }
 }
