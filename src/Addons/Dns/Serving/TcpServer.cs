@@ -17,6 +17,7 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     /// <summary>Socket buffers count towards the memory limit, and would grow to megabytes for a client that does not read.</summary>
     private const int SocketBuffer = 16 << 10;
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan OutOfFilesPause = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A client that needs longer connects again, so that nobody keeps what others need.</summary>
     private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(30);
@@ -37,7 +38,22 @@ public sealed class TcpServer(IPEndPoint address, QueryHandler handler, ILogger 
     /// <summary>Runs until cancelled. At the connection limit, the client with the most connections loses one.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync(cancellationToken), cancellationToken);
+        while (true)
+        {
+            try
+            {
+                _ = ServeAsync(await _listener.AcceptTcpClientAsync(cancellationToken), cancellationToken);
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.TooManyOpenSockets)
+            {
+                // The connection stays in the backlog, so the next attempt would fail at once as well.
+                await Task.Delay(OutOfFilesPause, cancellationToken);
+            }
+            catch (SocketException e) when (e.SocketErrorCode != SocketError.OperationAborted)
+            {
+                // Only this connection has failed, for example because it comes from port 0.
+            }
+        }
     }
 
     public void Dispose() => _listener.Dispose();
