@@ -54,9 +54,11 @@ public abstract class KeyedController(ControllerContext context, string name, in
     protected abstract Task ReconcileAsync(string key, CancellationToken cancellationToken);
 
     /// <summary>Empty if the key does not belong to a namespace. It must not use the queue.</summary>
-    protected virtual string NamespaceOf(string key) => key.StartsWith(PodPrefix, StringComparison.Ordinal)
-        ? NamespaceOf(key[PodPrefix.Length..])
-        : key[..Math.Max(0, key.IndexOf('/', StringComparison.Ordinal))];
+    protected virtual string NamespaceOf(string key)
+    {
+        var rest = key.AsSpan(key.StartsWith(PodPrefix, StringComparison.Ordinal) ? PodPrefix.Length : 0);
+        return rest[..Math.Max(0, rest.IndexOf('/'))].ToString();
+    }
 
     /// <summary>Work of the controller besides reconciling keys; it ends when cancelled.</summary>
     protected virtual Task RunInBackgroundAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -34,6 +34,20 @@ public sealed class KeyedControllerTests
         Assert.Equal(0, queue.Count);
     }
 
+    [Fact]
+    public async Task A_key_with_many_prefixes_is_queued()
+    {
+        var api = new InMemoryApi();
+        var informers = new InformerFactory(api.Client("informers"), NullLoggerFactory.Instance, TimeProvider.System);
+        await using var context =
+            new ControllerContext(informers, api.Client, new MetricRegistry(), TimeProvider.System, NullLoggerFactory.Instance);
+        var queue = new SecretController(context).Keys;
+
+        queue.Add(string.Concat(Enumerable.Repeat("Pod/", 250_000)));
+
+        Assert.Equal(1, queue.Count);
+    }
+
     private sealed class SecretController : KeyedController
     {
         public SecretController(ControllerContext context)
