@@ -116,6 +116,14 @@ public sealed class ResourcesTests
     }
 
     [Fact]
+    public void The_requests_of_many_huge_pods_do_not_overflow()
+    {
+        var allocatable = new Dictionary<string, Quantity> { ["memory"] = new("1Gi"), ["pods"] = new("1000") };
+        var others = Enumerable.Repeat(Pod(Sized("b", null, "1Ei")), 300).ToList();
+        Assert.Equal("OutOfmemory", PodAdmission.Check(Pod(Sized("a", null, "1Mi")), others, allocatable, null)?.Reason);
+    }
+
+    [Fact]
     public void Admission_refuses_a_taken_host_port_and_a_wrong_node()
     {
         var allocatable = new Dictionary<string, Quantity> { ["pods"] = new("10") };
