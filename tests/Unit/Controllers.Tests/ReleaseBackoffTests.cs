@@ -1,4 +1,6 @@
+using System.Text.Json;
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
@@ -52,6 +54,21 @@ public sealed class ReleaseBackoffTests
         _time.Advance(TimeSpan.FromHours(1));
         CreateAndRelease();
         Assert.Null(Record.Exception(Create));
+    }
+
+    [Theory]
+    [InlineData("""{"conditions": [{"type": "Ready", "status": "True"}]}""", false)]
+    [InlineData("""{"containerStatuses": [{"state": {"running": {}}}]}""", false)]
+    [InlineData("""{"containerStatuses": [{"state": {"waiting": {}}, "lastState": {"terminated": {}}}]}""", false)]
+    [InlineData("""{"initContainerStatuses": [{"state": {"terminated": {}}}]}""", false)]
+    [InlineData("""{"containerStatuses": [{"state": {"waiting": {}}}]}""", true)]
+    public void Only_pods_that_have_not_started_cause_a_delay(string status, bool isDelayed)
+    {
+        CreateAndRelease();
+        var (taken, other) = (Create(), Create());
+        _backoff.Released(Owner, other);
+        _backoff.Released(Owner, taken with { Status = ApiJson.FromElement<PodStatus>(JsonElement.Parse(status)) });
+        Assert.Equal(isDelayed, Record.Exception(Create) is StatusException);
     }
 
     private static Pod NewPod() => new() { Metadata = new() { Uid = Guid.NewGuid().ToString() } };

@@ -1,5 +1,7 @@
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.Machinery.Controllers.Ownership;
@@ -17,12 +19,15 @@ internal sealed class ReleaseBackoff(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Round> _byOwner = new(StringComparer.Ordinal);
 
-    /// <summary>Only the release of a replacement causes a delay, so a user can take any number of existing pods out of a set.</summary>
+    /// <summary>Only the release of a replacement causes a delay, so a user can take any number of existing pods out of a set.
+    /// Admission and binding add their labels before a pod starts, so the release of one that has started ends the delay.</summary>
     public void Released(IKubeObject owner, IKubeObject o)
     {
         lock (_gate)
         {
-            if (!_byOwner.TryGetValue(owner.Uid, out var round))
+            if (o is Pod pod && HasStarted(pod))
+                _byOwner.Remove(owner.Uid);
+            else if (!_byOwner.TryGetValue(owner.Uid, out var round))
                 _byOwner[owner.Uid] = new Round(0, time.GetUtcNow(), owner.Metadata?.Generation);
             else if (round.Replacements.Contains(o.Uid))
                 _byOwner[owner.Uid] = new Round(round.Number + 1, time.GetUtcNow() + Delays.After(round.Number), round.Generation);
@@ -52,6 +57,10 @@ internal sealed class ReleaseBackoff(TimeProvider time)
     {
         lock (_gate) _byOwner.Remove(owner.Uid);
     }
+
+    private static bool HasStarted(Pod pod) => pod.IsReady
+        || (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? [])
+            .Any(c => c is { State.Running: not null } or { State.Terminated: not null } or { LastState.Terminated: not null });
 
     private sealed record Round(int Number, DateTimeOffset Until, long? Generation)
     {
