@@ -17,6 +17,8 @@ namespace MiniKube.ApiServer.Tests.Admission;
 /// <summary>What the holder of a node's certificate may write: node n1, its pods and its lease.</summary>
 public sealed class NodeRestrictionTests
 {
+    private const string Applied = """{"metadata":{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}}}""";
+
     private static readonly UserInfo Node = User("system:node:n1", "system:nodes");
 
     private readonly InMemoryObjects _objects = new InMemoryObjects()
@@ -36,6 +38,7 @@ public sealed class NodeRestrictionTests
     [InlineData("nodes", "n1", """{"labels":{"kubernetes.io/hostname":"n1","mine":"x"}}""", null)]
     [InlineData("nodes", "n1", """{"labels":{"kubernetes.io/hostname":"n2"}}""", "to its own name")]
     [InlineData("nodes", "n1", """{"ownerReferences":[{"kind":"CSINode","name":"n1"}]}""", "is not allowed to modify ownerReferences")]
+    [InlineData("nodes", "n1", """{"annotations":{"kubectl.kubernetes.io/last-applied-configuration":"{}"}}""", "modify the annotation")]
     [InlineData("csinodes", "n2", "{}", "can only access CSINode with the same name")]
     [InlineData("leases", "n2", "{}", "can only access node lease with the same name")]
     [InlineData("leases", "n1", "{}", null)]
@@ -125,6 +128,10 @@ public sealed class NodeRestrictionTests
         "is not allowed to modify labels: node-role.kubernetes.io/control-plane")]
     [InlineData("nodes", "", "{}", """{"metadata":{"ownerReferences":[{"name":"x"}]}}""", "is not allowed to modify ownerReferences")]
     [InlineData("nodes", "", "{}", """{"spec":{"podCIDRs":["0.0.0.0/1"]}}""", "is not allowed to set podCIDRs")]
+    [InlineData("nodes", "", "{}", Applied, "is not allowed to modify the annotation")]
+    [InlineData("nodes", "status", "{}", Applied, "is not allowed to modify the annotation")]
+    [InlineData("nodes", "", Applied, "{}", "is not allowed to modify the annotation")]
+    [InlineData("nodes", "status", Applied, Applied, null)]
     [InlineData("nodes", "status", "{}", """{"status":{"capacity":{"cpu":"2"}}}""", null)]
     [InlineData("persistentvolumeclaims", "status", "{}", """{"status":{"capacity":{"storage":"2Gi"}}}""", null)]
     [InlineData("persistentvolumeclaims", "status", "{}", """{"metadata":{"finalizers":["a/b"]}}""",

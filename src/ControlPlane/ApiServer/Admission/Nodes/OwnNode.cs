@@ -20,6 +20,10 @@ internal static class OwnNode
         if (!JsonEquality.Same(new ObjectMeta { OwnerReferences = now.Metadata?.OwnerReferences },
             new ObjectMeta { OwnerReferences = old.Metadata?.OwnerReferences }))
             throw a.Forbidden($"node \"{node}\" is not allowed to modify ownerReferences");
+        // An administrator's next client-side apply removes the labels and taints that this annotation names.
+        if (now.Annotations.GetValueOrDefault(WellKnownLabels.LastApplied)
+            != old.Annotations.GetValueOrDefault(WellKnownLabels.LastApplied))
+            throw a.Forbidden($"node \"{node}\" is not allowed to modify the annotation {WellKnownLabels.LastApplied}");
         if (a.Operation == AdmissionOperation.Create)
         {
             if (now.Spec?.ConfigSource is not null)
