@@ -121,15 +121,9 @@ public sealed class NodeTests(LocalClusterFixture cluster)
                 return (result.Output.Contains($"{cidr} via 10.89.0.13", StringComparison.Ordinal), result.Output + result.Error);
             });
             (await cluster.KubectlAsync("-n kube-system create configmap locked-out-node-3")).MustSucceed();
-            await Shell.UntilAsync("the other nodes suffice", async () =>
-            {
-                var output = await File.ReadAllTextAsync(log);
-                return (output.Contains("2 Ready", StringComparison.Ordinal), output);
-            });
 
-            // The add-ons wait for the node's pods as long as its Node exists. Deleting it could change its pod network.
-            (await cluster.ShellAsync(Readmit)).MustSucceed();
             (await up).MustSucceed();
+            (await cluster.ShellAsync($"cat {log}")).MustSay("2 Ready").MustSay("node-3 is locked out");
         }
         finally
         {

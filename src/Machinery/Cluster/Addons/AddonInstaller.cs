@@ -25,17 +25,24 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     /// </summary>
     /// <returns>What has prevented that until the time limit; empty if all objects are applied.</returns>
     /// <exception cref="ClusterException">The server refused an object.</exception>
-    public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => RepeatAsync(async () =>
-    {
-        var resources = await new ApiDiscovery(client).ReadAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var manifest in _manifests) await ApplyAsync(manifest, resources, cancellationToken).ConfigureAwait(false);
-        return [];
-    }, cancellationToken);
+    public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => ApplyAsync(_manifests, cancellationToken);
+
+    /// <summary>The same for the admission policies and their bindings alone, which need no image.</summary>
+    public Task<IReadOnlyList<string>> ApplyPoliciesAsync(CancellationToken cancellationToken) =>
+        ApplyAsync(_manifests.FindAll(m => (string?)m["apiVersion"] == "admissionregistration.k8s.io/v1"), cancellationToken);
 
     /// <summary>Waits until all pods have the image and are available.</summary>
     /// <returns>What is missing after the time limit, in kubectl's words; empty if nothing is.</returns>
     public Task<IReadOnlyList<string>> WaitAsync(CancellationToken cancellationToken) =>
         RepeatAsync(() => MissingAsync(cancellationToken), cancellationToken);
+
+    private Task<IReadOnlyList<string>> ApplyAsync(List<JsonObject> manifests, CancellationToken cancellationToken) =>
+        RepeatAsync(async () =>
+        {
+            var resources = await new ApiDiscovery(client).ReadAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var manifest in manifests) await ApplyAsync(manifest, resources, cancellationToken).ConfigureAwait(false);
+            return [];
+        }, cancellationToken);
 
     private async Task<IReadOnlyList<string>> RepeatAsync(Func<Task<IReadOnlyList<string>>> attempt, CancellationToken cancellationToken)
     {

@@ -10,7 +10,7 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>Waits until the API responds and every node is Ready, and sets up the pod networks meanwhile.</summary>
-/// <param name="started">The processes that must keep running meanwhile.</param>
+/// <param name="started">The processes that must keep running meanwhile, unless their node is locked out.</param>
 internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<ClusterProcess> started, Progress progress, TimeProvider time)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
@@ -21,38 +21,49 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
 
     private string? _appliedNetworks;
     private string? _filterProblem;
-    private string? _awaitedNode;
+    private List<int> _awaitedNodes = [];
 
-    /// <exception cref="ClusterException">The API does not respond in time, or one of the processes has ended.</exception>
+    /// <exception cref="ClusterException">The API does not respond in time, or a process of the control plane has ended.</exception>
     public Task WaitForApiAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {
         await progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
             _ => "responds through the load balancer").ConfigureAwait(false);
         await RetryAsync(() => ConnectNodesAsync(client, limit), limit).ConfigureAwait(false);
+        return true;
     }, cancellationToken);
+
+    /// <summary>Waits for the imports of the nodes that are not locked out, and returns how many of them have imported something.</summary>
+    /// <exception cref="ClusterException">One of them fails or does not end in time, or a process has ended.</exception>
+    public Task<int> WaitForImportsAsync(Dictionary<int, Task<bool>> imports, CancellationToken cancellationToken) =>
+        WaitAsync(async (client, limit) =>
+        {
+            var nodes = await UntilAsync(() => FinishedNodesAsync(client, n => imports[n].IsCompleted, limit), limit).ConfigureAwait(false);
+            return (await Task.WhenAll(nodes.Select(n => imports[n])).ConfigureAwait(false)).Count(isNew => isNew);
+        }, cancellationToken);
 
     /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
-    public Task WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
+    public Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {
         var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
-            n => $"{n.Count} Ready").ConfigureAwait(false);
+            n => $"{n.Ready.Count} Ready").ConfigureAwait(false);
         if (_filterProblem is not null)
             progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {_filterProblem}");
-        await RetryAsync(() => new StaticControlPlane(cluster).LabelNodesAsync(client, nodes, limit), limit).ConfigureAwait(false);
+        await RetryAsync(() => new StaticControlPlane(cluster).LabelNodesAsync(client, nodes.Objects, limit), limit).ConfigureAwait(false);
+        return nodes;
     }, cancellationToken);
 
-    private async Task WaitAsync(Func<KubeClient, CancellationToken, Task> wait, CancellationToken cancellationToken)
+    private async Task<T> WaitAsync<T>(Func<KubeClient, CancellationToken, Task<T>> wait, CancellationToken cancellationToken)
     {
         await using var client = cluster.Connect();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeout);
         try
         {
-            await wait(client, limit.Token).ConfigureAwait(false);
+            return await wait(client, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new ClusterException(TimeoutText(_awaitedNode, cluster.Paths.Logs));
+            throw new ClusterException(TimeoutText(_awaitedNodes.Select(ClusterNetwork.NodeName).FirstOrDefault(), cluster.Paths.Logs));
         }
     }
 
@@ -83,21 +94,26 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     }
 
     /// <returns>Null while a node is neither Ready nor locked out.</returns>
-    private async Task<IReadOnlyList<Node>?> ReadyNodesAsync(KubeClient client, CancellationToken cancellationToken)
+    private async Task<ReadyNodes?> ReadyNodesAsync(KubeClient client, CancellationToken cancellationToken)
     {
         var nodes = await ConnectNodesAsync(client, cancellationToken).ConfigureAwait(false);
         var kubelets = cluster.Processes.Where(p => p.Spec.Kind == ProcessKind.Kubelet).ToDictionary(p => p.Name);
         var ready = nodes.Where(n => IsReady(n, kubelets.GetValueOrDefault("kubelet-" + n.Name)?.ReadRecord())).ToList();
-        foreach (var name in NodeNames.Except(ready.Select(n => n.Name)))
-        {
-            var lockOut = client.Resource<ConfigMap>().FindAsync("kube-system", $"locked-out-{name}", cancellationToken);
-            if (await lockOut.ConfigureAwait(false) is not null) continue;
-            _awaitedNode = name;
-            return null;
-        }
+        var finished = await FinishedNodesAsync(client, n => ready.Exists(r => r.Name == ClusterNetwork.NodeName(n)), cancellationToken)
+            .ConfigureAwait(false);
+        if (finished is null) return null;
+        var lockedOut = nodes.Select(n => n.Name).Except(finished.Select(ClusterNetwork.NodeName)).ToList();
+        return new ReadyNodes(finished, ready, lockedOut);
+    }
 
-        _awaitedNode = null;
-        return ready;
+    /// <returns>The nodes that are not locked out; null while one of them has not finished.</returns>
+    private async Task<List<int>?> FinishedNodesAsync(KubeClient client, Predicate<int> isFinished, CancellationToken cancellationToken)
+    {
+        var maps = await client.Resource<ConfigMap>().ListAsync("kube-system", null, cancellationToken).ConfigureAwait(false);
+        var nodes = cluster.Spec.NodeNumbers.Where(n => maps.Items.All(m => m.Name != $"locked-out-{ClusterNetwork.NodeName(n)}")).ToList();
+        RequireProcesses(p => nodes.Contains(p.Node));
+        _awaitedNodes = nodes.FindAll(n => !isFinished(n));
+        return _awaitedNodes.Count == 0 ? nodes : null;
     }
 
     /// <summary>
@@ -127,7 +143,8 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         while (true)
         {
-            RequireProcesses();
+            // Only the API can tell whether a worker node is locked out.
+            RequireProcesses(p => p.Node == 0 || ClusterNetwork.IsControlPlaneNode(p.Node));
             try
             {
                 await request().ConfigureAwait(false);
@@ -140,10 +157,15 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         }
     }
 
-    private void RequireProcesses()
+    private void RequireProcesses(Predicate<ProcessSpec> isRequired)
     {
         // The cluster works without its console, whose port may be taken.
-        if (started.FirstOrDefault(p => p.Spec.Kind != ProcessKind.Console && !p.IsRunning) is { } ended)
+        if (started.FirstOrDefault(p => p.Spec.Kind != ProcessKind.Console && isRequired(p.Spec) && !p.IsRunning) is { } ended)
             throw new ClusterException($"{ended.Name} has ended; the end of its log:\n{LogTail.Of(ended.Spec.LogFile, 8)}");
     }
 }
+
+/// <param name="Ready">The numbers of all nodes that are not locked out.</param>
+/// <param name="Objects">The Node objects that are Ready.</param>
+/// <param name="LockedOut">The names of the nodes that are locked out but still registered.</param>
+internal sealed record ReadyNodes(List<int> Ready, List<Node> Objects, List<string> LockedOut);

@@ -61,21 +61,33 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
         var first = processes.FindAll(p => StartsBeforeApi(p.Spec));
         await StartAsync("processes", first, cancellationToken).ConfigureAwait(false);
-        var imported = progress.StepAsync("node images", () => ImportImagesAsync(images, cancellationToken),
-            n => n == 0 ? "already imported" : $"imported into {Count(n, "node")}");
-        if (images.ControlPlane is { } image)
+        var readiness = new ClusterReadiness(cluster, first, progress, time);
+        using var importing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        try
         {
-            await imported.ConfigureAwait(false);
-            await progress.StepAsync("static pods", () => new StaticControlPlane(cluster).StartAsync(image, cancellationToken),
-                n => $"{n} started, {cluster.Processes.Count - processes.Count - n} already running").ConfigureAwait(false);
+            var imports = StartImports(images, importing.Token);
+            if (images.ControlPlane is { } image)
+            {
+                await Task.WhenAll(_spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).Select(n => imports[n]))
+                    .ConfigureAwait(false);
+                await progress.StepAsync("static pods", () => new StaticControlPlane(cluster).StartAsync(image, cancellationToken),
+                    n => $"{n} started, {cluster.Processes.Count - processes.Count - n} already running").ConfigureAwait(false);
+            }
+
+            await readiness.WaitForApiAsync(cancellationToken).ConfigureAwait(false);
+            await FinishImportsAsync(images.Addons, imports, readiness, isNew, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            await importing.CancelAsync().ConfigureAwait(false);
         }
 
-        await Task.WhenAll(imported, new ClusterReadiness(cluster, first, progress, time).WaitForApiAsync(cancellationToken))
-            .ConfigureAwait(false);
         await StartAsync("components", [.. processes.Except(first)], cancellationToken).ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
-        await Task.WhenAll(_spec.NodeNumbers.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
+        // If the add-ons were not waited for, their pods may still need the old image.
+        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Ready: var ready })
+            await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
@@ -208,13 +220,28 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         return new NodeImageSet(await local.ConfigureAwait(false), addons, controlPlane);
     }
 
-    private async Task<int> ImportImagesAsync(NodeImageSet images, CancellationToken cancellationToken)
+    private Dictionary<int, Task<bool>> StartImports(NodeImageSet images, CancellationToken cancellationToken)
     {
         string[] archives = [images.Local, images.Addons.EnsureArchive(_paths.Images)];
-        var imported = await Task.WhenAll(_spec.NodeNumbers.Select(n => NodeImages.ImportAsync(_paths.ContainerdSocket(n),
+        return _spec.NodeNumbers.ToDictionary(n => n, n => NodeImages.ImportAsync(_paths.ContainerdSocket(n),
             ClusterNetwork.IsControlPlaneNode(n) ? [.. archives, images.ControlPlane!.EnsureArchive(_paths.Images)] : archives, time,
-            cancellationToken))).ConfigureAwait(false);
-        return imported.Count(done => done);
+            cancellationToken));
+    }
+
+    /// <summary>Restores the admission policies before it waits for any worker node, so that a stolen one cannot prevent that.</summary>
+    internal async Task FinishImportsAsync(ProgramImage image, Dictionary<int, Task<bool>> imports, ClusterReadiness readiness, bool isNew,
+        CancellationToken cancellationToken)
+    {
+        if (!isNew)
+        {
+            await using var client = cluster.Connect();
+            var installer = new AddonInstaller(client, image, _paths.Volumes, time);
+            foreach (var text in await installer.ApplyPoliciesAsync(cancellationToken).ConfigureAwait(false))
+                progress.Line("!", "policies", text);
+        }
+
+        await progress.StepAsync("node images", () => readiness.WaitForImportsAsync(imports, cancellationToken),
+            n => n == 0 ? "already imported" : $"imported into {Count(n, "node")}").ConfigureAwait(false);
     }
 
     /// <summary>Each changed build has new images. Pods need the old ones until they have been replaced.</summary>
@@ -226,18 +253,20 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
 
     /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
     /// <param name="nodes">Completes when the nodes are Ready.</param>
-    internal async Task InstallAddonsAsync(ProgramImage image, Task nodes, bool isNew, CancellationToken cancellationToken)
+    internal async Task InstallAddonsAsync(ProgramImage image, Task<ReadyNodes> nodes, bool isNew, CancellationToken cancellationToken)
     {
         // In a new cluster, all replicas would go to the first node that is Ready.
         if (isNew) await nodes.ConfigureAwait(false);
         await using var client = cluster.Connect();
         var installer = new AddonInstaller(client, image, _paths.Volumes, time);
-        // A stolen node must not be able to keep the admission policies from being restored by staying NotReady.
         var applied = installer.ApplyAsync(cancellationToken);
         await Task.WhenAll(applied, nodes).ConfigureAwait(false);
-        var problems = await applied.ConfigureAwait(false);
-        var missing = await progress.StepAsync("add-ons", () => problems.Count > 0 ? applied : installer.WaitAsync(cancellationToken),
-            missing => missing.Count == 0 ? string.Join(", ", Addon.All.Select(a => a.Name)) + " ready" : null).ConfigureAwait(false);
+        var lockedOut = (await nodes.ConfigureAwait(false)).LockedOut;
+        IReadOnlyList<string> missing = [.. await applied.ConfigureAwait(false),
+            .. lockedOut.Select(n => $"not waiting for their pods, because {n} is locked out but not deleted")];
+        if (missing.Count == 0)
+            missing = await progress.StepAsync("add-ons", () => installer.WaitAsync(cancellationToken),
+                left => left.Count == 0 ? string.Join(", ", Addon.All.Select(a => a.Name)) + " ready" : null).ConfigureAwait(false);
         foreach (var text in missing) progress.Line("!", "add-ons", text);
     }
 }
