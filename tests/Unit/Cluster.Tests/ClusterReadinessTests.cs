@@ -24,10 +24,12 @@ public sealed class ClusterReadinessTests
     }
 
     [Fact]
-    public void The_error_names_the_node_and_how_to_go_on_without_it()
+    public void The_error_names_all_nodes_and_how_to_lock_one_out_and_undo_that()
     {
-        var text = ClusterReadiness.TimeoutText("node-3", "/logs");
-        Assert.StartsWith("node-3 is not Ready", text, StringComparison.Ordinal);
-        Assert.Contains("create configmap locked-out-node-3", text, StringComparison.Ordinal);
+        var text = ClusterReadiness.TimeoutText(["node-2", "node-3"], "/logs");
+        Assert.Contains("waiting for node-2, node-3", text, StringComparison.Ordinal);
+        Assert.Contains("create configmap locked-out-NODE", text, StringComparison.Ordinal);
+        Assert.Contains("until you delete that ConfigMap", text, StringComparison.Ordinal);
+        Assert.EndsWith("/logs", ClusterReadiness.TimeoutText([], "/logs"), StringComparison.Ordinal);
     }
 }

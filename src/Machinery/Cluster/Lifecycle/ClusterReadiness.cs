@@ -63,15 +63,17 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
-            throw new ClusterException(TimeoutText(_awaitedNodes.Select(ClusterNetwork.NodeName).FirstOrDefault(), cluster.Paths.Logs));
+            throw new ClusterException(TimeoutText(_awaitedNodes.ConvertAll(ClusterNetwork.NodeName), cluster.Paths.Logs));
         }
     }
 
-    /// <param name="node">The first one that is neither Ready nor locked out, if any.</param>
-    internal static string TimeoutText(string? node, string logs) => node is null
-        ? $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {logs}"
-        : $"{node} is not Ready after {Timeout.TotalMinutes:0} minutes; see `mk describe node {node}` and the logs in {logs}\n"
-            + $"To go on without it, lock it out: `mk create configmap locked-out-{node} -n kube-system`, then `mk delete node {node}`";
+    /// <param name="nodes">Those that were still being waited for.</param>
+    internal static string TimeoutText(IReadOnlyList<string> nodes, string logs) =>
+        $"the cluster is not ready after {Timeout.TotalMinutes:0} minutes; see `mk status` and the logs in {logs}" + (nodes.Count == 0 ? ""
+            : $"\nStill waiting for {string.Join(", ", nodes)}; see `mk describe node NODE`.\n"
+            + "To go on without a node, lock it out: `mk create configmap locked-out-NODE -n kube-system`. "
+            + "This denies it all access to the API until you delete that ConfigMap.\n"
+            + "If it will not return, also run `mk delete node NODE`, which discards its labels, taints and pod network.");
 
     private static async Task<string?> IsApiReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,
