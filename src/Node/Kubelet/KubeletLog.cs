@@ -70,7 +70,7 @@ internal static partial class KubeletLog
     public static partial void StartingWithExpiredCertificate(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning,
-        Message = "no default route was found; using the node addresses [{Addresses}] until there is one. Set --node-ip to choose them")]
+        Message = "a default route is missing; using the node addresses [{Addresses}] until there is one. Set --node-ip to choose them")]
     public static partial void NoDefaultRoute(this ILogger log, string addresses);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "cannot read the certificate in {Kubeconfig}, keeping the current one: {Problem}")]

@@ -118,6 +118,20 @@ public sealed class OptionTests : IDisposable
     }
 
     [Fact]
+    public async Task A_kubelet_is_restarted_if_IPv4_is_configured_after_IPv6()
+    {
+        var time = new TestTime();
+        Dictionary<AddressFamily, string> routes = new() { [AddressFamily.InterNetworkV6] = "fd00::1" };
+        var watch = NodeIps.WatchAsync([], ["fd00::1"], [family => routes.GetValueOrDefault(family)], time, NullLogger.Instance, default);
+        Assert.False(watch.IsCompleted);
+
+        routes[AddressFamily.InterNetwork] = "10.0.0.1";
+        time.Advance(5);
+
+        await Assert.ThrowsAsync<RestartException>(() => watch.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public void Zero_stands_for_the_default_and_less_is_refused()
     {
         var settings = KubeletSettings.From(Flags with { MaxPods = 0, NodeStatusUpdateFrequency = TimeSpan.Zero }, "m");

@@ -35,6 +35,8 @@ public static class NodeIps
     public static async Task WatchAsync(string[] given, string[] used, Func<AddressFamily, string?>[] sources, TimeProvider time,
         ILogger log, CancellationToken cancellationToken)
     {
+        // IPv6 is often configured first, but cannot be the primary family of a cluster.
+        var wanted = given.Length == 0 ? ["0.0.0.0"] : given;
         if (!IsConfirmed()) log.NoDefaultRoute(string.Join(',', used));
         while (!IsConfirmed())
         {
@@ -45,7 +47,7 @@ public static class NodeIps
             await Task.Delay(DetectionInterval, time, cancellationToken);
         }
 
-        bool IsConfirmed() => used.Length == Math.Max(1, given.Length) && Complete(given, sources[0]).SequenceEqual(used);
+        bool IsConfirmed() => used.Length == wanted.Length && Complete(wanted, sources[0]).SequenceEqual(used);
     }
 
     /// <summary>The first global address of an interface that is not down; null if there is none.</summary>
