@@ -36,11 +36,26 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
     {
         JsonObject copy = definition.DeepClone().AsObject();
         JsonArray kinds = copy[OpenApiSchemas.KindsExtension] as JsonArray ?? [];
-        kinds.RemoveAll(kind => !groups.Contains(JsonScalars.Text((kind as JsonObject)?["group"]) ?? ""));
+        kinds.RemoveAll(kind => IsForeign(kind, groups));
         if (kinds.Count == 0)
             copy.Remove(OpenApiSchemas.KindsExtension);
         return copy;
     }
+
+    /// <summary>The same for the operations of a path, from which kubectl learns the parameters that a kind supports.</summary>
+    internal static JsonNode? RestrictPath(JsonNode? path, IReadOnlySet<string> groups)
+    {
+        JsonNode? copy = path?.DeepClone();
+        foreach (JsonObject operation in (copy as JsonObject ?? []).Select(member => member.Value).OfType<JsonObject>())
+        {
+            if (IsForeign(operation[OpenApiSchemas.KindsExtension], groups))
+                operation.Remove(OpenApiSchemas.KindsExtension);
+        }
+        return copy;
+    }
+
+    private static bool IsForeign(JsonNode? kind, IReadOnlySet<string> groups) =>
+        !groups.Contains(JsonScalars.Text((kind as JsonObject)?["group"]) ?? "");
 
     /// <summary>Whether to ask a server again although it has not changed.</summary>
     internal bool IsDue(DateTimeOffset now) => RetryAt is null ? IsEmpty : now >= RetryAt;

@@ -91,7 +91,7 @@ public sealed class OpenApiEndpoints
         HashSet<string> groups = [.. _aggregated.Select(api => api.Group)]; // one server can have several
         foreach (var api in _aggregated)
         {
-            foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, value?.DeepClone());
+            foreach (var (path, value) in api.OpenApi.Paths) paths.TryAdd(path, AggregatedOpenApi.RestrictPath(value, groups));
             foreach (var (name, value) in api.OpenApi.Definitions) definitions.TryAdd(name, AggregatedOpenApi.Restrict(value!, groups));
         }
 

@@ -11,6 +11,7 @@ using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Backends;
+using MiniKube.ControlPlane.ApiServer.OpenApi;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.ApiRegistration;
 using MiniKube.Machinery.Hosting.Tls;
@@ -168,6 +169,28 @@ public sealed class AggregatedRequestsTests : IDisposable
         Assert.Empty(AggregatedOpenApi.Restrict(definitions["a"]!, groups));
         Assert.Equal("""[{"group":"example.com"}]""",
             AggregatedOpenApi.Restrict(definitions["b"]!, groups)["x-kubernetes-group-version-kind"]!.ToJsonString());
+    }
+
+    [Theory]
+    [InlineData("application/json")]
+    [InlineData(OpenApiProtobuf.MediaType)]
+    public async Task An_OpenAPI_operation_cannot_name_a_kind_of_another_group(string accept)
+    {
+        var openApi = AggregatedOpenApi.ReadV2([.. """
+            {"definitions":{},"paths":{"/apis/example.com/v1/a":null,
+             "/apis/example.com/v1/b":{"patch":{"x-kubernetes-group-version-kind":{"group":"apps","kind":"Foreign"}}},
+             "/apis/example.com/v1/c":{"patch":{"x-kubernetes-group-version-kind":{"group":"example.com","kind":"Thing"}}}}}
+            """u8], Root);
+        var api = new AggregatedApi("", "", new APIServiceSpec { Group = "example.com", Version = "v1" }, null!) { OpenApi = openApi };
+        using var body = new MemoryStream();
+        var http = new DefaultHttpContext { Request = { Method = "GET", Path = "/openapi/v2" }, Response = { Body = body } };
+        http.Request.Headers.Accept = accept;
+
+        await new OpenApiEndpoints([], "v1.36.0", null, [api]).HandleAsync(http);
+
+        string text = Encoding.UTF8.GetString(body.ToArray());
+        Assert.Contains("\"Thing\"", text, StringComparison.Ordinal);
+        Assert.DoesNotContain("\"Foreign\"", text, StringComparison.Ordinal);
     }
 
     private async Task<(int Code, string Body, IHeaderDictionary Headers)> AskAsync(RequestDelegate server,
