@@ -11,11 +11,19 @@ public static class ControllerRevisions
     public static PodTemplateSpec? Template(this ControllerRevision revision)
     {
         if (revision.Data is not { ValueKind: JsonValueKind.Object } data || !data.TryGetProperty("spec", out var spec)
-            || !spec.TryGetProperty("template", out var template) || template.ValueKind == JsonValueKind.Null)
+            || spec.ValueKind != JsonValueKind.Object
+            || !spec.TryGetProperty("template", out var template) || template.ValueKind != JsonValueKind.Object)
             return null;
-        var read = ApiJson.FromElement<PodTemplateSpec>(template);
-        // The patch directive is not part of the template.
-        read.UnknownFields?.Remove("$patch");
-        return read;
+        try
+        {
+            var read = ApiJson.FromElement<PodTemplateSpec>(template);
+            // The patch directive is not part of the template.
+            read.UnknownFields?.Remove("$patch");
+            return read;
+        }
+        catch (JsonException)
+        {
+            return null; // the API server accepts any object as data
+        }
     }
 }
