@@ -153,24 +153,22 @@ public sealed class DoctorTests
     public void Certificates_are_renewed_thirty_days_ahead(int days, string title) =>
         Finds(title, Healthy with { Certificates = new Dictionary<string, DateTimeOffset> { ["apiserver"] = Now.AddDays(days) } });
 
-    [Fact]
-    public void An_administrator_by_default_is_found() => Finds(
-        "ClusterRoleBinding oops makes the default service account of shop an administrator",
-        Healthy with
+    [Theory]
+    [InlineData("oops", "'oops'")]
+    [InlineData("--all", "'--all'")]
+    [InlineData("a'; $(reboot)", @"'a'\''; $(reboot)'")]
+    public void An_administrator_by_default_is_found(string name, string quoted)
+    {
+        var binding = new ClusterRoleBinding
         {
-            Api = new ApiFacts
-            {
-                ClusterRoleBindings =
-                [
-                    new ClusterRoleBinding
-                    {
-                        Metadata = new ObjectMeta { Name = "oops" },
-                        RoleRef = new RoleRef { Kind = "ClusterRole", Name = "cluster-admin" },
-                        Subjects = [new Subject { Kind = "ServiceAccount", Name = "default", Namespace = "shop" }],
-                    },
-                ],
-            },
-        });
+            Metadata = new ObjectMeta { Name = name },
+            RoleRef = new RoleRef { Kind = "ClusterRole", Name = "cluster-admin" },
+            Subjects = [new Subject { Kind = "ServiceAccount", Name = "default", Namespace = "shop" }],
+        };
+        var finding = Assert.Single(Find(Healthy with { Api = new ApiFacts { ClusterRoleBindings = [binding] } }));
+        Assert.Equal($"ClusterRoleBinding {name} makes the default service account of shop an administrator", finding.Title);
+        Assert.Equal($"kubectl delete clusterrolebinding -- {quoted}", finding.Fix);
+    }
 
     [Theory]
     [InlineData("db.password", "hunter2", true)]

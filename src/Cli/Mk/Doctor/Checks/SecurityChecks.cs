@@ -16,7 +16,7 @@ internal static partial class SecurityChecks
         let who = subject.Kind == "Group" ? "the group " + subject.Name : "the default service account of " + subject.Namespace
         select new Finding(Severity.Warning, $"ClusterRoleBinding {binding.Name} makes {who} an administrator",
             "Pods that specify no service account get its token. Whoever breaks into one of them controls the cluster.",
-            $"kubectl delete clusterrolebinding {binding.Name}");
+            $"kubectl delete clusterrolebinding -- {Quote(binding.Name)}");
 
     public static IEnumerable<Finding> ConfigMapsHaveNoPasswords(Facts facts) =>
         from map in facts.Api!.ConfigMaps
@@ -44,6 +44,9 @@ internal static partial class SecurityChecks
             "Whoever gets the disk or a backup can read them. A Secret is encrypted when it is written with a key in pki/encryption.yaml.",
             "kubectl get secrets --all-namespaces -o json | kubectl replace -f -");
     }
+
+    /// <summary>The name of a binding can contain shell commands, or look like an option such as <c>--all</c>.</summary>
+    private static string Quote(string name) => $"'{name.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     /// <summary>The name of a value that is a secret itself.</summary>
     [GeneratedRegex(@"(^|[._-])(password|passwd|secret[._-]?key|api[._-]?key|private[._-]?key|access[._-]?token)$", RegexOptions.IgnoreCase)]
