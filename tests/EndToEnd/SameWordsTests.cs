@@ -49,6 +49,8 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         exec deploy/web -- sh -c 'echo out; echo err >&2'
         rollout status deploy/web
         rollout history deploy/web
+        rollout status ds/mk-local-provisioner -n kube-system
+        rollout history ds/mk-local-provisioner -n kube-system
         api-resources
         api-resources --verbs=list,watch -o name
         api-resources --api-group=apps -o wide
@@ -256,12 +258,13 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
     private static string Words(ToolResult result) => Plain($"{result.ExitCode}\n{result.Output}\n{result.Error}");
 
     /// <summary>
-    /// Removes ages, column widths, the name of the program, and what has changed since kubectl 1.32: an empty member and port names.
+    /// Removes ages, column widths, the name of the program, and what has changed since kubectl 1.32: an empty member, port names
+    /// and some fields of descriptions.
     /// </summary>
     private static string Plain(string text)
     {
         text = ChosenPod().Replace(CreationTimestamp().Replace(text, ""), "$1ONE");
-        text = Ages().Replace(PortName().Replace(text, ""), "AGE");
+        text = Ages().Replace(PortName().Replace(NewerField().Replace(text, ""), ""), "AGE");
         return Gaps()
             .Replace(Program().Replace(Moments().Replace(text, "MOMENT"), "PROGRAM"), " ")
             .Replace("'PROGRAM", "PROGRAM", StringComparison.Ordinal);
@@ -272,6 +275,10 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
 
     [GeneratedRegex(@"(?<=\d/(TCP|UDP)) \([a-z0-9-]+\)")]
     private static partial Regex PortName();
+
+    [GeneratedRegex(@"^(Service Name|Pod Management Policy|Persistent Volume Claim Retention Policy|  When(Deleted|Scaled)|Time Zone):.*\n",
+        RegexOptions.Multiline)]
+    private static partial Regex NewerField();
 
     /// <summary>If several pods are equally suitable, the two programs may choose different ones.</summary>
     [GeneratedRegex(@"(using pod/|not valid for pod )\S+")]
