@@ -28,9 +28,9 @@ internal sealed class ReleaseBackoff(TimeProvider time)
             if (o is Pod pod && HasStarted(pod))
                 _byOwner.Remove(owner.Uid);
             else if (!_byOwner.TryGetValue(owner.Uid, out var round))
-                _byOwner[owner.Uid] = new Round(0, time.GetUtcNow(), owner.Metadata?.Generation);
+                _byOwner[owner.Uid] = new Round(0, time.GetSteadyNow(), owner.Metadata?.Generation);
             else if (round.Replacements.Contains(o.Uid))
-                _byOwner[owner.Uid] = new Round(round.Number + 1, time.GetUtcNow() + Delays.After(round.Number), round.Generation);
+                _byOwner[owner.Uid] = new Round(round.Number + 1, time.GetSteadyNow() + Delays.After(round.Number), round.Generation);
         }
     }
 
@@ -41,7 +41,7 @@ internal sealed class ReleaseBackoff(TimeProvider time)
         lock (_gate)
         {
             if (!_byOwner.TryGetValue(owner.Uid, out var round)) return;
-            var now = time.GetUtcNow();
+            var now = time.GetSteadyNow();
             if (round.Generation != owner.Metadata?.Generation || now > round.Until + ResetAfter) _byOwner.Remove(owner.Uid);
             else if (now < round.Until)
                 throw ApiErrors.BadRequest("backing off, because `selector` does not match the labels that new objects are given");
