@@ -59,6 +59,39 @@ public sealed class ClusterProcessTests : IDisposable
     }
 
     [Fact]
+    public async Task A_failed_process_is_restarted_on_a_full_disk()
+    {
+        var failed = await KilledFromOutsideAsync();
+        FillDisk();
+        Assert.True(await new CrashRestart(_sleeper, TimeProvider.System).RunAsync(failed.Pid, 137, default));
+        Assert.Equal("killed by SIGKILL", _sleeper.ReadRecord()!.Failure);
+
+        // A shorter record replaces a longer one.
+        await StopAsync();
+        Assert.True(await _sleeper.StartAsync(default));
+        Assert.Null(_sleeper.ReadRecord()!.Failure);
+        await StopAsync();
+    }
+
+    [Fact]
+    public async Task A_restart_that_fails_is_tried_again()
+    {
+        InstallFailingMk();
+        var failed = await KilledFromOutsideAsync();
+        Assert.Equal($"ended sleeper {failed.Pid} 137 --state {_paths.Root}", await CallOfMkAsync(2));
+        await _sleeper.StopAsync(default);
+    }
+
+    [Fact]
+    public async Task A_process_that_cannot_be_recorded_is_killed()
+    {
+        InstallFailingMk();
+        FillDisk();
+        await Assert.ThrowsAsync<IOException>(() => _sleeper.StartAsync(default));
+        Assert.Contains(" 137 ", await CallOfMkAsync(1), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_process_killed_by_the_user_is_not_restarted_until_the_user_starts_it()
     {
         Assert.True(await _sleeper.StartAsync(default));
@@ -115,6 +148,23 @@ public sealed class ClusterProcessTests : IDisposable
         await EndAsync();
         Assert.False(_sleeper.IsStopped);
         return _sleeper.ReadRecord()!;
+    }
+
+    private void FillDisk() => File.CreateSymbolicLink(Path.Combine(_paths.Run, "sleeper.json.tmp"), "/dev/full");
+
+    private void InstallFailingMk()
+    {
+        File.WriteAllText(_paths.Binary("mk.calls"), "");
+        File.WriteAllText(_paths.Binary("mk"), "#!/bin/sh\necho \"$@\" >>\"$0.calls\"; exit 1\n");
+        File.SetUnixFileMode(_paths.Binary("mk"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
+    }
+
+    private async Task<string?> CallOfMkAsync(int number)
+    {
+        for (var waits = 0; waits < 1000 && Call() is null; waits++) await Task.Delay(20);
+        return Call();
+
+        string? Call() => File.ReadAllLines(_paths.Binary("mk.calls")).ElementAtOrDefault(number - 1);
     }
 
     private async Task EndAsync()

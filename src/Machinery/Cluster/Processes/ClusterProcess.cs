@@ -10,10 +10,11 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 {
     /// <summary>
     /// Starts the command, prints its pid, and waits. Unless the process was stopped on purpose, <see cref="CrashRestart"/> decides what
-    /// follows. Users and pods can make a process log a lot, so its log is emptied at 64 MiB, and the last 8 MiB are kept.
+    /// follows; if that fails, it is tried again for as long as the process has a record. Users and pods can make a process log a lot, so
+    /// its log is emptied at 64 MiB, and the last 8 MiB are kept.
     /// </summary>
     private const string Keeper = """
-        log=$1 stopped=$2 mk=$3 state=$4 name=$5; shift 5
+        log=$1 stopped=$2 mk=$3 state=$4 name=$5 record=$6; shift 6
         "$@" >>"$log" 2>&1 </dev/null &
         pid=$!; echo $pid
         exec >>"$log" 2>&1 </dev/null
@@ -27,7 +28,10 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         trim &
         wait $pid; code=$?
         kill $! 2>/dev/null
-        [ -e "$stopped" ] || exec "$mk" ended "$name" $pid $code --state "$state"
+        delay=1
+        until [ -e "$stopped" ] || "$mk" ended "$name" $pid $code --state "$state" || [ ! -e "$record" ]; do
+          sleep $delay; delay=$((delay < 15 ? delay * 2 : 30))
+        done
         """;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
@@ -194,7 +198,7 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
         RequireData();
         Directory.CreateDirectory(Path.GetDirectoryName(Spec.LogFile)!);
         List<string> command = ["--fork", "/bin/sh", "-c", Keeper, "keeper", Spec.LogFile, StoppedFile, paths.Binary("mk"), paths.Root,
-            Name];
+            Name, RecordFile];
         if (Spec is { NetworkNamespace: { } ns, Container: null }) command.AddRange(["nsenter", .. NodeMounts.Enter(ns)]);
         if (Environment.IsPrivilegedProcess) command.AddRange(["setpriv", "--groups", TrafficGroup.Of(Spec)]);
         var environment = Spec.Environment.Select(e => (e.Key, e.Value));
@@ -202,6 +206,22 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             cancellationToken: CancellationToken.None).ConfigureAwait(false);
         var pid = int.Parse(started.Require().Trim(), CultureInfo.InvariantCulture);
         var stat = ProcessStat.Read(pid);
+        try
+        {
+            Register(pid, stat, failed);
+        }
+        catch when (stat is not null)
+        {
+            // Without a record it could not be stopped, and the next attempt would start a second one.
+            Signal.Kill.Send(pid);
+            throw;
+        }
+
+        if (stat is null && failed is null) throw new ClusterException($"{Name} ended immediately after its start; see {Spec.LogFile}");
+    }
+
+    private void Register(int pid, ProcessStat? stat, ProcessRecord? failed)
+    {
         NodeCgroup.Join(Spec, pid);
         DiskThrottle.Join(Name, pid);
         new ProcessRecord
@@ -214,7 +234,6 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
             Failure = failed?.Failure,
             Pause = failed?.Pause ?? TimeSpan.Zero,
         }.Save(RecordFile);
-        if (stat is null && failed is null) throw new ClusterException($"{Name} ended immediately after its start; see {Spec.LogFile}");
     }
 
     /// <summary>Only one program at a time may start the process, or two that find it dead would both start it.</summary>

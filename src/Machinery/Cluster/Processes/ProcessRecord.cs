@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 
 namespace MiniKube.Machinery.Cluster.Processes;
@@ -42,7 +43,17 @@ public sealed record ProcessRecord
     internal void Save(string file)
     {
         var temporary = file + ".tmp";
-        File.WriteAllText(temporary, JsonSerializer.Serialize(this, ClusterJson.Default.ProcessRecord) + "\n");
-        File.Move(temporary, file, overwrite: true);
+        var json = JsonSerializer.Serialize(this, ClusterJson.Default.ProcessRecord) + "\n";
+        try
+        {
+            File.WriteAllText(temporary, json);
+            File.Move(temporary, file, overwrite: true);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            // A kubelet must be restarted on a full disk, because it evicts the pod that filled it. Overwriting needs no new block.
+            using var old = new FileStream(file, FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+            old.Write(Encoding.UTF8.GetBytes(json.PadRight((int)old.Length)));
+        }
     }
 }
