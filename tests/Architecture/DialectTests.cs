@@ -20,6 +20,20 @@ public sealed partial class DialectTests
     public void The_namespace_header_of_containerd_is_written_once() =>
         Assert.Single(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("\"containerd-namespace\"", StringComparison.Ordinal));
 
+    /// <summary>Otherwise a server that resets a new connection causes a bare <c>SocketException</c>, which callers do not expect. The API
+    /// client and the gRPC client cannot use Hosting, and convert that exception themselves.</summary>
+    [Fact]
+    public void HTTP_clients_do_not_use_the_default_way_to_connect() => Assert.Empty(Repository.SourceFiles()
+        .Where(f => Path.GetFileName(f) is not ("KubeTransport.cs" or "GrpcChannels.cs"))
+        .Where(f => File.ReadAllText(f) is var text && NewHttpHandler().Count(text) > SafeConnect().Count(text))
+        .Select(Repository.Relative));
+
+    [GeneratedRegex(@"new (SocketsHttpHandler|HttpClientHandler|HttpClient\s*(\{|\(\)))")]
+    private static partial Regex NewHttpHandler();
+
+    [GeneratedRegex(@"HttpConnections\.ConnectAsync|\.WithLimitedHandshakes\(\)")]
+    private static partial Regex SafeConnect();
+
     [GeneratedRegex(@"^ *public (?:(?!=>)[^;{])*\bCancellationToken (?!cancellationToken\b)[a-z]", RegexOptions.Multiline)]
     private static partial Regex OtherTokenName();
 }

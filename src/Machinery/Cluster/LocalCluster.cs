@@ -104,7 +104,7 @@ public sealed class LocalCluster
     /// seconds.</summary>
     public async Task<string?> FindLeaderAsync(ProcessKind kind, CancellationToken cancellationToken)
     {
-        using var http = new HttpClient { Timeout = LeaderLimit };
+        using var http = HealthProbe.CreateClient(LeaderLimit);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(LeaderLimit);
         return await new RoleReader(this, http).FindLeaderAsync(kind, limit.Token).ConfigureAwait(false);

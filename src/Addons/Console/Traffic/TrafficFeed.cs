@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using MiniKube.Addons.Console.Watching;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Addons.Console.Traffic;
 
@@ -16,7 +17,13 @@ internal sealed class TrafficFeed(ObjectFeed objects, OpenPages pages, TimeProvi
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ConnectTimeout = Interval })
+        using var http = new HttpClient(new SocketsHttpHandler
+        {
+            UseProxy = false,
+            AllowAutoRedirect = false,
+            ConnectTimeout = Interval,
+            ConnectCallback = HttpConnections.ConnectAsync,
+        })
         {
             Timeout = Interval,
             MaxResponseContentBufferSize = MaxResponse,

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using MiniKube.ControlPlane.ApiServer.Configuration;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Webhooks;
@@ -34,6 +35,7 @@ public sealed class ConfiguredServer
             MaxConnectionsPerServer = Connections,
             PooledConnectionIdleTimeout = TimeSpan.FromSeconds(30),
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            ConnectCallback = HttpConnections.ConnectAsync,
             SslOptions = Tls(authorities, certificate),
         });
     }

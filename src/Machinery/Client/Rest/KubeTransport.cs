@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 
 namespace MiniKube.Machinery.Client.Rest;
@@ -85,6 +86,11 @@ internal sealed class KubeTransport : IDisposable
             // It is certain that nothing was sent only while connecting. Then even a POST can be retried.
             var kind = e.InnerException is TimeoutException ? HttpRequestError.ConnectionError : HttpRequestError.Unknown;
             throw new HttpRequestException(kind, $"no connection to {Address("/").Authority} in time", e);
+        }
+        catch (SocketException e)
+        {
+            // The platform does not wrap this error if the server resets a new connection before anything is sent.
+            throw new HttpRequestException(HttpRequestError.ConnectionError, $"{e.Message} ({Server.Authority})", e);
         }
     }
 

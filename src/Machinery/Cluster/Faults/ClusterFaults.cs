@@ -131,7 +131,7 @@ public sealed class ClusterFaults
         }
 
         if (wasStopped) return;
-        using var http = new HttpClient { Timeout = TimeSpan.FromSeconds(1) };
+        using var http = HealthProbe.CreateClient(TimeSpan.FromSeconds(1));
         var started = _time.GetTimestamp();
         while (await HealthProbe.CheckAsync(process.Spec, http, cancellationToken).ConfigureAwait(false) is not null
             && _time.GetElapsedTime(started) < StartLimit)

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Text;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Machinery.Cluster.Status;
@@ -18,6 +19,7 @@ internal static class HealthProbe
         UseProxy = false,
         AllowAutoRedirect = false,
         ConnectTimeout = timeout,
+        ConnectCallback = HttpConnections.ConnectAsync,
         SslOptions = ClientTls.Unverified(),
     })
     {

@@ -1,8 +1,8 @@
 using System.Net.Security;
-using System.Net.Sockets;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -25,7 +25,7 @@ public static class ClientTls
     /// handler has its TLS options and callbacks.</summary>
     public static SocketsHttpHandler WithLimitedHandshakes(this SocketsHttpHandler handler)
     {
-        var (connect, filter) = (handler.ConnectCallback ?? ConnectAsync, handler.PlaintextStreamFilter);
+        var (connect, filter) = (handler.ConnectCallback ?? HttpConnections.ConnectAsync, handler.PlaintextStreamFilter);
         handler.SslOptions.AllowRenegotiation = false; // a second handshake would not be limited
         handler.ConnectCallback = async (context, cancellationToken) =>
             new HandshakeStream(await connect(context, cancellationToken).ConfigureAwait(false));
@@ -41,21 +41,6 @@ public static class ClientTls
     /// <summary>The property is protected, and the handler offers no other way from a connection to its transport.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]
     private static extern Stream InnerStream(AuthenticatedStream stream);
-
-    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(context.DnsEndPoint, cancellationToken).ConfigureAwait(false);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 
     private static SslClientAuthenticationOptions Create(RemoteCertificateValidationCallback verify,
         Func<X509Certificate2>? certificate) => new()

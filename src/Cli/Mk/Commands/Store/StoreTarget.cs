@@ -5,6 +5,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Machinery.Hosting.Streams;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
@@ -101,7 +102,12 @@ public sealed class StoreTarget
     /// <summary>An HTTP client for what a member offers besides etcd's protocol. The caller disposes it.</summary>
     public HttpClient OpenHttp(StoreEndpoint member)
     {
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, UseProxy = false };
+        var handler = new SocketsHttpHandler
+        {
+            ConnectTimeout = ConnectTimeout,
+            UseProxy = false,
+            ConnectCallback = HttpConnections.ConnectAsync,
+        };
         if (_tls is not null) handler.SslOptions = _tls.Options;
         return new HttpClient(handler) { BaseAddress = new Uri(member.Url), Timeout = CallTimeout };
     }

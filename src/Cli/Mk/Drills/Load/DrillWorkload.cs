@@ -8,6 +8,7 @@ using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Cli.Mk.Drills.Load;
 
@@ -40,7 +41,10 @@ internal sealed class DrillWorkload(KubeClient client, NodeNetwork network, Time
     /// <summary>The response of a Service over a new connection; null if there is none.</summary>
     public static async Task<string?> GetAsync(Uri url, CancellationToken cancellationToken)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = TimeSpan.FromSeconds(2) };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = HttpConnections.ConnectAsync })
+        {
+            Timeout = TimeSpan.FromSeconds(2),
+        };
         try
         {
             return await http.GetStringAsync(url, cancellationToken);

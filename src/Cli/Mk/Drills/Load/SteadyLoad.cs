@@ -4,6 +4,7 @@ using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Cluster;
+using MiniKube.Machinery.Hosting.Streams;
 
 namespace MiniKube.Cli.Mk.Drills.Load;
 
@@ -26,7 +27,8 @@ public sealed class SteadyLoad : IAsyncDisposable
     private readonly CancellationTokenSource _stopWatches = new();
     private readonly List<KubeClient> _clients;
     private readonly SharedHistory _history = new();
-    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = RequestLimit };
+    private readonly HttpClient _http =
+        new(new SocketsHttpHandler { UseProxy = false, ConnectCallback = HttpConnections.ConnectAsync }) { Timeout = RequestLimit };
     private readonly Task _requests;
     private readonly Task _watches;
 
