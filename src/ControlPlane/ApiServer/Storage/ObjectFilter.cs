@@ -92,7 +92,7 @@ public sealed class ObjectFilter
         if (_name is not null && (_ns.Length > 0 || items.Find(_name) is not null))
         {
             StoredObject? one = items.Find(StoredObject.KeyOf(_ns, _name));
-            if (one is not null && Matches(one) && (from is null || string.CompareOrdinal(one.Key, low) >= 0))
+            if (one is not null && Matches(one) && (from is null || SortedObjects.CompareKeys(one.Key, low) >= 0))
                 yield return one;
             yield break;
         }

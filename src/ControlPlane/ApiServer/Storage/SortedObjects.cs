@@ -1,7 +1,7 @@
 namespace MiniKube.ControlPlane.ApiServer.Storage;
 
-/// <summary>An immutable map from key to object in ordinal key order, as a B-tree. A change copies the path to one leaf, so readers keep
-/// their version and need no lock. Empty nodes are removed, but small ones are not merged.</summary>
+/// <summary>An immutable map from key to object in the store's key order, as a B-tree. A change copies the path to one leaf, so readers
+/// keep their version and need no lock. Empty nodes are removed, but small ones are not merged.</summary>
 public sealed class SortedObjects
 {
     /// <summary>The maximum number of objects or children in a node.</summary>
@@ -33,6 +33,15 @@ public sealed class SortedObjects
         while (level.Length > 1)
             level = [.. level.Chunk(Width).Select(children => new SortedObjects(children))];
         return level.FirstOrDefault(Empty);
+    }
+
+    /// <summary>Compares keys as the store does, by their UTF-8 bytes. Ordinal order differs: it puts surrogates before U+E000.</summary>
+    public static int CompareKeys(ReadOnlySpan<char> left, ReadOnlySpan<char> right)
+    {
+        int at = left.CommonPrefixLength(right);
+        return at == left.Length || at == right.Length ? left.Length - right.Length : Rank(left[at]) - Rank(right[at]);
+
+        static int Rank(char unit) => char.IsSurrogate(unit) ? unit + 0x10000 : unit;
     }
 
     public StoredObject? Find(string key)
@@ -67,7 +76,7 @@ public sealed class SortedObjects
         foreach (SortedObjects leaf in LeavesFrom(from))
         {
             StoredObject[] objects = leaf._objects;
-            bool endsHere = to is not null && objects is [.., var last] && string.CompareOrdinal(last.Key, to) >= 0;
+            bool endsHere = to is not null && objects is [.., var last] && CompareKeys(last.Key, to) >= 0;
             int end = endsHere ? leaf.CountBelow(to!) : objects.Length;
             for (int i = from is null ? 0 : leaf.CountBelow(from); i < end; i++)
                 yield return objects[i];
@@ -122,7 +131,7 @@ public sealed class SortedObjects
         while (low <= high)
         {
             int middle = (low + high) >>> 1;
-            int order = string.CompareOrdinal(IsLeaf ? _objects[middle].Key : _children[middle]._firstKey, key);
+            int order = CompareKeys(IsLeaf ? _objects[middle].Key : _children[middle]._firstKey, key);
             if (order == 0)
                 return middle;
             (low, high) = order < 0 ? (middle + 1, high) : (low, middle - 1);

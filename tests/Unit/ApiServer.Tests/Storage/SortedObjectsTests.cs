@@ -1,3 +1,4 @@
+using System.Text;
 using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ApiServer.Tests.Storage;
@@ -81,5 +82,32 @@ public sealed class SortedObjectsTests
         var sorted = SortedObjects.From([.. Enumerable.Range(0, count).Select(i => StoredObjects.ConfigMap("n", $"o{i:D5}"))]);
         for (int from = 0; from < count; from += 61)
             Assert.Equal(count - from, sorted.Range($"n/o{from:D5}").Count());
+    }
+
+    [Fact]
+    public void KeysAreComparedByTheirUtf8Bytes()
+    {
+        string[] parts = ["", "\0", "a", "z", "\u00E9", "\uD7FF", "\uE000", "\uFFFF", "\U00010000", "\U0001F600", "\U0001F601"];
+        string[] keys = [.. parts.SelectMany(first => parts.Select(second => $"default/object-{first}{second}"))];
+
+        Assert.All(keys, left => Assert.All(keys, right => Assert.Equal(
+            Math.Sign(Encoding.UTF8.GetBytes(left).AsSpan().SequenceCompareTo(Encoding.UTF8.GetBytes(right))),
+            Math.Sign(SortedObjects.CompareKeys(left, right)))));
+    }
+
+    [Fact]
+    public void ObjectsInTheOrderOfTheStoreAreFoundAndPaged()
+    {
+        string[] prefixes = ["a", "\uFF5E", "\U0001F600"];
+        StoredObject[] objects =
+            [.. prefixes.SelectMany(prefix => Enumerable.Range(0, 50).Select(i => StoredObjects.ConfigMap("n", $"{prefix}{i:D2}")))];
+        var sorted = SortedObjects.From(objects);
+
+        for (int i = 0; i < objects.Length; i++)
+        {
+            Assert.Same(objects[i], sorted.Find(objects[i].Key));
+            Assert.Equal(objects.Take(i), sorted.Range(to: objects[i].Key));
+            Assert.Equal(objects.Skip(i + 1), sorted.Range(objects[i].Key + "\0"));
+        }
     }
 }
