@@ -67,6 +67,9 @@ public class NameRulesTests
     public void A_network_cannot_end_with_a_NUL_character() => Assert.NotNull(NameRules.Cidr("10.0.0.0/8\0"));
 
     [Fact]
+    public void A_name_cannot_contain_a_NUL_character() => Assert.Equal("may not contain a NUL character", NameRules.PathSegment("a\0b"));
+
+    [Fact]
     public void Metadata_without_a_name_is_refused_and_a_good_one_passes()
     {
         var bad = JsonNode.Parse("""{"metadata":{"namespace":"default","labels":{"a b":"c"}}}""")!.AsObject();

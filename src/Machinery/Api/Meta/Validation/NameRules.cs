@@ -47,6 +47,7 @@ public static class NameRules
         "." or ".." => $"may not be '{text}'",
         _ when text.Contains('/') => "may not contain '/'",
         _ when text.Contains('%') => "may not contain '%'",
+        _ when text.Contains('\0') => "may not contain a NUL character", // Kestrel refuses such a path
         _ => null,
     };
 
