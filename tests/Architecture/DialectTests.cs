@@ -34,6 +34,14 @@ public sealed partial class DialectTests
     [GeneratedRegex(@"HttpConnections\.ConnectAsync|\.WithLimitedHandshakes\(\)")]
     private static partial Regex SafeConnect();
 
+    /// <summary>.NET would look for them in the current folder first.</summary>
+    [Fact]
+    public void Programs_are_started_in_one_place() => Assert.Equal(["src/Machinery/Hosting/Files/Programs.cs"],
+        Repository.SourceFiles().Where(f => ProcessStart().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
+
+    [GeneratedRegex(@"\b[Pp]rocess\.Start\(|\bStartInfo\b")]
+    private static partial Regex ProcessStart();
+
     [GeneratedRegex(@"^ *public (?:(?!=>)[^;{])*\bCancellationToken (?!cancellationToken\b)[a-z]", RegexOptions.Multiline)]
     private static partial Regex OtherTokenName();
 }

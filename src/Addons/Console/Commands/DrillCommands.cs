@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Watching;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Commands;
 
@@ -109,7 +110,7 @@ internal sealed partial class DrillCommands(ConsoleOptions options, OpenPages pa
         var start = new ProcessStartInfo(options.Mk, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
         try
         {
-            using var process = Process.Start(start)!;
+            using var process = Programs.Start(start);
             try
             {
                 follow(process);

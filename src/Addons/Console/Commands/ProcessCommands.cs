@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using MiniKube.Addons.Console.Watching;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Commands;
 
@@ -62,7 +63,7 @@ internal sealed class ProcessCommands(ConsoleOptions options, ClusterFeed cluste
         };
         try
         {
-            using var process = Process.Start(start)!;
+            using var process = Programs.Start(start);
             try
             {
                 var output = process.StandardOutput.ReadToEndAsync(cancellationToken);

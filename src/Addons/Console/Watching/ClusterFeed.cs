@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Addons.Console.Watching;
 
@@ -37,7 +38,7 @@ internal sealed class ClusterFeed(ConsoleOptions options, OpenPages pages, TimeP
         };
         try
         {
-            using var process = Process.Start(start)!;
+            using var process = Programs.Start(start);
             try
             {
                 var errors = process.StandardError.ReadToEndAsync(cancellationToken);

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.ControlPlane.Store.Backups;
 
@@ -31,7 +32,7 @@ internal sealed class DrillProcess(string program, string folder, BackupCatalog 
             RedirectStandardError = true,
             Environment = { ["TMPDIR"] = scratch },
         };
-        using var process = Process.Start(start) ?? throw new InvalidDataException("the restore drill could not be started");
+        using var process = Programs.Start(start);
         try
         {
             LowerPriority(process);

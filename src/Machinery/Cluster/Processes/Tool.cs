@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -49,7 +50,7 @@ public static class Tool
     {
         try
         {
-            return Process.Start(start)!;
+            return Programs.Start(start);
         }
         catch (Win32Exception e)
         {

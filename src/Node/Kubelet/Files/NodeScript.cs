@@ -12,7 +12,7 @@ internal static class NodeScript
         try
         {
             var start = new ProcessStartInfo("sh", ["-ec", script, "sh", .. arguments]) { RedirectStandardError = true };
-            using var process = Process.Start(start)!;
+            using var process = Programs.Start(start);
             var error = (await process.StandardError.ReadToEndAsync()).Trim();
             await process.WaitForExitAsync();
             if (process.ExitCode != 0) throw new IOException(error.Length > 0 ? error : $"exit code {process.ExitCode}");

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Node.Proxy.Commands;
 
@@ -9,15 +10,7 @@ public sealed class ProcessCommandRunner : ICommandRunner
     public async Task<CommandResult> RunAsync(string program, IReadOnlyList<string> arguments, string? input,
         CancellationToken cancellationToken)
     {
-        using var process = new Process { StartInfo = StartInfo(program, arguments) };
-        try
-        {
-            process.Start();
-        }
-        catch (Win32Exception e)
-        {
-            throw new CommandException($"{program}: {e.Message}");
-        }
+        using var process = Start(program, arguments);
         try
         {
             var output = process.StandardOutput.ReadToEndAsync(cancellationToken);
@@ -46,7 +39,7 @@ public sealed class ProcessCommandRunner : ICommandRunner
         }
     }
 
-    private static ProcessStartInfo StartInfo(string program, IReadOnlyList<string> arguments)
+    private static Process Start(string program, IReadOnlyList<string> arguments)
     {
         var info = new ProcessStartInfo(program)
         {
@@ -56,6 +49,13 @@ public sealed class ProcessCommandRunner : ICommandRunner
             UseShellExecute = false,
         };
         foreach (var argument in arguments) info.ArgumentList.Add(argument);
-        return info;
+        try
+        {
+            return Programs.Start(info);
+        }
+        catch (Win32Exception e)
+        {
+            throw new CommandException($"{program}: {e.Message}");
+        }
     }
 }

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands.Nodes;
 
@@ -31,7 +32,7 @@ public static class SshCommand
         {
             var cluster = LocalCluster.Open(ClusterPaths.From(arguments.GetValue(state)), time);
             string[] shell = arguments.GetValue(words) is { Length: > 0 } given ? ["bash", "-c", string.Join(' ', given)] : ["bash"];
-            using var process = Process.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell))!;
+            using var process = Programs.Start(Prepare(cluster, cluster.RequireNode(arguments.GetValue(name)!), shell));
             await process.WaitForExitAsync(cancellationToken);
             return process.ExitCode;
         });

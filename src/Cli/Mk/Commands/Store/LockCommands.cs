@@ -4,6 +4,7 @@ using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Machinery.Hosting.Files;
 using V3electionpb;
 using V3lockpb;
 
@@ -29,7 +30,7 @@ internal static class LockCommands
                 var held = await client.LockAsync(
                     new LockRequest { Name = ByteString.CopyFromUtf8(arguments.GetValue(name)!), Lease = lease }, cancellationToken: ct);
                 var command = arguments.GetValue(program)!;
-                using var process = Process.Start(new ProcessStartInfo(command[0], command[1..]))!;
+                using var process = Programs.Start(new ProcessStartInfo(command[0], command[1..]));
                 await process.WaitForExitAsync(ct);
                 await client.UnlockAsync(new UnlockRequest { Key = held.Key }, cancellationToken: ct);
                 return process.ExitCode;
