@@ -39,6 +39,14 @@ public sealed partial class DialectTests
     public void Programs_are_started_in_one_place() => Assert.Equal(["src/Machinery/Hosting/Files/Programs.cs"],
         Repository.SourceFiles().Where(f => ProcessStart().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
 
+    /// <summary>.NET ignores the errors of fsync.</summary>
+    [Fact]
+    public void Files_are_synced_through_DurableFiles() =>
+        Assert.Empty(Repository.SourceFiles().Where(f => FlushToDisk().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
+
+    [GeneratedRegex(@"[Ff]lushToDisk|\.Flush\(true\)")]
+    private static partial Regex FlushToDisk();
+
     [GeneratedRegex(@"\b[Pp]rocess\.Start\(|\bStartInfo\b")]
     private static partial Regex ProcessStart();
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.ControlPlane.Store.Backups;
 

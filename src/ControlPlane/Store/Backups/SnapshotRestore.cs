@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.Store.Membership;
 using MiniKube.ControlPlane.Store.Snapshots;
 using MiniKube.ControlPlane.Store.State;
 using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Machinery.Hosting.Files;
 using MiniKube.Machinery.Hosting.Options;
 using MiniKube.Machinery.Raft;
 using MiniKube.Raft.V1;

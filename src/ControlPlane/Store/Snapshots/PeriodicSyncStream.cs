@@ -1,4 +1,4 @@
-using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.ControlPlane.Store.Snapshots;
 

@@ -1,4 +1,5 @@
 using Microsoft.Win32.SafeHandles;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.ControlPlane.Store.Wal;
 

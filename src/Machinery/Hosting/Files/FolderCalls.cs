@@ -22,7 +22,7 @@ public static partial class FolderCalls
     private const int IsFolder = 21;
     private const int LongestPath = 4096;
     private static readonly bool Arm = RuntimeInformation.ProcessArchitecture == Architecture.Arm64;
-    private static readonly int FoldersOnly = Arm ? 0x4000 : 0x10000;
+    internal static readonly int FoldersOnly = Arm ? 0x4000 : 0x10000;
     private static readonly int NoLinks = Arm ? 0x8000 : 0x20000;
 
     /// <summary>Opens a path for use as a place, not for its content, following links.</summary>

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Hosting.Tls;
 
@@ -60,16 +61,18 @@ public static class PemFiles
 
     private static void Write(string path, string text, UnixFileMode mode)
     {
-        if (Path.GetDirectoryName(Path.GetFullPath(path)) is { } folder) Directory.CreateDirectory(folder);
+        var folder = Path.GetDirectoryName(Path.GetFullPath(path))!;
+        Directory.CreateDirectory(folder);
         var temporary = $"{path}.{Environment.ProcessId}.tmp";
         File.Delete(temporary);
         using (var file = new FileStream(temporary,
             new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = mode }))
         {
             file.Write(Encoding.UTF8.GetBytes(text));
-            file.Flush(flushToDisk: true);
+            DurableFiles.Flush(file);
         }
 
         File.Move(temporary, path, overwrite: true);
+        DurableFiles.SyncFolder(folder);
     }
 }

@@ -82,7 +82,7 @@ public sealed class ImageAccess(string folder)
     {
         using var file = File.Create(path);
         file.Write(Encoding.UTF8.GetBytes(string.Concat(lines.Select(line => line + "\n"))));
-        file.Flush(flushToDisk: true);
+        DurableFiles.Flush(file);
     }
 
     private static string LineOf(Pod pod) => LineOf(pod.Uid);

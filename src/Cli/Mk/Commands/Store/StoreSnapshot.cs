@@ -3,6 +3,7 @@ using Etcdserverpb;
 using Grpc.Core;
 using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands.Store;
 
@@ -29,11 +30,12 @@ public static class StoreSnapshot
                 new CallOptions(cancellationToken: cancellationToken));
             while (await call.ResponseStream.MoveNext(cancellationToken))
                 await output.WriteAsync(call.ResponseStream.Current.Blob.Memory, cancellationToken);
-            output.Flush(flushToDisk: true);
+            DurableFiles.Flush(output);
         }
 
         await RequireIntactAsync(part, cancellationToken);
         File.Move(part, file, overwrite: true);
+        DurableFiles.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(file))!);
         return new FileInfo(file).Length;
     }
 

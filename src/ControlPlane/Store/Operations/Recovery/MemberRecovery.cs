@@ -1,7 +1,7 @@
 using System.Globalization;
 using MiniKube.ControlPlane.Store.Backups;
 using MiniKube.ControlPlane.Store.Backups.Etcd;
-using MiniKube.ControlPlane.Store.Wal;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.ControlPlane.Store.Operations.Recovery;
 
@@ -68,7 +68,7 @@ internal static class MemberRecovery
             });
         await new EtcdSnapshotWriter(new SnapshotOrigin(moment, member.Members, member.LastIndex, member.HardState.Term))
             .WriteAsync(target, cancellationToken);
-        target.Flush(flushToDisk: true);
+        DurableFiles.Flush(target);
     }
 
     private static string Exchange(string dataFolder)

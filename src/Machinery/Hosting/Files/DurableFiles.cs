@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace MiniKube.ControlPlane.Store.Wal;
+namespace MiniKube.Machinery.Hosting.Files;
 
-/// <summary>System calls that make file contents and names durable, which are missing from the base library.</summary>
-internal static partial class DurableFiles
+/// <summary>System calls that make file contents and names durable. The base library cannot sync a folder, and ignores
+/// errors when it syncs a file.</summary>
+public static partial class DurableFiles
 {
     private const int ReadOnly = 0;
-    private const int DirectoryFlag = 0x10000;
     private const int CloseOnExec = 0x80000;
 
     /// <summary>Makes a file's contents durable, without its timestamps (fdatasync).</summary>
@@ -17,10 +17,18 @@ internal static partial class DurableFiles
         if (FDataSync(file) != 0) throw Failure("fdatasync");
     }
 
+    /// <summary>Writes a stream's buffer, and makes the file's contents durable.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public static void Flush(FileStream file)
+    {
+        file.Flush();
+        SyncData(file.SafeFileHandle);
+    }
+
     /// <summary>Makes the names in a folder durable (fsync).</summary>
     public static void SyncFolder(string folder)
     {
-        int descriptor = Open(folder, ReadOnly | DirectoryFlag | CloseOnExec);
+        int descriptor = Open(folder, ReadOnly | FolderCalls.FoldersOnly | CloseOnExec);
         if (descriptor < 0) throw Failure($"open {folder}");
         using var handle = new SafeFileHandle(descriptor, ownsHandle: true);
         if (FSync(handle) != 0) throw Failure($"fsync {folder}");
