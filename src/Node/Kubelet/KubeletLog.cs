@@ -39,6 +39,9 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "node status was not written: {Problem}")]
     public static partial void NodeStatusFailed(this ILogger log, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "free resources of the node were not measured: {Problem}")]
+    public static partial void NodeNotMeasured(this ILogger log, string problem);
+
     [LoggerMessage(Level = LogLevel.Warning, Message = "lease was not renewed: {Problem}")]
     public static partial void LeaseFailed(this ILogger log, string problem);
 

@@ -77,6 +77,22 @@ public sealed class RegistrationTests : IAsyncLifetime
             c => c is { Type: "Ready", Status: "False", Message: "node has no IP address; set --node-ip" });
     }
 
+    [Fact]
+    public async Task The_status_is_reported_even_if_the_machine_cannot_be_measured()
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var agent = new NodeAgent(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
+            new NodeRoomReader("/", 0, new(2, null, null), () => throw new IOException()), _world.Runtime, _world.Runtime, () => ["disk"],
+            _world, _world.Time, NullLogger.Instance);
+
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.VolumesInUse is null && !running.IsCompleted) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
     private async Task<NodeStatus> ReportAsync(params string[] addresses)
     {
         await using var client = _api.Client("kubelet");

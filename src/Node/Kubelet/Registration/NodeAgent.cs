@@ -25,6 +25,7 @@ public sealed class NodeAgent(
     private IReadOnlyList<ContainerImage> _images = [];
     private volatile IReadOnlyList<string> _volumes = [];
     private IReadOnlyList<NodeRuntimeHandler> _handlers = [];
+    private NodePressures _pressures = new(Memory: false, Disk: false, Pids: false);
     private long _reportedVersion;
     private DateTimeOffset _reported;
     private bool? _ready;
@@ -124,9 +125,9 @@ public sealed class NodeAgent(
         var readiness = await ReadinessAsync(cancellationToken);
         if (settings.NodeAddresses.Count == 0) readiness = readiness with { Problem = "node has no IP address; set --node-ip" };
         if (_isShuttingDown) readiness = readiness with { Problem = "node is shutting down" };
-        var pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
+        MeasurePressures();
         var before = _conditions.Count > 0 ? _conditions : _node?.Status?.Conditions ?? [];
-        var conditions = NodeConditions.Build(readiness, pressures, before, time.GetUtcNow());
+        var conditions = NodeConditions.Build(readiness, _pressures, before, time.GetUtcNow());
         var flipped = _ready != (readiness.Problem is null);
         _ready = readiness.Problem is null;
         if (flipped)
@@ -137,6 +138,19 @@ public sealed class NodeAgent(
             && _volumes.SequenceEqual(volumesInUse()) && _handlers.SequenceEqual(readiness.Handlers))
             return _ready == true;
         return await WriteAsync(readiness, conditions, flipped, cancellationToken) && _ready == true;
+    }
+
+    /// <summary>If the machine cannot be measured, the last result stays.</summary>
+    private void MeasurePressures()
+    {
+        try
+        {
+            _pressures = NodePressures.Judge(room.Read(), settings.Thresholds);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            log.NodeNotMeasured(e.Message);
+        }
     }
 
     // The node lifecycle controller writes Unknown over a silent node, and an operator may replace the whole object.
