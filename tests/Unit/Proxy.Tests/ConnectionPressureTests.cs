@@ -67,6 +67,38 @@ public sealed class ConnectionPressureTests : IAsyncLifetime
         Assert.True(await PrintsAsync("conntrack", "-L", Net + "1"));
     }
 
+    [Fact]
+    public void A_line_that_is_cut_off_is_never_misread()
+    {
+        const string Line = "udp 17 29 src=10.244.1.2 dst=10.96.0.10 sport=1 dport=53 src=10.244.2.30 dst=10.244.1.2 sport=53 dport=1";
+
+        var entries = Enumerable.Range(0, Line.Length + 1).Select(n => TrackedConnection.Parse(Line[..n])).OfType<TrackedConnection>();
+
+        Assert.Equal(["10.244.1.2 10.244.2.30"], entries.Select(e => $"{e.Client} {e.Server}").Distinct());
+    }
+
+    [Fact]
+    public async Task Checks_continue_after_an_error()
+    {
+        var (checks, checkedAgain) = (0, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var pressure = new ConnectionPressure(Networks, () => [], _node, TimeProvider.System, NullLogger.Instance)
+        {
+            Usage = () =>
+            {
+                if (++checks == 2) checkedAgain.SetResult();
+                throw new IOException();
+            },
+        };
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+
+        var running = pressure.RunAsync(stop.Token);
+        await Task.WhenAny(running, checkedAgain.Task);
+        await stop.CancelAsync();
+
+        await running;
+        Assert.True(checkedAgain.Task.IsCompleted);
+    }
+
     private async Task RelieveAsync(LocalPod[] pods, (double, double) usage, Func<Task<bool>> isDone)
     {
         await new NftablesSync(_node, PodPacketRules.Table).ApplyAsync(PodPacketRules.Build(Networks, pods), default);

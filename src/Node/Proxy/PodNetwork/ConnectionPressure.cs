@@ -42,7 +42,7 @@ public sealed class ConnectionPressure(IReadOnlyList<IPNetwork> podNetworks, Fun
                 var (count, max) = Usage();
                 if (max > 0 && count >= Threshold * Math.Min(max, SourcePorts)) await RelieveAsync(count, max, cancellationToken);
             }
-            catch (CommandException e)
+            catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
             {
                 log.ConnectionTableNotRelieved(e.Message);
             }

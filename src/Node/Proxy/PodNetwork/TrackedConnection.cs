@@ -14,6 +14,8 @@ internal sealed record TrackedConnection(IPAddress Client, IPAddress Server, Por
     public static TrackedConnection? Parse(string line)
     {
         if (line.Split(" src=").Select(part => part.Split(' ', '=')).ToList() is not [var state, var original, var reply]) return null;
+        // If conntrack is killed, its last line can end within an address.
+        if (reply is not [_, "dst", ..]) return null;
         var pool = reply is [var server, "dst", var node, "sport", var port, ..] && node != original[0] && !state.Contains("TIME_WAIT")
             ? new PortPool(state[0], server, port)
             : null;
