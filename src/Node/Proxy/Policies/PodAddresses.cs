@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using MiniKube.Machinery.Api.Rules;
+using MiniKube.Machinery.Hosting.Loops;
 
 namespace MiniKube.Node.Proxy.Policies;
 
@@ -14,17 +15,20 @@ public sealed class PodAddresses(string folder = PodAddresses.DefaultFolder) : I
     private const string DefaultFolder = "/var/lib/cni/results";
     private FileSystemWatcher? _watcher;
 
+    public bool IsWatching => _watcher is { EnableRaisingEvents: true };
+
     /// <param name="changed">Called whenever a pod gets or loses an address.</param>
     /// <exception cref="IOException">The machine has no watches left, or the folder cannot be created.</exception>
     public void Watch(Action changed)
     {
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        _watcher?.Dispose();
         _watcher = new FileSystemWatcher(folder) { NotifyFilter = NotifyFilters.FileName | NotifyFilters.LastWrite };
         _watcher.Changed += (_, _) => changed();
         _watcher.Deleted += (_, _) => changed();
         _watcher.Renamed += (_, _) => changed();
         _watcher.Error += (_, _) => changed(); // there were too many changes
-        _watcher.EnableRaisingEvents = true;
+        FileWatching.Start(_watcher);
     }
 
     /// <returns>The addresses by the uid of the pod.</returns>

@@ -160,6 +160,11 @@ public sealed class PolicyLoop : IDisposable
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         _podPackets.RequestSync();
+        if (!_addresses.IsWatching)
+        {
+            WatchAddresses();
+            _queue.Add(Rules);
+        }
         if (!(await Task.WhenAll(_iptables.Values.Select(t => t.LostRulesAsync(cancellationToken)))).Contains(true)) return;
         _log.RulesLost();
         _queue.Add(Rules);

@@ -1,6 +1,7 @@
 using System.Threading.Channels;
 using Grpc.Core;
 using MiniKube.Machinery.Grpc.Client;
+using MiniKube.Machinery.Hosting.Loops;
 using PluginRegistration.V1;
 using RegistrationClient = PluginRegistration.V1.Registration.RegistrationClient;
 
@@ -36,7 +37,7 @@ public sealed class PluginRegistrations(
         watcher.Created += (_, _) => wake.Writer.TryWrite(true);
         watcher.Deleted += (_, _) => wake.Writer.TryWrite(true);
         watcher.Renamed += (_, _) => wake.Writer.TryWrite(true);
-        watcher.Error += (_, _) => wake.Writer.TryWrite(true);
+        watcher.Error += (_, _) => { if (watcher.EnableRaisingEvents) wake.Writer.TryWrite(true); }; // A failed start must wait.
         for (var retry = FirstRetry; ; retry = retry * 2 < LongestRetry ? retry * 2 : LongestRetry)
         {
             var isWatching = TryStart(watcher);
@@ -51,12 +52,12 @@ public sealed class PluginRegistrations(
         }
     }
 
-    /// <summary>Pods that run as root can use up the machine's inotify instances. The folder is then polled.</summary>
+    /// <summary>The folder is polled until this succeeds.</summary>
     private static bool TryStart(FileSystemWatcher watcher)
     {
         try
         {
-            watcher.EnableRaisingEvents = true;
+            FileWatching.Start(watcher);
             return true;
         }
         catch (IOException)
