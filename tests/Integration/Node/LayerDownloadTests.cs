@@ -11,7 +11,7 @@ public sealed class LayerDownloadTests
     {
         await using var registry = await ScriptedRegistry.StartAsync();
         var name = ImageName.Parse(registry.Publish("app", [ScriptedRegistry.NewLayer()]))!;
-        using var repository = new Repository(RegistryHost.For(name.Registry, "/nonexistent"), name, null);
+        using var repository = new Repository(RegistryHost.For(name.Registry, "/nonexistent"), name, null, "default");
         var manifest = await repository.ManifestAsync(await repository.ResolveAsync(default), default);
         var turns = new KeyedLocks();
 

@@ -6,6 +6,8 @@ namespace MiniKube.Machinery.Hosting.Streams;
 /// <summary>Connections to hosts that someone else has named. The actual address of the connection is checked, not the name.</summary>
 public static class RemoteAddress
 {
+    private static readonly HostLookups Lookups = new(Dns.GetHostAddresses);
+
     /// <summary>False for loopback, link-local, multicast and unspecified addresses.</summary>
     public static bool IsRemote(IPAddress address)
     {
@@ -16,15 +18,20 @@ public static class RemoteAddress
         return address.GetAddressBytes() is not ([0 or 127, ..] or [169, 254, ..] or [>= 224, ..]);
     }
 
+    /// <summary>For callers without an owner. Lookups are limited per host.</summary>
+    public static ValueTask<Stream?> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,
+        CancellationToken cancellationToken) => ConnectAsync(endpoint, endpoint.Host, allows, cancellationToken);
+
+    /// <param name="owner">Who has named the host. Each owner has a limited number of concurrent lookups.</param>
     /// <returns>Null if the host has an address that is not allowed.</returns>
     /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
-    public static async ValueTask<Stream?> ConnectAsync(DnsEndPoint endpoint, Func<IPAddress, bool> allows,
+    public static async ValueTask<Stream?> ConnectAsync(DnsEndPoint endpoint, string owner, Func<IPAddress, bool> allows,
         CancellationToken cancellationToken)
     {
         // The resolver throws for an unspecified address.
         var addresses = IPAddress.TryParse(endpoint.Host, out var literal)
             ? [literal]
-            : await Dns.GetHostAddressesAsync(endpoint.Host, cancellationToken).ConfigureAwait(false);
+            : await Lookups.ResolveAsync(endpoint.Host, owner, cancellationToken).ConfigureAwait(false);
         if (addresses.Length == 0 || !addresses.All(allows)) return null;
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

@@ -5,13 +5,13 @@ namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>Keeps a registry from directing the node, by a redirect or a token realm, to its loopback and link-local addresses. Servers
 /// there, such as a cloud's metadata service, often trust whoever can reach them.</summary>
-internal sealed class RegistryConnections(RegistryHost registry)
+internal sealed class RegistryConnections(RegistryHost registry, string owner)
 {
     public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
     {
         var request = context.InitialRequestMessage;
         var isExpected = IsRegistry(request.RequestUri!) || IsForProxy(request);
-        return await RemoteAddress.ConnectAsync(context.DnsEndPoint, address => isExpected || Allows(address), cancellationToken)
+        return await RemoteAddress.ConnectAsync(context.DnsEndPoint, owner, address => isExpected || Allows(address), cancellationToken)
             ?? throw new HttpRequestException("a registry must not refer to a loopback or link-local address");
     }
 

@@ -34,7 +34,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
     {
         try
         {
-            using var repository = Open(pull.Name, pull.Credentials);
+            using var repository = Open(pull);
             var digest = await repository.ResolveAsync(cancellationToken);
             var exactName = $"{repository.Name}@{digest}";
             using var turn = await _byImage.EnterAsync(exactName, cancellationToken);
@@ -44,7 +44,7 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
             if (known is null || names.Except([exactName, .. known.RepoTags]).Any())
                 await shares.RequireMemoryAsync(owner, cancellationToken);
             var id = known?.Id ?? await AddAsync(owner, repository, digest, cancellationToken);
-            var isPublic = repository.IsAnonymous || await IsPublicAsync(pull.Name, digest, cancellationToken);
+            var isPublic = repository.IsAnonymous || await IsPublicAsync(pull, digest, cancellationToken);
             access.Pulled(pull.Pod, pull.Name, id, isPublic ? null : pull.Credentials);
             return await _runtime.NameImageAsync(known is null ? id : exactName, names, ImageShares.Labels(owner), cancellationToken);
         }
@@ -58,14 +58,14 @@ public sealed class RegistryPulls(GrpcChannel channel, ImageAccess access, strin
         }
     }
 
-    private Repository Open(ImageName name, Cri.AuthConfig? credentials) =>
-        new(RegistryHost.For(name.Registry, configFolder), name, credentials);
+    private Repository Open(ImagePull pull) =>
+        new(RegistryHost.For(pull.Name.Registry, configFolder), pull.Name, pull.Credentials, pull.Pod.Namespace);
 
-    private async Task<bool> IsPublicAsync(ImageName name, string digest, CancellationToken cancellationToken)
+    private async Task<bool> IsPublicAsync(ImagePull pull, string digest, CancellationToken cancellationToken)
     {
         try
         {
-            using var repository = Open(name, credentials: null);
+            using var repository = Open(pull with { Credentials = null });
             return await repository.ResolveAsync(cancellationToken) == digest;
         }
         catch (Exception) when (!cancellationToken.IsCancellationRequested)

@@ -9,7 +9,7 @@ using MiniKube.Node.Kubelet.Registration;
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>The requests of one pull to one host. Follows redirects, and logs in when it is asked to. Thread-safe.</summary>
-public sealed partial class RegistrySession(RegistryHost host, ImageName image, Cri.AuthConfig? credentials) : IDisposable
+public sealed partial class RegistrySession(RegistryHost host, ImageName image, Cri.AuthConfig? credentials, string owner) : IDisposable
 {
     private const int MaxRedirects = 10, MaxRetries = 3;
     private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(500), DocumentTimeout = TimeSpan.FromMinutes(1);
@@ -20,7 +20,7 @@ public sealed partial class RegistrySession(RegistryHost host, ImageName image, 
     private readonly HttpClient _http = new(new SocketsHttpHandler
     {
         SslOptions = host.TlsOptions(),
-        ConnectCallback = new RegistryConnections(host).ConnectAsync,
+        ConnectCallback = new RegistryConnections(host, owner).ConnectAsync,
         ConnectTimeout = host.DialTimeout,
         AllowAutoRedirect = false,
         UseCookies = false,

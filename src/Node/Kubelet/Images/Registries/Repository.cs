@@ -1,10 +1,11 @@
 namespace MiniKube.Node.Kubelet.Images.Registries;
 
 /// <summary>The repository of an image, read with one set of credentials from the first host that has the requested content.</summary>
-public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, Cri.AuthConfig? credentials) : IDisposable
+/// <param name="owner">The namespace that pulls it.</param>
+public sealed class Repository(IEnumerable<RegistryHost> hosts, ImageName name, Cri.AuthConfig? credentials, string owner) : IDisposable
 {
     private const int MaxIndexDepth = 3;
-    private readonly RegistrySession[] _sessions = [.. hosts.Select(host => new RegistrySession(host, name, credentials))];
+    private readonly RegistrySession[] _sessions = [.. hosts.Select(host => new RegistrySession(host, name, credentials, owner))];
 
     public string Name => $"{name.Registry}/{name.Repository}";
 

@@ -1,0 +1,27 @@
+using System.Net;
+using MiniKube.Machinery.Hosting.Loops;
+
+namespace MiniKube.Machinery.Hosting.Streams;
+
+/// <summary>Resolves names outside the thread pool. On Linux, a lookup blocks its thread until the name server responds or times out,
+/// even if it is cancelled. Thread-safe.</summary>
+public sealed class HostLookups(Func<string, IPAddress[]> resolve)
+{
+    public const int ThreadsPerOwner = 8;
+    private readonly KeyedLocks _threads = new(ThreadsPerOwner);
+
+    /// <param name="owner">A lookup counts against its owner until its thread has ended.</param>
+    public async Task<IPAddress[]> ResolveAsync(string host, string owner, CancellationToken cancellationToken)
+    {
+        var slot = await _threads.EnterAsync(owner, cancellationToken).ConfigureAwait(false);
+        return await RunAsync(host, slot).WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<IPAddress[]> RunAsync(string host, IDisposable slot)
+    {
+        const TaskCreationOptions Options = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+        using (slot)
+            return await Task.Factory.StartNew(() => resolve(host), CancellationToken.None, Options, TaskScheduler.Default)
+                .ConfigureAwait(false);
+    }
+}
