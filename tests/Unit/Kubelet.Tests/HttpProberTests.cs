@@ -57,7 +57,7 @@ public sealed class HttpProberTests
         var action = new HTTPGetAction
         {
             Port = new IntOrString(new Uri(app.Urls.First()).Port),
-            HttpHeaders = [Header("Content-Type", "application/json"), Header("X-A", "1"), Header("X-A", "2"), Header("Accept", "a/b")],
+            HttpHeaders = [Header("Content-Type", "application/json"), Header("X-A", "1"), Header("X-A", "ü"), Header("Accept", "a/b")],
         };
         using var prober = new HttpProber();
         var time = new TestTime();
@@ -66,7 +66,7 @@ public sealed class HttpProberTests
         var problem = await hooks.RunAsync(Pod(), Container("main"), "id", new() { HttpGet = action }, "127.0.0.1",
             TimeSpan.FromSeconds(30), default);
 
-        Assert.Equal(("application/json|1, 2|a/b|kube-probe/1.36", null), (seen, problem));
+        Assert.Equal(("application/json|1, ü|a/b|kube-probe/1.36", null), (seen, problem));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Text;
 using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.Node.Kubelet.Probes;
@@ -16,6 +17,7 @@ public sealed class HttpProber : IProber, IDisposable
         AllowAutoRedirect = false,
         PooledConnectionLifetime = TimeSpan.Zero,
         ActivityHeadersPropagator = null,
+        RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
         SslOptions = ClientTls.Unverified(),
     }.WithLimitedHandshakes());
 
@@ -104,7 +106,7 @@ public sealed class HttpProber : IProber, IDisposable
         await using var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
         var buffer = new byte[MaxBodyBytes];
         var length = await stream.ReadAtLeastAsync(buffer, MaxBodyBytes, throwOnEndOfStream: false, cancellationToken);
-        return System.Text.Encoding.UTF8.GetString(buffer, 0, length);
+        return Encoding.UTF8.GetString(buffer, 0, length);
     }
 
     private static string Explain(Exception e, string authority)
