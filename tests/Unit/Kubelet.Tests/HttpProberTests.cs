@@ -1,4 +1,6 @@
 using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -82,6 +84,23 @@ public sealed class HttpProberTests
             TimeSpan.FromSeconds(30), default);
 
         Assert.Equal(ProbeOutcome.Failure($"Get \"http://127.0.0.1:9/\": net/http: invalid header field value for \"{name}\""), outcome);
+    }
+
+    [Fact]
+    public async Task A_request_is_not_repeated_if_the_server_closes_without_a_response()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        var port = ((IPEndPoint)server.LocalEndpoint).Port;
+        using var prober = new HttpProber();
+
+        var outcome = prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"),
+            new HTTPGetAction { Port = new IntOrString(port) }, TimeSpan.FromSeconds(30), default);
+        using var connection = await server.AcceptSocketAsync();
+        connection.Shutdown(SocketShutdown.Send);
+
+        Assert.Equal(ProbeOutcome.Failure($"Get \"http://127.0.0.1:{port}/\": EOF"), await outcome);
+        Assert.False(server.Pending());
     }
 
     private static HTTPHeader Header(string name, string value) => new() { Name = name, Value = value };

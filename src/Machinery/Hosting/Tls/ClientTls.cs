@@ -38,6 +38,22 @@ public static class ClientTls
         return handler;
     }
 
+    /// <summary>For handlers that use one connection per request. If the server closes it without a response, .NET would send a request
+    /// without a body three more times, whatever its method.</summary>
+    public static SocketsHttpHandler WithoutRetries(this SocketsHttpHandler handler)
+    {
+        var connect = handler.ConnectCallback ?? HttpConnections.ConnectAsync;
+        handler.ConnectCallback = (context, cancellationToken) =>
+        {
+            // The fallback from HTTP/2 may need a second connection.
+            var request = context.InitialRequestMessage;
+            return request.Version.Major > 1 || request.Options.TryAdd(nameof(WithoutRetries), true)
+                ? connect(context, cancellationToken)
+                : throw new HttpIOException(HttpRequestError.ResponseEnded, "EOF");
+        };
+        return handler;
+    }
+
     /// <summary>The property is protected, and the handler offers no other way from a connection to its transport.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_InnerStream")]
     private static extern Stream InnerStream(AuthenticatedStream stream);

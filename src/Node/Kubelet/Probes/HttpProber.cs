@@ -19,7 +19,7 @@ public sealed class HttpProber : IProber, IDisposable
         ActivityHeadersPropagator = null,
         RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
         SslOptions = ClientTls.Unverified(),
-    }.WithLimitedHandshakes());
+    }.WithoutRetries().WithLimitedHandshakes());
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken) =>
         SendAsync(target, probe.HttpGet!, timeout, cancellationToken);
@@ -114,7 +114,8 @@ public sealed class HttpProber : IProber, IDisposable
         for (var cause = e; cause is not null; cause = cause.InnerException)
         {
             if (cause is SocketException socket) return TcpProber.Explain(socket, authority);
+            if (cause is HttpIOException { HttpRequestError: HttpRequestError.ResponseEnded }) return "EOF";
         }
-        return e is HttpRequestException { HttpRequestError: HttpRequestError.ResponseEnded } ? "EOF" : e.Message;
+        return e.Message;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class UnsharedConnections : DelegatingHandler
             PooledConnectionLifetime = TimeSpan.Zero,
             ConnectCallback = (context, cancellationToken) => ConnectAsync(context, allows, cancellationToken),
             SslOptions = tls,
-        }.WithLimitedHandshakes();
+        }.WithoutRetries().WithLimitedHandshakes();
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
