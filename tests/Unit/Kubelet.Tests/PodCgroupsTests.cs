@@ -108,4 +108,24 @@ public sealed class PodCgroupsTests : IDisposable
             await FakeImageContents.RunAsync(_cgroups, "rm -rf frozen empty");
         }
     }
+
+    [Fact]
+    public async Task Processes_are_found_in_cgroups_of_any_name_and_depth()
+    {
+        const string Script = """
+            touch cgroup.controllers; mkdir pod; cd pod; odd=$(printf 'x\377'); long=$(printf %0250d 0)
+            mkdir .x $odd; echo 1 > .x/cgroup.procs; echo 2 > $odd/cgroup.procs
+            mkdir deep; echo 3 > deep/cgroup.procs
+            for i in $(seq 20); do mkdir outer; mv deep outer/$long; mv outer deep; done
+            """;
+        try
+        {
+            await FakeImageContents.RunAsync(_cgroups, Script);
+            Assert.Equal("1 2 3", string.Join(' ', new PodCgroups(_cgroups).Measure("/pod").Processes.Order(StringComparer.Ordinal)));
+        }
+        finally
+        {
+            await FakeImageContents.RunAsync(_cgroups, "rm -rf pod");
+        }
+    }
 }

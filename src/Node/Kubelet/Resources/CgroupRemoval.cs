@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 
 namespace MiniKube.Node.Kubelet.Resources;
 
@@ -11,7 +10,8 @@ public static class CgroupRemoval
     /// <returns>False until they have ended.</returns>
     public static bool Remove(string directory)
     {
-        Attempt(() => RemoveAll(directory));
+        Attempt(() => CgroupWalk.Visit(directory, cgroup => Attempt(() => Kill(cgroup)),
+            (parent, name) => Attempt(() => parent.RemoveFolder(name))));
         return !Directory.Exists(directory);
     }
 
@@ -19,48 +19,6 @@ public static class CgroupRemoval
     {
         if (Directory.Exists(directory) && !Directory.EnumerateDirectories(directory).Any()) Directory.Delete(directory);
     });
-
-    // Only one folder is open at a time. Cgroups cannot be moved to another parent, so ".." leads back.
-    private static void RemoveAll(string directory)
-    {
-        var levels = new Stack<Queue<byte[]>>([new([Encoding.UTF8.GetBytes(Path.GetFileName(directory))])]);
-        var current = Inode.At(Path.GetDirectoryName(directory)!);
-        try
-        {
-            while (levels.Count > 1 || levels.Peek().Count > 0)
-            {
-                if (!levels.Peek().TryPeek(out var name))
-                {
-                    levels.Pop();
-                    Enter(Inode.At(current.Path + "/.."));
-                    Attempt(() => current.RemoveFolder(levels.Peek().Dequeue()));
-                }
-                else if (current.Find(name) is { } child)
-                {
-                    Enter(child);
-                    Attempt(() => Kill(current.Path));
-                    levels.Push(new(current.Names().Where(n => IsFolder(current, n))));
-                }
-                else levels.Peek().Dequeue();
-            }
-        }
-        finally
-        {
-            current.Dispose();
-        }
-
-        void Enter(Inode next)
-        {
-            current.Dispose();
-            current = next;
-        }
-    }
-
-    private static bool IsFolder(Inode parent, byte[] name)
-    {
-        using var child = parent.Find(name);
-        return child?.Kind == InodeKind.Folder;
-    }
 
     private static void Kill(string cgroup)
     {

@@ -101,7 +101,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         return new CgroupUsage(
             Math.Max(0, Number(Lines(Path.Combine(memory, used)).FirstOrDefault()) - Number(cache?[inactive.Length..])),
             Number(Lines(Path.Combine(tasks, "pids.current")).FirstOrDefault()),
-            Enumerable.Repeat(tasks, 1).SelectMany(ProcessFiles).SelectMany(Lines));
+            Enumerable.Repeat(tasks, 1).SelectMany(Processes));
     }
 
     /// <summary>The CPU time that was used in a cgroup and below it.</summary>
@@ -138,16 +138,18 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
 
     private static long Number(string? text) => long.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private static string[] ProcessFiles(string cgroup)
+    private static List<string> Processes(string cgroup)
     {
+        var processes = new List<string>();
         try
         {
-            return Directory.GetFiles(cgroup, "cgroup.procs", new EnumerationOptions { RecurseSubdirectories = true });
+            CgroupWalk.Visit(cgroup, folder => processes.AddRange(Lines(Path.Combine(folder, "cgroup.procs"))), (_, _) => { });
         }
         catch (IOException)
         {
-            return [];
+            // The cgroup has been removed.
         }
+        return processes;
     }
 
     // A cgroup can go at any moment, with its processes.
