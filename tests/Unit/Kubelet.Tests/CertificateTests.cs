@@ -66,9 +66,10 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Theory]
-    [InlineData(2, true)]
-    [InlineData(5, false)]
-    public void ACertificateFromTheFutureIsReplacedOnlyByOneThatIsValid(int hoursBack, bool isReplaced)
+    [InlineData(2, true, true)]
+    [InlineData(2, false, false)]
+    [InlineData(5, true, false)]
+    public void ACertificateFromTheFutureIsReplacedOnlyByANewOneThatIsValid(int hoursBack, bool isNew, bool isReplaced)
     {
         var time = new TestTime();
         using var authority = CertificateAuthority.Create("ca", time: time);
@@ -78,9 +79,25 @@ public sealed class CertificateTests : IDisposable
         var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
         file.Save(future.CertificatePem, future.PrivateKeyPem);
 
-        file.Offer(offered.CertificatePem, offered.PrivateKeyPem, time.Now.AddHours(-hoursBack));
+        file.Offer(offered.CertificatePem, offered.PrivateKeyPem, time.Now.AddHours(-hoursBack), isNew);
 
         Assert.Equal(isReplaced ? "CN=offered" : "CN=future", file.Current!.Subject);
+    }
+
+    [Fact]
+    public void AValidCertificateIsNotReplacedByOneFromTheFuture()
+    {
+        var time = new TestTime();
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        var valid = authority.Issue(new CertificateSpec { CommonName = "valid" });
+        time.Advance(TimeSpan.FromHours(3).TotalSeconds);
+        var future = authority.Issue(new CertificateSpec { CommonName = "future" });
+        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
+        file.Save(valid.CertificatePem, valid.PrivateKeyPem);
+
+        file.Offer(future.CertificatePem, future.PrivateKeyPem, time.Now.AddHours(-2), isNew: true);
+
+        Assert.Equal("CN=valid", file.Current!.Subject);
     }
 
     [Fact]
