@@ -138,6 +138,27 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task ACertificateFromTheFutureIsRenewed()
+    {
+        var (time, later) = (new TestTime(), new TestTime());
+        later.Advance(3600);
+        using var authority = CertificateAuthority.Create("ca", time: later);
+        await using var api = await EmptyApi.StartAsync();
+        await using var client = api.Client();
+        using var stop = new CancellationTokenSource();
+        var file = new CertificateFile(Path.Combine(_folder, "server.pem"));
+        var issued = authority.Issue(new CertificateSpec { CommonName = "system:node:n1" });
+        file.Save(issued.CertificatePem, issued.PrivateKeyPem);
+
+        var rotation = new CertificateRotation(client, file, CertificateTemplate.Serving("n1", ["10.0.0.1"]), time, NullLogger.Instance)
+            .RunAsync(stop.Token);
+
+        await api.FirstRequest.WaitAsync(TimeSpan.FromMinutes(1));
+        await stop.CancelAsync();
+        await rotation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+    }
+
+    [Fact]
     public void ARequestContainsTheIdentityOfTheNodeAndItsAddresses()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -46,10 +46,12 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
             await Task.Delay(pause, time, cancellationToken);
     }
 
-    /// <summary>Waits in short steps, because an administrator can replace the certificate with one that expires earlier.</summary>
+    /// <summary>Waits in short steps, because an administrator can replace the certificate with one that expires earlier.
+    /// A certificate that is not valid yet is due, too: the clock was set back.</summary>
     private async Task WaitUntilDueAsync(double random, CancellationToken cancellationToken)
     {
-        while (file.Current is { } current && DeadlineOf(current, random) - time.GetUtcNow() is { Ticks: > 0 } rest)
+        while (file.IsValidAt(time.GetUtcNow()) && file.Current is { } current
+            && DeadlineOf(current, random) - time.GetUtcNow() is { Ticks: > 0 } rest)
             await Task.Delay(rest < LongestWait ? rest : LongestWait, time, cancellationToken);
     }
 
