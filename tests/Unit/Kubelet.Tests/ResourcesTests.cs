@@ -123,6 +123,16 @@ public sealed class ResourcesTests
         Assert.Equal("OutOfmemory", PodAdmission.Check(Pod(Sized("a", null, "1Mi")), others, allocatable, null)?.Reason);
     }
 
+    [Theory]
+    [InlineData(2, null)]
+    [InlineData(3, "OutOfmemory")]
+    public void Requests_add_up_on_a_very_large_node(int running, string? reason)
+    {
+        var allocatable = new Dictionary<string, Quantity> { ["memory"] = new("100T") };
+        var pod = Pod(Sized("a", null, "30T"));
+        Assert.Equal(reason, PodAdmission.Check(pod, [.. Enumerable.Repeat(pod, running)], allocatable, null)?.Reason);
+    }
+
     [Fact]
     public void Admission_refuses_a_taken_host_port_and_a_wrong_node()
     {
