@@ -35,12 +35,12 @@ public sealed class CloudNodeController : KeyedController
             var isKnown = instance.State is InstanceState.Running or InstanceState.ShutDown;
             if (isKnown) await UpdateAsync(node, instance, cancellationToken);
             // Some clouds list a new instance only after its node has registered. Until then, the node stays tainted.
-            EnqueueAt(key, Now + (isKnown || !NodePlan.HasTaint(node, Taints.CloudUninitialized) ? _period : RetryDelay));
+            EnqueueAfter(key, isKnown || !NodePlan.HasTaint(node, Taints.CloudUninitialized) ? _period : RetryDelay);
         }
         catch (CloudException e)
         {
             Log.InstanceUnknown(key, e.Message);
-            EnqueueAt(key, Now + RetryDelay);
+            EnqueueAfter(key, RetryDelay);
         }
     }
 

@@ -38,7 +38,7 @@ public sealed class CloudNodeLifecycleController : KeyedController
 
         if (NodePlan.MayBeUnknown(node, Now))
         {
-            EnqueueAt(key, Now + _period);
+            EnqueueAfter(key, _period);
             return;
         }
 
@@ -54,7 +54,7 @@ public sealed class CloudNodeLifecycleController : KeyedController
             Log.InstanceUnknown(key, e.Message);
         }
 
-        EnqueueAt(key, Now + _period);
+        EnqueueAfter(key, _period);
     }
 
     private async Task TaintAsync(Node node, bool isShutDown, CancellationToken cancellationToken)

@@ -57,7 +57,7 @@ public sealed class RouteController : KeyedController
             Log.RoutesFailed(e.Message);
         }
 
-        EnqueueAt(All, Now + _period);
+        EnqueueAfter(All, _period);
     }
 
     private static bool IsChanged(Node before, Node now) =>

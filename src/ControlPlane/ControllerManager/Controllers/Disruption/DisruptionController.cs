@@ -99,7 +99,7 @@ public sealed partial class DisruptionController : KeyedController
     private async Task<(string Uid, int Replicas)> ReadScaleAsync(PodDisruptionBudget budget, OwnerReference owner,
         CancellationToken cancellationToken)
     {
-        EnqueueAt(budget.Key, Now + ScaleRefreshInterval);
+        EnqueueAfter(budget.Key, ScaleRefreshInterval);
         var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
         try
         {

@@ -97,7 +97,7 @@ public sealed class PersistentVolumeBinder : KeyedController
             && _volumes.Get(name) is null && await Client.Resource<PersistentVolume>().FindAsync(null, name, cancellationToken) is not null)
             return;
         await ApplyAsync(plan, claim, cancellationToken);
-        if (plan.Event is not null) EnqueueAt(claim.Key, Now + ExplainAgain);
+        if (plan.Event is not null) EnqueueAfter(claim.Key, ExplainAgain);
     }
 
     private async Task ReconcileAsync(PersistentVolume volume, CancellationToken cancellationToken)

@@ -59,7 +59,7 @@ public sealed class PodAutoscalerController : KeyedController
         }
         finally
         {
-            EnqueueAt(key, Now + _flags.SyncPeriod);
+            EnqueueAfter(key, _flags.SyncPeriod);
         }
     }
 
