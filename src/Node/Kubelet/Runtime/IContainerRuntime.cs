@@ -19,7 +19,7 @@ public interface IContainerRuntime
 
     Task RemovePodSandboxAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>The highest attempt comes first. It is the newest of its pod, even if the clock was set back.</summary>
+    /// <summary>The highest attempt comes first. Within one pod, that is the newest, even if the clock was set back.</summary>
     /// <param name="podUid">Only this pod's sandboxes; null for all that a kubelet made. If those do not fit into one response, the
     /// stopped ones are omitted.</param>
     Task<IReadOnlyList<Cri.PodSandbox>> ListPodSandboxesAsync(string? podUid, CancellationToken cancellationToken);
@@ -43,7 +43,7 @@ public interface IContainerRuntime
 
     Task RemoveContainerAsync(string id, CancellationToken cancellationToken);
 
-    /// <summary>The highest attempt comes first. It is the newest instance of its container, even if the clock was set back.</summary>
+    /// <summary>The highest attempt comes first. For one container of a pod, that is the newest, even if the clock was set back.</summary>
     Task<IReadOnlyList<Cri.Container>> ListContainersAsync(string? podUid, CancellationToken cancellationToken);
 
     /// <returns>Null when the container is gone.</returns>
