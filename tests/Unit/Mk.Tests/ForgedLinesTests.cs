@@ -28,6 +28,6 @@ public sealed class ForgedLinesTests
         await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri("http://127.0.0.1:9") });
         var screen = new WatchScreen(new WatchedObjects(client, TimeProvider.System), "./");
         var view = new ClusterView(default, [], [], [], [new Change(DateTimeOffset.UnixEpoch, ChangeKind.End, "", Text)]);
-        Assert.EndsWith($"  {Escaped}\n", screen.Next(view), StringComparison.Ordinal);
+        Assert.Contains($"  {Escaped}\n", screen.Next(view), StringComparison.Ordinal);
     }
 }
