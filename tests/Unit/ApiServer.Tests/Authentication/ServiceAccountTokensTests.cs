@@ -120,6 +120,8 @@ public class ServiceAccountTokensTests
         Assert.Equal("service account token has an invalid signature", (await Check(Issue(NewRsa()), Rsa)).Error);
         Assert.Equal("service account token has an invalid signature", (await Check(Issue(Rsa) + "x", Rsa)).Error);
         Assert.Equal("service account token has an invalid signature", (await Check(Issue(Rsa) + "=!", Rsa)).Error);
+        Assert.Equal("service account token has an invalid signature", (await Check(Issue(Rsa) + "==", Rsa)).Error);
+        Assert.Equal("service account token has an invalid signature", (await Check(Issue(Rsa) + " ", Rsa)).Error);
         var unsigned = $"{Base64Url.EncodeToString("""{"alg":"none"}"""u8)}.{parts[1]}.";
         Assert.Equal("service account token has an invalid signature", (await Check(unsigned, Rsa)).Error);
     }

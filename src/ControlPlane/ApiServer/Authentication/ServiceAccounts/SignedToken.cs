@@ -33,6 +33,8 @@ internal static class SignedToken
         if (end < 0 || Decode(token[..token.IndexOf('.')]) is not { } header) return false;
         if (!Base64Url.IsValid(token.AsSpan(end + 1))) return false;
         var signature = Base64Url.DecodeFromChars(token.AsSpan(end + 1));
+        // Spaces and padding would give one token many spellings, which could fill the caches of those who review it.
+        if (!token.AsSpan(end + 1).TrimEnd("\r\n").SequenceEqual(Base64Url.EncodeToString(signature))) return false;
         var data = Encoding.ASCII.GetBytes(token[..end]);
         var (algorithm, kid) = (Text(header, "alg"), Text(header, "kid"));
         var candidates = keys.Where(k => k.Algorithm == algorithm).ToList();
