@@ -115,6 +115,8 @@ public sealed class NodeRestrictionTests
     [InlineData("pods", "status", """{"spec":{"nodeName":"n2"}}""", """{"spec":{"nodeName":"n2"}}""", "spec.nodeName set to itself")]
     [InlineData("pods", "status", """{"spec":{"nodeName":"n1"}}""", """{"spec":{"nodeName":"n1"},"metadata":{"labels":{"app":"bank"}}}""",
         "cannot update labels through pod status")]
+    [InlineData("pods", "status", """{"spec":{"nodeName":"n1"}}""", """{"spec":{"nodeName":"n1"},"metadata":{"annotations":{"a":"b"}}}""",
+        "cannot update annotations through pod status")]
     [InlineData("pods", "status", """{"spec":{"nodeName":"n1"}}""",
         """{"spec":{"nodeName":"n1"},"status":{"resourceClaimStatuses":[{"name":"c","resourceClaimName":"other"}]}}""",
         "cannot update resource claim statuses")]
