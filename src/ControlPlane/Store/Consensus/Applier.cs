@@ -100,17 +100,12 @@ internal sealed class Applier
     /// <summary>Applies small batches on this thread, unless another one is applying, and leaves the rest to the loop.</summary>
     public void ApplyHere()
     {
-        while (_queue.TryPeek(out ApplyWork? next))
+        if (_queue.IsEmpty) return;
+        if (_turn.Wait(0))
         {
-            if (!IsSmall(next) || !_turn.Wait(0))
-            {
-                _signal.Writer.TryWrite(true);
-                return;
-            }
-
             try
             {
-                while (_failure is null && _queue.TryPeek(out next) && IsSmall(next) && _queue.TryDequeue(out next))
+                while (_failure is null && _queue.TryPeek(out ApplyWork? next) && IsSmall(next) && _queue.TryDequeue(out next))
                     ApplyBatch((ApplyWork.Apply)next);
             }
             catch (Exception failure)
@@ -121,11 +116,9 @@ internal sealed class Applier
             {
                 _turn.Release();
             }
-
-            if (_failure is null) continue;
-            _signal.Writer.TryWrite(true);
-            return;
         }
+
+        if (_failure is not null || !_queue.IsEmpty) _signal.Writer.TryWrite(true);
     }
 
     /// <summary>Brings the state machine to a snapshot before anything else runs.</summary>
@@ -159,6 +152,11 @@ internal sealed class Applier
             {
                 _failure?.Throw();
                 while (_queue.TryDequeue(out ApplyWork? work)) await DoAsync(work, cancellationToken);
+            }
+            catch (Exception failure)
+            {
+                _failure = ExceptionDispatchInfo.Capture(failure); // so that no other thread applies the following entries
+                throw;
             }
             finally
             {

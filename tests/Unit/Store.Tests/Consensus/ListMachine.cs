@@ -24,6 +24,11 @@ internal sealed class ListMachine : IStateMachine, IHashedState
     /// <summary>What writing a snapshot throws; null if it succeeds.</summary>
     public Exception? SnapshotFailure { get; set; }
 
+    /// <summary>What <see cref="IsQuick"/> throws; null if it succeeds.</summary>
+    public Exception? InspectionFailure { get; set; }
+
+    public bool IsQuick(ReadOnlySpan<byte> request) => InspectionFailure is { } failure ? throw failure : false;
+
     public void Apply(in CommittedEntry entry, IApplyContext context)
     {
         byte[] request = entry.Request.ToArray();
