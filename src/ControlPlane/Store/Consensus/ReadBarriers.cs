@@ -151,11 +151,10 @@ internal sealed class ReadBarriers(TimeProvider time, Random random, TimeSpan ti
 
         public Task Task => _done.Task;
 
-        /// <summary>Completes or fails together with this batch.</summary>
+        /// <summary>The earlier batch and its followers complete or fail with this one, which has no followers yet.</summary>
         public void Follow(Batch earlier)
         {
             StartedAt = Math.Min(StartedAt, earlier.StartedAt);
-            earlier._follower = _follower;
             _follower = earlier;
         }
 

@@ -1,0 +1,23 @@
+using MiniKube.ControlPlane.Store.Consensus;
+
+namespace MiniKube.Store.Tests.Consensus;
+
+public sealed class ReadBarriersTests
+{
+    [Fact]
+    public void Reads_that_are_postponed_several_times_complete_with_the_next_round()
+    {
+        var reads = new ReadBarriers(TimeProvider.System, new Random(1), TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(3));
+        List<Task> waiting = [reads.Join(out _)];
+        for (int i = 0; i < 3; i++)
+        {
+            ulong round = reads.NextRound();
+            waiting.Add(reads.Join(out _));
+            reads.Postpone(round);
+        }
+
+        reads.Confirmed(reads.NextRound(), index: 0);
+
+        Assert.All(waiting, read => Assert.True(read.IsCompletedSuccessfully));
+    }
+}
