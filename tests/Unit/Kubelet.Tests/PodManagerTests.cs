@@ -74,6 +74,14 @@ public sealed class PodManagerTests : IAsyncLifetime
     }
 
     [Fact]
+    public void The_checkpoint_does_not_replace_a_pod_from_the_API_server()
+    {
+        _pods.Apply(Pod(Container("main") with { Image = "new" }));
+        _pods.Apply(Pod(Container("main") with { Image = "old" }), checkpointed: true);
+        Assert.Equal("new", Assert.Single(_pods.List()).Spec!.Containers[0].Image);
+    }
+
+    [Fact]
     public async Task A_restarted_kubelet_resizes_pods_only_when_it_knows_all_of_them()
     {
         static IReadOnlyDictionary<string, Quantity> Cpu(string amount) => new Dictionary<string, Quantity> { ["cpu"] = new(amount) };
