@@ -25,6 +25,25 @@ public sealed class PodWorkerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_cancelled_round_does_not_continue_on_the_thread_that_holds_the_locks()
+    {
+        var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var cancelled = new TaskCompletionSource<Thread>(TaskCreationOptions.RunContinuationsAsynchronously);
+        _world.ReadingSecret = async round =>
+        {
+            await using var registration = round.Register(() => cancelled.SetResult(Thread.CurrentThread));
+            reading.SetResult();
+            await cancelled.Task;
+            throw new OperationCanceledException(round);
+        };
+        _world.Start(Pod(Container("main") with { EnvFrom = [new EnvFromSource { SecretRef = new() { Name = "s" } }] }));
+        await reading.Task.WaitAsync(TimeSpan.FromMinutes(1));
+        var caller = new Thread(() => _world.Worker.Update(_world.Worker.Target with { Removed = true }));
+        caller.Start();
+        Assert.NotSame(caller, await cancelled.Task.WaitAsync(TimeSpan.FromMinutes(1)));
+    }
+
+    [Fact]
     public async Task A_crash_restarts_at_once_and_the_next_one_after_its_delay()
     {
         _world.Start(Pod(Container("main")));

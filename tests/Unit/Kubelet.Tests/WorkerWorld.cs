@@ -32,6 +32,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     /// <summary>What is found under any name.</summary>
     public Secret? Secret { get; set; }
 
+    public Func<CancellationToken, Task<Secret?>>? ReadingSecret { get; set; }
+
     public ITokenSource Tokens { get; set; } = null!;
 
     public FakeImageContents ImageFiles { get; } = new();
@@ -159,7 +161,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
             ? throw new ObjectUnavailableException("away")
             : Task.FromResult(name == "cfg" ? new ConfigMap { Data = new Dictionary<string, string> { ["k"] = "v" } } : null);
 
-    public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) => Task.FromResult(Secret);
+    public Task<Secret?> SecretAsync(Pod pod, string name, CancellationToken cancellationToken) =>
+        ReadingSecret?.Invoke(cancellationToken) ?? Task.FromResult(Secret);
 
     public ImagePuller NewPuller()
     {
@@ -204,10 +207,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         Worker.Wake();
     }
 
-    /// <summary>
-    /// Lets seconds pass until the worker looks at the runtime again by itself. A second that passes before the worker waits for it has no
-    /// effect.
-    /// </summary>
+    /// <summary>Lets seconds pass until the worker looks at the runtime again by itself. A second that passes before the worker waits
+    /// for it has no effect.</summary>
     public async Task NextLookAsync()
     {
         var look = Runtime.Listed;
@@ -220,9 +221,8 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         Assert.True(look.IsCompleted, "the worker does not look at the runtime");
     }
 
-    /// <summary>
-    /// Lets seconds pass until a status is as wanted. To wait for one look is not enough: it may have begun before what it is to find.
-    /// </summary>
+    /// <summary>Lets seconds pass until a status is as wanted. To wait for one look is not enough: it may have begun before what it is
+    /// to find.</summary>
     public async Task<PodStatus> SeeLaterAsync(Func<PodStatus, bool, bool> wanted)
     {
         var seen = SeeAsync(wanted);
