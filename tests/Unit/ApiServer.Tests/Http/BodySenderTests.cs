@@ -1,4 +1,5 @@
 using System.IO.Pipelines;
+using System.Text;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -95,6 +96,34 @@ public sealed class BodySenderTests : IHttpResponseBodyFeature, IHttpRequestLife
         await Assert.ThrowsAsync<OperationCanceledException>(() => watch.WriteAsync(item).AsTask());
 
         Assert.Equal(0, Writer.UnflushedBytes);
+    }
+
+    [Fact]
+    public async Task A_watch_over_HTTP_1_sends_an_event_that_is_larger_than_the_reserved_buffer()
+    {
+        RequestContext context = Requests.Context(new InMemoryObjects(), "", "configmaps", "watch");
+        string json = $"\"{new string('x', 9000)}\"";
+        var served = new StoredObject
+        {
+            Namespace = "default",
+            Name = "a",
+            Key = "default/a",
+            ResourceVersion = 1,
+            Labels = Large.Labels,
+            Fields = [],
+            Json = Encoding.UTF8.GetBytes(json),
+        };
+        await using var server = await LoopbackServer.StartAsync(async http =>
+        {
+            var watch = new WatchStream(new ApiRequest(http, default, context, []), default);
+            await watch.FlushAsync();
+            BodySender.Reserve(http.Response.BodyWriter, 7000);
+            await watch.WriteAsync(new WatchItem(WatchItemType.Added, served, 1));
+            await watch.FlushAsync();
+        });
+        using var client = new HttpClient();
+
+        Assert.Equal($"{{\"type\":\"ADDED\",\"object\":{json}}}\n", await client.GetStringAsync(server.Address));
     }
 
     [Theory]

@@ -159,10 +159,17 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
     private void WriteLine(ReadOnlySpan<byte> prefix, ReadOnlySpan<byte> json)
     {
         int length = prefix.Length + json.Length + 2;
-        Span<byte> line = _output.GetSpan(length)[..length];
+        Span<byte> line = _output.GetSpan(length);
+        if (line.Length < length) // with HTTP/1.1, Kestrel returns an unused reserved buffer even if it is too small
+        {
+            _output.Write(prefix);
+            _output.Write(json);
+            _output.Write("}\n"u8);
+            return;
+        }
         prefix.CopyTo(line);
         json.CopyTo(line[prefix.Length..]);
-        "}\n"u8.CopyTo(line[^2..]);
+        "}\n"u8.CopyTo(line[(length - 2)..]);
         _output.Advance(length);
     }
 
