@@ -62,6 +62,22 @@ public sealed class HealthAndMetricsTests
     }
 
     [Fact]
+    public async Task Metrics_can_be_written_while_series_are_added_and_removed()
+    {
+        var counter = new Counter("test_total", "A test.", ["pod"]);
+        var changes = Task.Run(() =>
+        {
+            for (var i = 0; i < 300_000; i++)
+            {
+                counter.With("a");
+                counter.Remove("a");
+            }
+        });
+        while (!changes.IsCompleted) Assert.Null(Record.Exception(() => counter.Write(new())));
+        await changes;
+    }
+
+    [Fact]
     public async Task The_health_port_serves_over_tls_and_gives_metrics_only_to_known_clients()
     {
         using var authority = CertificateAuthority.Create("ca");

@@ -22,6 +22,10 @@ public abstract class Metric(string name, string help, string type)
 
     protected abstract void WriteSeries(StringBuilder text);
 
+    /// <summary>Sorts an atomic copy, because LINQ's own copy fails if a series is added or removed meanwhile.</summary>
+    protected static IEnumerable<KeyValuePair<string, T>> Sorted<T>(ConcurrentDictionary<string, T> series) =>
+        series.ToArray().OrderBy(s => s.Key, StringComparer.Ordinal);
+
     protected static void WriteSample(StringBuilder text, string series, string labels, double value) =>
         text.Append(series).Append(labels.Length == 0 ? "" : $"{{{labels}}}").Append(' ').Append(Number(value)).Append('\n');
 
@@ -58,7 +62,7 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
     protected override void WriteSeries(StringBuilder text)
     {
         if (labels.Length == 0) With();
-        foreach (var (key, series) in _series.OrderBy(s => s.Key, StringComparer.Ordinal)) WriteOne(text, key, series);
+        foreach (var (key, series) in Sorted(_series)) WriteOne(text, key, series);
     }
 
     private string Key(ReadOnlySpan<string> values)
@@ -137,6 +141,6 @@ internal sealed class ObservedMetric(string name, string help, string type)
 
     protected override void WriteSeries(StringBuilder text)
     {
-        foreach (var (labels, read) in _series.OrderBy(s => s.Key, StringComparer.Ordinal)) WriteSample(text, Name, labels, read());
+        foreach (var (labels, read) in Sorted(_series)) WriteSample(text, Name, labels, read());
     }
 }
