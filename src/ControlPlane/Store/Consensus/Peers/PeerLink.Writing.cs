@@ -24,7 +24,7 @@ internal sealed partial class PeerLink
                     _wake.Wait(Timeout.InfiniteTimeSpan);
                 }
             }
-            catch (Exception failure) when (failure is IOException or ObjectDisposedException)
+            catch (Exception failure) when (failure is IOException or ObjectDisposedException or InvalidOperationException)
             {
                 why = broken.IsCancellationRequested ? null : new IOException(failure.Message, failure);
             }
