@@ -75,7 +75,7 @@ internal ref struct DecodePass
                 continue;
             }
 
-            if (result.ContainsKey(field.Name) || nulls?.Contains(field.Name) == true) Report("duplicate field", field.Name);
+            if (nulls?.Remove(field.Name) == true || result.ContainsKey(field.Name)) Report("duplicate field", field.Name);
             _reader.Read();
             if (_reader.TokenType == JsonTokenType.Null && !field.Node.IsNullable)
             {
@@ -88,7 +88,14 @@ internal ref struct DecodePass
             _path.Leave();
         }
 
-        return result;
+        return nulls is not null && _problems is not null ? Without(result, nulls) : result;
+    }
+
+    // A null that repeats a name removes the earlier value, as in the other readers of a body, such as the audit log.
+    private static JsonObject Without(JsonObject obj, HashSet<string> nulls)
+    {
+        obj.RemoveAll((name, _) => nulls.Contains(name));
+        return obj;
     }
 
     private void ReadUnknown(SchemaNode schema, JsonObject result)
@@ -121,19 +128,25 @@ internal ref struct DecodePass
     {
         var result = new JsonObject(ApiJson.Nodes);
         var element = schema.Element!;
+        HashSet<string>? nulls = null;
         while (_reader.Read() && _reader.TokenType != JsonTokenType.EndObject)
         {
             var key = _reader.GetString()!;
             if (key.Length > ApiLimits.KeyLength) throw new JsonException($"a key is longer than {ApiLimits.KeyLength} characters");
-            if (result.ContainsKey(key)) Report("duplicate field", key);
+            if (nulls?.Remove(key) == true || result.ContainsKey(key)) Report("duplicate field", key);
             _reader.Read();
-            if (_reader.TokenType == JsonTokenType.Null && element is { IsStructural: true, IsNullable: false, Default: null }) continue;
+            if (_reader.TokenType == JsonTokenType.Null && element is { IsStructural: true, IsNullable: false, Default: null })
+            {
+                if (result.ContainsKey(key)) (nulls ??= []).Add(key);
+                continue;
+            }
+
             _path.Enter(key, isField: false);
             result[key] = ReadElement(element, owner);
             _path.Leave();
         }
 
-        return result;
+        return nulls is null ? result : Without(result, nulls);
     }
 
     private JsonArray ReadList(SchemaNode schema, SchemaNode? owner)

@@ -46,6 +46,14 @@ public class StructuralSchemaTests
             decoded.ToJsonString());
     }
 
+    [Theory]
+    [InlineData("""{"port":1,"policy":"Allow","port":null}""", """{"policy":"Allow"}""")]
+    [InlineData("""{"port":1,"port":null,"port":2}""", """{"port":2}""")]
+    [InlineData("""{"limits":{"a":1,"b":2,"a":null}}""", """{"limits":{"b":2}}""")]
+    [InlineData("""{"limits":{"a":1,"a":null,"a":2}}""", """{"limits":{"a":2}}""")]
+    public void The_last_value_of_a_repeated_name_counts_even_if_it_is_null(string spec, string expected) =>
+        Assert.Equal(expected, Decode($$"""{"spec":{{spec}}}""", out _)["spec"]!.ToJsonString());
+
     [Fact]
     public void Defaults_fill_what_is_absent_at_any_depth()
     {
