@@ -38,6 +38,8 @@ public sealed class FieldSelector
 
     public static FieldSelector Equal(string field, string value) => new([new FieldRequirement(field, value, false)]);
 
+    public FieldSelector And(string field, string value) => new([.. Requirements, new FieldRequirement(field, value, false)]);
+
     /// <param name="valueOf">The value of a field of the object, empty where it has none.</param>
     public bool Matches(Func<string, string> valueOf)
     {

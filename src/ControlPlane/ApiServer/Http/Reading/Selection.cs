@@ -15,8 +15,7 @@ public static class Selection
         {
             var fields = FieldSelector.Parse(query.FieldSelector);
             if (request.Context.Name.Length > 0)
-                fields = FieldSelector.Parse(
-                    string.Join(',', new[] { query.FieldSelector, $"metadata.name={request.Context.Name}" }.Where(f => f.Length > 0)));
+                fields = fields.And("metadata.name", request.Context.Name);
             return new ObjectFilter(request.Resource, request.Context.Namespace, Selector.Parse(query.LabelSelector), fields,
                 isWatch: request.Context.Verb == "watch");
         }
