@@ -68,6 +68,26 @@ public sealed class StoredAddressTests
     }
 
     [Fact]
+    public async Task A_value_that_stays_does_not_turn_off_the_checks_of_a_resize()
+    {
+        RequestContext c = Context("pods", "resize");
+        ApiObject With(string memory) => Stored(c, "spec: {containers: [{name: c, image: i, resources: {requests: {memory: 1Gi}}}], "
+            + $"hostAliases: [{{ip: {Mapped}}}], resources: {{requests: {{memory: {memory}}}}}}}");
+
+        Assert.EndsWith("aggregate container requests of 1Gi", await Strategies.UpdateErrorsAsync(c, With("1Mi"), With("1Gi")));
+    }
+
+    [Fact]
+    public async Task A_value_that_stays_does_not_turn_off_the_check_of_a_job_selector()
+    {
+        RequestContext c = Context("jobs");
+        ApiObject With(string label) => Stored(c, "spec: {suspend: true, manualSelector: true, selector: {matchLabels: {a: b}}, "
+            + $"template: {{metadata: {{labels: {{a: {label}}}}}, {Pod}, restartPolicy: Never, hostAliases: [{{ip: {Mapped}}}]}}}}}}");
+
+        Assert.Contains("does not match template", await Strategies.UpdateErrorsAsync(c, With("c"), With("b")));
+    }
+
+    [Fact]
     public async Task A_value_that_stays_gets_a_warning()
     {
         RequestContext c = Context("services");

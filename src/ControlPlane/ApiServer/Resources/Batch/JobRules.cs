@@ -41,7 +41,7 @@ internal static class JobRules
             errors.Required(path.Child("selector"));
         else
             SelectorRules.Check(spec.Selector, path.Child("selector"), errors);
-        if (spec.Selector is null || (errors.Count == 0 && !Selector.From(spec.Selector).Matches(spec.Template?.Metadata?.Labels)))
+        if (spec.Selector is null || (!errors.IsRefused && !Selector.From(spec.Selector).Matches(spec.Template?.Metadata?.Labels)))
             WorkloadRules.Mismatch(spec.Template, errors);
     }
 

@@ -14,6 +14,9 @@ public sealed class FieldErrors(RequestContext? request = null) : List<FieldErro
     public bool AllowPrivileged =>
         request?.Services.GetService(typeof(ApiServerOptions)) is not ApiServerOptions { AllowPrivileged: false };
 
+    /// <summary>Whether the object is refused whatever is stored. Only then may later checks be skipped.</summary>
+    public bool IsRefused => Exists(e => !e.OnlyIfNew);
+
     public void Required(FieldPath path, string detail = "") => Add(FieldError.Required(path, detail));
 
     public void Invalid(FieldPath path, object? value, string detail) => Add(FieldError.Invalid(path, value, detail));
