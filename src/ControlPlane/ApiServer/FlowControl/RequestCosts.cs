@@ -36,7 +36,7 @@ public sealed class RequestCosts(CacheSet caches)
         if (query is null || name.Length > 0 || (c.Verb == "watch" && !query.ListsFirst))
         {
             StoredObject? stored = name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, name);
-            return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, body), stored?.WeightedSize ?? 0));
+            return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, request.ContentType, body), stored?.WeightedSize ?? 0));
         }
         int count = caches.For(c.Resource).Count;
         // With a selector, all objects may have to be searched to fill one page.
@@ -52,9 +52,12 @@ public sealed class RequestCosts(CacheSet caches)
             ? ""
             : FieldSelector.RequiredValue(query.FieldSelector, "metadata.name") ?? "";
 
-    private static int SizeWithDefaults(ResourceDescriptor resource, ReadOnlySpan<byte> body)
+    private static int SizeWithDefaults(ResourceDescriptor resource, string? contentType, ReadOnlySpan<byte> body)
     {
         long values = Math.Max(ObjectWeight.ValuesIn(body), body.CountAny(LineEnds));
+        // One line can open many block lists. Most applies are JSON, which has none.
+        if (body is not [(byte)'{', ..] && IsYaml(contentType))
+            values = Math.Max(values, body.Count("- "u8) + body.Count("-\t"u8));
         if (values > 0 && resource.IsCustom)
             values = (values * resource.Schema.DefaultGrowth) + resource.Schema.DefaultValues;
         return ObjectWeight.SizeOf(body.Length, values);
@@ -66,11 +69,13 @@ public sealed class RequestCosts(CacheSet caches)
     /// <summary>Whether a small body may become a large object: YAML with aliases, or a JSON patch that copies.</summary>
     internal static bool MayExpand(string? contentType, ReadOnlySpan<byte> body)
     {
-        if (contentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true)
+        if (IsYaml(contentType))
             return body.Contains((byte)'&') && body.Contains((byte)'*');
         return contentType?.Contains("json-patch", StringComparison.OrdinalIgnoreCase) == true
             && (body.IndexOf("copy"u8) >= 0 || body.IndexOf("\\u"u8) >= 0);
     }
+
+    private static bool IsYaml(string? contentType) => contentType?.Contains("yaml", StringComparison.OrdinalIgnoreCase) == true;
 
     public TimeSpan ExtraWorkOf(RequestContext c) => RequestVerbs.IsWrite(c.Verb) && c.Resource.Virtual is null
         ? EventWork * Math.Min(caches.For(c.Resource).WatcherCount / WatchesPerSeat, MostSeats)

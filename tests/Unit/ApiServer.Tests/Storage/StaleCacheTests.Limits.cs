@@ -56,6 +56,16 @@ public sealed partial class StaleCacheTests
     }
 
     [Fact]
+    public async Task Every_nested_list_of_YAML_counts_as_a_value()
+    {
+        RequestContext c = Context(await AddCustomAsync());
+        var http = new DefaultHttpContext { Request = { ContentType = "application/yaml" } };
+        byte[] body = System.Text.Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("- - - - - - - - - - a\n", 500)));
+
+        Assert.Equal(4, new RequestCosts(_storage.Caches).SeatsOf(http.Request, c, body));
+    }
+
+    [Fact]
     public async Task A_small_object_with_many_values_needs_the_seats_of_a_large_one()
     {
         await SetAsync("cached", new string(',', 5000));
