@@ -103,5 +103,29 @@ public sealed class HttpProberTests
         Assert.False(server.Pending());
     }
 
+    [Theory]
+    [InlineData("Accept", "User-Agent")]
+    [InlineData("user-agent", "Accept")]
+    public async Task An_empty_value_removes_a_default_header(string removed, string kept)
+    {
+        var builder = WebApplication.CreateSlimBuilder();
+        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        await using var app = builder.Build();
+        string[] seen = [];
+        app.Run(http =>
+        {
+            seen = [.. http.Request.Headers.Keys];
+            return Task.CompletedTask;
+        });
+        await app.StartAsync();
+        var action = new HTTPGetAction { Port = new IntOrString(new Uri(app.Urls.First()).Port), HttpHeaders = [Header(removed, "")] };
+        using var prober = new HttpProber();
+
+        await prober.SendAsync(new ProbeTarget(Pod(), Container("main"), "id", "127.0.0.1"), action, TimeSpan.FromSeconds(30), default);
+
+        Assert.Contains(kept, seen);
+        Assert.DoesNotContain(removed, seen, StringComparer.OrdinalIgnoreCase);
+    }
+
     private static HTTPHeader Header(string name, string value) => new() { Name = name, Value = value };
 }

@@ -96,9 +96,16 @@ public sealed class HttpProber : IProber, IDisposable
                 (request.Content ??= new ByteArrayContent([])).Headers.TryAddWithoutValidation(header.Name, header.Value);
         }
         if (!request.Headers.NonValidated.Contains("Connection")) request.Headers.ConnectionClose = true;
-        if (!request.Headers.NonValidated.Contains("User-Agent")) request.Headers.TryAddWithoutValidation("User-Agent", "kube-probe/1.36");
-        if (!request.Headers.NonValidated.Contains("Accept")) request.Headers.TryAddWithoutValidation("Accept", "*/*");
+        SetDefault(request, "User-Agent", "kube-probe/1.36");
+        SetDefault(request, "Accept", "*/*");
         return request;
+    }
+
+    /// <summary>Adds the header unless the action has it. An empty value in the action means that the header is not sent.</summary>
+    private static void SetDefault(HttpRequestMessage request, string name, string value)
+    {
+        if (!request.Headers.NonValidated.TryGetValues(name, out var given)) request.Headers.TryAddWithoutValidation(name, value);
+        else if (string.IsNullOrEmpty(given.FirstOrDefault())) request.Headers.Remove(name);
     }
 
     private static async Task<string> ReadBodyAsync(HttpResponseMessage response, CancellationToken cancellationToken)
