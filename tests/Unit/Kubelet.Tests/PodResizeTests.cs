@@ -155,6 +155,7 @@ public sealed class PodResizeTests
 
         var reasons = world.Events.Select(e => e.Split(' ', ':')[1]).Where(reason => reason is "Started" or "ResizeCompleted");
         Assert.Equal([.. Enumerable.Repeat("Started", 2 + restarts), "ResizeCompleted"], reasons);
+        Assert.Equal(restarts, world.Events.Count(e => e.EndsWith("resize requires restart", StringComparison.Ordinal)));
     }
 
     private static bool HasResizeError(PodStatus status) =>
