@@ -33,6 +33,22 @@ public sealed partial class DescribeKindsTests : ApiCommandTests
         "Capacity: 1Gi\n Access Modes: [ReadWriteOnce]");
 
     [Fact]
+    public Task A_DaemonSet_has_its_nodes_and_pods() => AssertShowsAsync("apps", "DaemonSet", """
+        "spec": {"template": {"spec": {"nodeSelector": {"disk": "ssd"}}}},
+        "status": {"desiredNumberScheduled": 3, "currentNumberScheduled": 2}
+        """,
+        "Node-Selector: disk=ssd",
+        "Desired Number of Nodes Scheduled: 3\nCurrent Number of Nodes Scheduled: 2",
+        "Pods Status: 1 Running / 0 Waiting");
+
+    [Fact]
+    public Task A_quota_has_its_scopes_and_usage() => AssertShowsAsync("", "ResourceQuota", """
+        "spec": {"scopes": ["NotBestEffort"]}, "status": {"hard": {"pods": "5", "memory": "1Gi"}, "used": {"pods": "2"}}
+        """,
+        "Scopes: NotBestEffort\n * Matches all pods that have at least one",
+        "Resource Used Hard\n-------- ---- ----\nmemory 0 1Gi\npods 2 5\n");
+
+    [Fact]
     public Task A_CronJob_has_its_schedule_and_jobs() => AssertShowsAsync("batch", "CronJob", """
         "spec": {"schedule": "@daily", "suspend": false, "startingDeadlineSeconds": 30},
         "status": {"lastScheduleTime": "2026-01-01T00:00:00Z", "active": [{"name": "db-1"}, {"name": "db-2"}]}

@@ -112,6 +112,7 @@ public sealed class DescribeCommand(TimeProvider time)
             "Deployment" => await DeploymentAsync(session, ApiJson.FromDocument<Deployment>(item), cancellationToken),
             "ReplicaSet" => await ReplicaSetAsync(session, ApiJson.FromDocument<ReplicaSet>(item), cancellationToken),
             "StatefulSet" => await StatefulSetAsync(session, ApiJson.FromDocument<StatefulSet>(item), cancellationToken),
+            "DaemonSet" => await DaemonSetAsync(session, ApiJson.FromDocument<DaemonSet>(item), cancellationToken),
             "PersistentVolumeClaim" => await ClaimAsync(session, ApiJson.FromDocument<PersistentVolumeClaim>(item), now, cancellationToken),
             "CronJob" => WorkloadDescription.CronJob(ApiJson.FromDocument<CronJob>(item)),
             "Job" => WorkloadDescription.Job(ApiJson.FromDocument<Job>(item)),
@@ -120,10 +121,12 @@ public sealed class DescribeCommand(TimeProvider time)
             "Secret" => ConfigurationDescription.Secret(ApiJson.FromDocument<Secret>(item)),
             "Namespace" => ConfigurationDescription.Namespace(ApiJson.FromDocument<Namespace>(item)),
             "ServiceAccount" => ConfigurationDescription.ServiceAccount(ApiJson.FromDocument<ServiceAccount>(item)),
+            "ResourceQuota" => ConfigurationDescription.Quota(ApiJson.FromDocument<ResourceQuota>(item)),
             _ => Generic.Of(item, type),
         };
         // These kinds have no events in kubectl's descriptions.
-        if (!withEvents || type.Kind is "Secret" or "Namespace" or "Role" or "ClusterRole" or "RoleBinding" or "ClusterRoleBinding")
+        if (!withEvents
+            || type.Kind is "Secret" or "Namespace" or "ResourceQuota" or "Role" or "ClusterRole" or "RoleBinding" or "ClusterRoleBinding")
             return text.ToString();
         return text.Events(await EventsAsync(session, item, type, cancellationToken), now).ToString();
     }
@@ -153,6 +156,9 @@ public sealed class DescribeCommand(TimeProvider time)
 
     private static async Task<TabbedText> StatefulSetAsync(ApiSession session, StatefulSet set, CancellationToken cancellationToken) =>
         WorkloadDescription.StatefulSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
+
+    private static async Task<TabbedText> DaemonSetAsync(ApiSession session, DaemonSet set, CancellationToken cancellationToken) =>
+        WorkloadDescription.DaemonSet(set, await OwnedObjects.PodsAsync(session, set, cancellationToken));
 
     private static async Task<TabbedText> ClaimAsync(ApiSession session, PersistentVolumeClaim claim, DateTimeOffset now,
         CancellationToken cancellationToken) =>

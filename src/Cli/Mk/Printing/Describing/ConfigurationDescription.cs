@@ -3,7 +3,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Printing.Describing;
 
-/// <summary>ConfigMaps, Secrets, Namespaces and ServiceAccounts. The values of a Secret are never shown.</summary>
+/// <summary>ConfigMaps, Secrets, Namespaces, ServiceAccounts and ResourceQuotas. The values of a Secret are never shown.</summary>
 public static class ConfigurationDescription
 {
     public static TabbedText ConfigMap(ConfigMap map)
@@ -49,6 +49,33 @@ public static class ConfigurationDescription
         .Add(0, $"Image pull secrets:\t{List(account.ImagePullSecrets?.Select(s => s.Name))}")
         .Add(0, $"Mountable secrets:\t{List(account.Secrets?.Select(s => s.Name))}")
         .Add(0, "Tokens:\t<none>");
+
+    public static TabbedText Quota(ResourceQuota quota)
+    {
+        var text = new TabbedText().Fields(0, ("Name", quota.Name), ("Namespace", quota.Namespace));
+        List<string> scopes = [.. (quota.Spec?.Scopes ?? []).Order(StringComparer.Ordinal)];
+        if (scopes.Count > 0) text.Add(0, $"Scopes:\t{string.Join(", ", scopes)}");
+        foreach (var meaning in scopes.Select(ScopeMeaning).OfType<string>()) text.Add(0, $" * Matches all pods that {meaning}");
+        text.Add(0, "Resource\tUsed\tHard").Add(0, "--------\t----\t----");
+        foreach (var (name, hard) in (quota.Status?.Hard).Sorted())
+        {
+            var used = quota.Status?.Used is { } usage && usage.TryGetValue(name, out var amount) ? amount.ToString() : "0";
+            text.Add(0, $"{name}\t{used}\t{hard}");
+        }
+
+        return text;
+    }
+
+    private static string? ScopeMeaning(string scope) => scope switch
+    {
+        "Terminating" =>
+            "have an active deadline. These pods have a limited lifespan on a node before being actively terminated by the system.",
+        "NotTerminating" => "do not have an active deadline. "
+            + "These pods usually include long running pods whose container command is not expected to terminate.",
+        "BestEffort" => "do not have resource requirements set. These pods have a best effort quality of service.",
+        "NotBestEffort" => "have at least one resource requirement set. These pods have a burstable or guaranteed quality of service.",
+        _ => null,
+    };
 
     private static TabbedText Head(IKubeObject item) =>
         new TabbedText().Add(0, $"Name:\t{item.Name}")

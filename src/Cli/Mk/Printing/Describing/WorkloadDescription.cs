@@ -8,7 +8,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Printing.Describing;
 
-/// <summary>Deployments, ReplicaSets, StatefulSets, Jobs and CronJobs.</summary>
+/// <summary>Deployments, ReplicaSets, StatefulSets, DaemonSets, Jobs and CronJobs.</summary>
 internal static class WorkloadDescription
 {
     /// <param name="sets">The deployment's replica sets.</param>
@@ -62,6 +62,25 @@ internal static class WorkloadDescription
             .Fields(0, ("Pods Status", Phases(pods)));
         text.Add(0, "Pod Template:").Template(spec.Template);
         return text.ClaimTemplates(spec.VolumeClaimTemplates ?? []);
+    }
+
+    /// <param name="pods">The pods that the set owns.</param>
+    public static TabbedText DaemonSet(DaemonSet set, IReadOnlyList<Pod> pods)
+    {
+        var status = set.Status ?? new();
+        var nodes = new LabelSelector { MatchLabels = set.Spec?.Template?.Spec?.NodeSelector };
+        var text = Head(set)
+            .Fields(0, ("Selector", Selected(set.Spec?.Selector)), ("Node-Selector", Selected(nodes)))
+            .Labels(set.Labels)
+            .Annotations(set.Annotations)
+            .Add(0, $"Desired Number of Nodes Scheduled: {status.DesiredNumberScheduled}")
+            .Add(0, $"Current Number of Nodes Scheduled: {status.CurrentNumberScheduled}")
+            .Add(0, $"Number of Nodes Scheduled with Up-to-date Pods: {status.UpdatedNumberScheduled ?? 0}")
+            .Add(0, $"Number of Nodes Scheduled with Available Pods: {status.NumberAvailable ?? 0}")
+            .Add(0, $"Number of Nodes Misscheduled: {status.NumberMisscheduled}")
+            .Fields(0, ("Pods Status", Phases(pods)));
+        text.Add(0, "Pod Template:").Template(set.Spec?.Template);
+        return text;
     }
 
     public static TabbedText CronJob(CronJob cron)
