@@ -58,6 +58,23 @@ public sealed class RolloutTests : ApiCommandTests
         Assert.Equal((1, "", $"error: {expected}\n"), await RunAsync("rollout", verb, kind, "db"));
     }
 
+    [Theory]
+    [InlineData("daemonset/db daemonset/db", "daemonset.apps/db restarted\ndaemonset.apps/db restarted\n")]
+    [InlineData("daemonset", "daemonset.apps/db restarted\n")]
+    public async Task Several_objects_or_a_whole_type_can_be_named(string words, string expected)
+    {
+        Serve("DaemonSet");
+        Assert.Equal((0, expected, ""), await RunAsync(["rollout", "restart", .. words.Split(' ')]));
+    }
+
+    [Fact]
+    public async Task A_failure_does_not_stop_the_other_objects()
+    {
+        Serve("DaemonSet");
+        const string Refusal = "error: daemonsets.apps \"db\" pausing is not supported\n";
+        Assert.Equal((1, "", Refusal + Refusal), await RunAsync("rollout", "pause", "daemonset", "db", "db"));
+    }
+
     private void Serve(string kind, string strategy = "{}", string status = "\"observedGeneration\": 2") => ServeKind("apps", kind, new()
     {
         ["db"] = $$"""
@@ -65,6 +82,7 @@ public sealed class RolloutTests : ApiCommandTests
              "spec": {"replicas": 3, "updateStrategy": {{strategy}},
                       "template": {"spec": {"containers": [{"name": "db", "image": "db:2"}]} } } }
             """,
+        ["daemonsets"] = """{"kind": "DaemonSetList", "items": [{"metadata": {"name": "db"}}]}""",
         ["controllerrevisions"] = $$"""{"items": [{{Revision(2, "db")}}, {{Revision(1, "db")}}, {{Revision(3, "other")}}]}""",
         ["replicasets"] = $$"""{"items": [{{ReplicaSet(2)}}, {{ReplicaSet(1)}}]}""",
     });

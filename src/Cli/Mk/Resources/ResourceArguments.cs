@@ -33,15 +33,6 @@ public static class ResourceArguments
         return [.. types.SelectMany(t => words.Skip(1).Select(name => new ResourceTarget(t, name)))];
     }
 
-    /// <summary>Exactly one object, from <c>TYPE NAME</c> or <c>TYPE/NAME</c>.</summary>
-    public static ResourceTarget One(IReadOnlyList<string> words, ResourceCatalog catalog)
-    {
-        var targets = Parse(words, catalog);
-        return targets is [{ Name: not null } target]
-            ? target
-            : throw new CommandException("exactly one object must be named, as TYPE NAME or TYPE/NAME");
-    }
-
     private static IReadOnlyList<ResourceType> Types(string word, ResourceCatalog catalog) =>
         catalog.InCategory(word) is { Count: > 0 } category ? category : [catalog.Resolve(word)];
 

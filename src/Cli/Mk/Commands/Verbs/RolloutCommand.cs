@@ -5,6 +5,7 @@ using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Printing.Describing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 
@@ -52,34 +53,62 @@ public sealed class RolloutCommand(TimeProvider time)
         return new(new JsonObject { ["template"] = new JsonObject { ["metadata"] = metadata } });
     }
 
-    private static Argument<string[]> Words() =>
-        new("RESOURCE") { Description = "TYPE NAME, or TYPE/NAME", Arity = ArgumentArity.ZeroOrMore };
+    /// <summary>Runs the action for each named object, or for all objects of a type. A failure does not stop the others.</summary>
+    private static Command ForEach(Command command, Func<ApiSession, ResourceTarget, ParseResult, CancellationToken, Task> act)
+    {
+        var words = Words.Argument("RESOURCE", "TYPE [NAME...] or TYPE/NAME...");
+        command.Arguments.Add(words);
+        return new Connection().Verb(command, async (session, arguments, cancellation) =>
+        {
+            var targets = await TargetsAsync(session, arguments.GetValue(words)!, cancellation);
+            if (targets.Count == 0) await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
+            var exitCode = 0;
+            foreach (var target in targets)
+            {
+                try
+                {
+                    await act(session, target, arguments, cancellation);
+                }
+                catch (Exception e) when (e is CommandException or StatusException)
+                {
+                    exitCode = 1;
+                    await Console.Error.WriteLineAsync(e is StatusException status ? ErrorText.Of(status) : "error: " + e.Message);
+                }
+            }
 
-    private static async Task<ResourceTarget> TargetAsync(ApiSession session, string[] words, CancellationToken cancellationToken) =>
-        words.Length == 0
-            ? throw new CommandException("required resource not specified")
-            : ResourceArguments.One(words, await ResourceCatalog.ReadAsync(session, cancellationToken));
+            return exitCode;
+        });
+    }
+
+    private static async Task<List<ResourceTarget>> TargetsAsync(ApiSession session, string[] words, CancellationToken cancellationToken)
+    {
+        if (words.Length == 0) throw new CommandException("required resource not specified");
+        List<ResourceTarget> targets = [];
+        foreach (var target in ResourceArguments.Parse(words, await ResourceCatalog.ReadAsync(session, cancellationToken)))
+        {
+            if (target.Name is not null) targets.Add(target);
+            else
+                targets.AddRange(OutputOption.Items(await session.GetAsync(target.Type.Path(session.Namespace), cancellationToken))
+                    .Select(item => target with { Name = (string?)item["metadata"]?["name"] }));
+        }
+
+        return targets;
+    }
 
     private static string GroupKind(ResourceTarget target) => $"{target.Type.Kind}.{target.Type.Group}".TrimEnd('.');
 
-    private static Command Patch(string verb, string description, string done, Func<Workload?, Change> plan)
-    {
-        var words = Words();
-        return new Connection().Verb(new Command(verb, description) { words }, async (session, arguments, cancellation) =>
+    private static Command Patch(string verb, string description, string done, Func<Workload?, Change> plan) =>
+        ForEach(new Command(verb, description), async (session, target, _, cancellation) =>
         {
-            var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
             var (spec, refusal) = plan(await Workload.ReadAsync(session, target, cancellation));
             if (spec is null) throw new CommandException($"{target.Type.GroupResource} \"{target.Name}\" {refusal}");
             var path = target.Type.Path(session.Namespace, target.Name) + "?fieldManager=mk";
             await session.SendAsync(HttpMethod.Patch, path, new JsonObject { ["spec"] = spec }, MergePatch, cancellation);
             await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} {done}");
-            return 0;
         });
-    }
 
     private Command Status()
     {
-        var words = Words();
         var watch = new Option<bool>("--watch", "-w")
         {
             Description = "watch the status of the rollout until it is done",
@@ -91,15 +120,14 @@ public sealed class RolloutCommand(TimeProvider time)
                 Description = "length of time to wait before giving up, such as 60s (0s waits forever)",
                 DefaultValueFactory = _ => "0s",
             };
-        return new Connection().Verb(new Command("status", "Show the status of the rollout") { words, watch, timeout },
-            async (session, arguments, cancellation) =>
+        return ForEach(new Command("status", "Show the status of the rollout") { watch, timeout },
+            async (session, target, arguments, cancellation) =>
             {
-                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
                 using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
                 if (ShortDuration.Parse(arguments.GetValue(timeout)!) is { Ticks: > 0 } span) limit.CancelAfter(span);
                 try
                 {
-                    return await FollowAsync(session, target, arguments.GetValue(watch), limit.Token);
+                    await FollowAsync(session, target, arguments.GetValue(watch), limit.Token);
                 }
                 catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
                 {
@@ -108,7 +136,7 @@ public sealed class RolloutCommand(TimeProvider time)
             });
     }
 
-    private async Task<int> FollowAsync(ApiSession session, ResourceTarget target, bool watch, CancellationToken cancellationToken)
+    private async Task FollowAsync(ApiSession session, ResourceTarget target, bool watch, CancellationToken cancellationToken)
     {
         var last = "";
         while (true)
@@ -117,7 +145,7 @@ public sealed class RolloutCommand(TimeProvider time)
                 ?? throw new CommandException($"no status viewer has been implemented for {GroupKind(target)}");
             if (status.HasFailed) throw new CommandException(status.Text);
             if (status.Text != last) await Console.Out.WriteLineAsync(status.Text);
-            if (status.IsDone || !watch) return 0;
+            if (status.IsDone || !watch) return;
             last = status.Text;
             await Task.Delay(TimeSpan.FromMilliseconds(250), time, cancellationToken);
         }
@@ -125,12 +153,10 @@ public sealed class RolloutCommand(TimeProvider time)
 
     private static Command History()
     {
-        var words = Words();
         var revision = new Option<long>("--revision") { Description = "see the details, including the pod template, of this revision" };
-        return new Connection().Verb(new Command("history", "View rollout history") { words, revision },
-            async (session, arguments, cancellation) =>
+        return ForEach(new Command("history", "View rollout history") { revision },
+            async (session, target, arguments, cancellation) =>
             {
-                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
                 var workload = await Workload.ReadAsync(session, target, cancellation)
                     ?? throw new CommandException($"no history viewer has been implemented for \"{GroupKind(target)}\"");
                 var history = await workload.HistoryAsync(session, cancellation);
@@ -140,7 +166,7 @@ public sealed class RolloutCommand(TimeProvider time)
                         ?? throw new CommandException("unable to find the specified revision");
                     await Console.Out.WriteAsync(
                         $"{target.Type.Named(target.Name!)} with revision #{wanted}\nPod Template:\n{PodTemplateText.Of(found.Template)}");
-                    return 0;
+                    return;
                 }
 
                 await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} ");
@@ -151,18 +177,15 @@ public sealed class RolloutCommand(TimeProvider time)
                         r.Item.Annotations.GetValueOrDefault("kubernetes.io/change-cause") ?? "<none>",
                     });
                 await Console.Out.WriteLineAsync(TextTable.Format(["REVISION", "CHANGE-CAUSE"], rows, gap: 2));
-                return 0;
             });
     }
 
     private static Command Undo()
     {
-        var words = Words();
         var to = new Option<long>("--to-revision") { Description = "revision to roll back to (0 is the previous one)" };
-        return new Connection().Verb(new Command("undo", "Undo a previous rollout") { words, to },
-            async (session, arguments, cancellation) =>
+        return ForEach(new Command("undo", "Undo a previous rollout") { to },
+            async (session, target, arguments, cancellation) =>
             {
-                var target = await TargetAsync(session, arguments.GetValue(words)!, cancellation);
                 var workload = await Workload.ReadAsync(session, target, cancellation)
                     ?? throw new CommandException($"no rollbacker has been implemented for \"{GroupKind(target)}\"");
                 if (workload.IsPaused)
@@ -174,7 +197,7 @@ public sealed class RolloutCommand(TimeProvider time)
                 {
                     await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} skipped rollback "
                         + $"(current template already matches revision {revision.Number})");
-                    return 0;
+                    return;
                 }
 
                 var path = target.Type.Path(session.Namespace, target.Name);
@@ -182,7 +205,6 @@ public sealed class RolloutCommand(TimeProvider time)
                 var patch = new JsonArray(new JsonObject { ["op"] = "replace", ["path"] = "/spec/template", ["value"] = template });
                 await session.SendAsync(HttpMethod.Patch, path + "?fieldManager=mk", patch, "application/json-patch+json", cancellation);
                 await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} rolled back");
-                return 0;
             });
     }
 
