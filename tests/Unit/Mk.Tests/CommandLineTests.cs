@@ -19,6 +19,8 @@ public sealed class CommandLineTests
     [InlineData("create ns x --dry-run -o yaml", "create namespace x --dry-run -o=yaml")]
     [InlineData("rollout undo deploy/web --to-revision 2", "rollout undo deploy/web --to-revision=2")]
     [InlineData("label pod web x-", "label pod web x-")]
+    [InlineData("help", "--help")]
+    [InlineData("help rollout undo", "rollout undo --help")]
     public void Words_become_what_the_parser_wants(string words, string expected) =>
         Assert.Equal(expected, string.Join(' ', CommandLine.Normalize(CommandTree.Build(TimeProvider.System), words.Split(' '))));
 

@@ -12,6 +12,7 @@ public static class CommandLine
     /// <exception cref="CommandLineException">No such command or option.</exception>
     public static IReadOnlyList<string> Normalize(RootCommand root, IReadOnlyList<string> words)
     {
+        if (words is ["help", ..]) words = [.. words.Skip(1), "--help"];
         var (path, rest) = Split(root, words);
         var command = path[^1];
         var name = string.Join(' ', path.Skip(1).Select(c => c.Name).Prepend("mk"));
