@@ -10,6 +10,7 @@ public sealed class HttpProber : IProber, IDisposable
 {
     public const int MaxBodyBytes = 10 * 1024;
     private const int MaxRedirects = 10;
+    private static readonly HttpRequestOptionsKey<ProbeTarget> TargetKey = new(nameof(ProbeTarget));
     private readonly HttpMessageInvoker _client = new(new SocketsHttpHandler
     {
         UseProxy = false,
@@ -18,6 +19,7 @@ public sealed class HttpProber : IProber, IDisposable
         PooledConnectionLifetime = TimeSpan.Zero,
         ActivityHeadersPropagator = null,
         RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
+        ConnectCallback = ConnectAsync,
         SslOptions = ClientTls.Unverified(),
     }.WithoutRetries().WithLimitedHandshakes());
 
@@ -34,7 +36,7 @@ public sealed class HttpProber : IProber, IDisposable
         limit.CancelAfter(timeout);
         try
         {
-            using var response = await FollowAsync(action, url, limit.Token);
+            using var response = await FollowAsync(target, action, url, limit.Token);
             var body = await ReadBodyAsync(response, limit.Token);
             var code = (int)response.StatusCode;
             return code switch
@@ -56,12 +58,20 @@ public sealed class HttpProber : IProber, IDisposable
 
     public void Dispose() => _client.Dispose();
 
+    private static ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    {
+        context.InitialRequestMessage.Options.TryGetValue(TargetKey, out var target);
+        return target!.ConnectAsync(context.DnsEndPoint, cancellationToken);
+    }
+
     /// <summary>The answer after all redirects; the first that leads to another host is the answer itself.</summary>
-    private async Task<HttpResponseMessage> FollowAsync(HTTPGetAction action, Uri url, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> FollowAsync(ProbeTarget target, HTTPGetAction action, Uri url,
+        CancellationToken cancellationToken)
     {
         for (var redirects = 0; ; redirects++)
         {
             using var request = Request(action, url);
+            request.Options.Set(TargetKey, target);
             var response = await _client.SendAsync(request, cancellationToken);
             if (Target(response, url) is not { } next || next.Host != url.Host) return response;
             response.Dispose();

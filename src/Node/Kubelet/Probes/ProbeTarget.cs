@@ -1,3 +1,7 @@
+using System.Net;
+using System.Net.Sockets;
+using MiniKube.Machinery.Hosting.Streams;
+
 namespace MiniKube.Node.Kubelet.Probes;
 
 /// <summary>What a probe is aimed at.</summary>
@@ -13,6 +17,12 @@ public sealed record ProbeTarget(Pod Pod, Container Container, string ContainerI
         if (int.TryParse(port.Text, System.Globalization.CultureInfo.InvariantCulture, out var number)) return number;
         return Container.Ports?.FirstOrDefault(p => p.Name == port.Text)?.ContainerPortValue;
     }
+
+    /// <summary>The pod can name any host, so the lookup counts against its namespace.</summary>
+    /// <exception cref="SocketException">There is no such host, or it does not accept the connection.</exception>
+    public async ValueTask<Stream> ConnectAsync(DnsEndPoint endpoint, CancellationToken cancellationToken) =>
+        await RemoteAddress.ConnectAsync(endpoint, Pod.Namespace, _ => true, cancellationToken)
+            ?? throw new SocketException((int)SocketError.HostNotFound);
 }
 
 /// <summary>Runs one kind of handler.</summary>

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace MiniKube.Node.Kubelet.Probes;
@@ -19,8 +20,7 @@ public sealed class TcpProber : IProber
         limit.CancelAfter(timeout);
         try
         {
-            using var client = new TcpClient();
-            await client.ConnectAsync(host, port, limit.Token);
+            await using var connection = await target.ConnectAsync(new DnsEndPoint(host, port), limit.Token);
             return ProbeOutcome.Success();
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
