@@ -21,83 +21,37 @@ public sealed class CertificateTests : IDisposable
     public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
-    public void TheNewerOfTwoCertificatesIsUsedAndOnlyItsOwnerCanReadTheKey()
+    public void TheFirstCertificateIsAlwaysTakenAndOnlyItsOwnerCanReadTheKey()
     {
-        var time = new TestTime();
-        using var authority = CertificateAuthority.Create("ca", time: time);
-        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
-        var (first, second) = (Issue(0), Issue(3600));
-        file.Offer(second.CertificatePem, second.PrivateKeyPem, time.Now);
-        file.Offer(first.CertificatePem, first.PrivateKeyPem, time.Now);
+        var file = Offer(Certificate("configured", fromDay: 0, toDay: 10), day: -5);
 
-        using var used = new CertificateFile(file.Path).Current!;
-
-        using var expected = second.ToX509();
-        Assert.Equal(expected.Thumbprint, used.Thumbprint);
-        Assert.True(used.HasPrivateKey);
+        Assert.Equal(("CN=configured", true), (file.Current!.Subject, file.Current.HasPrivateKey));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(file.Path));
-
-        IssuedCertificate Issue(double later)
-        {
-            time.Advance(later);
-            return authority.Issue(new CertificateSpec { CommonName = "system:node:n1" });
-        }
-    }
-
-    [Fact]
-    public void AnExpiredCertificateIsReplacedByAnOlderOneThatIsStillValid()
-    {
-        var time = new TestTime();
-        using var authority = CertificateAuthority.Create("ca", time: time);
-        var configured = Issue(365);
-        time.Advance(3600);
-        var renewed = Issue(1);
-        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
-        file.Save(renewed.CertificatePem, renewed.PrivateKeyPem);
-
-        time.Advance(TimeSpan.FromDays(2).TotalSeconds);
-        file.Offer(configured.CertificatePem, configured.PrivateKeyPem, time.Now);
-
-        using var expected = configured.ToX509();
-        Assert.Equal(expected.Thumbprint, file.Current!.Thumbprint);
-
-        IssuedCertificate Issue(int days) =>
-            authority.Issue(new CertificateSpec { CommonName = "system:node:n1", Validity = TimeSpan.FromDays(days) });
     }
 
     [Theory]
-    [InlineData(2, true, true)]
-    [InlineData(2, false, false)]
-    [InlineData(5, true, false)]
-    public void ACertificateFromTheFutureIsReplacedOnlyByANewOneThatIsValid(int hoursBack, bool isNew, bool isReplaced)
+    [InlineData(1, "CN=renewed")] // the clock is early
+    [InlineData(6, "CN=renewed")]
+    [InlineData(8, "CN=configured")]
+    [InlineData(11, "CN=renewed")]
+    public void ARenewedCertificateIsKeptUntilItExpiresAndTheConfiguredOneIsStillValid(int day, string expected)
     {
-        var time = new TestTime();
-        using var authority = CertificateAuthority.Create("ca", time: time);
-        var offered = authority.Issue(new CertificateSpec { CommonName = "offered" });
-        time.Advance(TimeSpan.FromHours(3).TotalSeconds);
-        var future = authority.Issue(new CertificateSpec { CommonName = "future" });
-        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
-        file.Save(future.CertificatePem, future.PrivateKeyPem);
+        var (configured, renewed) = (Certificate("configured", fromDay: 0, toDay: 10), Certificate("renewed", fromDay: 5, toDay: 7));
+        Offer(configured, day: 0).Save(renewed.CertificatePem, renewed.PrivateKeyPem);
 
-        file.Offer(offered.CertificatePem, offered.PrivateKeyPem, time.Now.AddHours(-hoursBack), isNew);
-
-        Assert.Equal(isReplaced ? "CN=offered" : "CN=future", file.Current!.Subject);
+        Assert.Equal(expected, Offer(configured, day).Current!.Subject);
     }
 
-    [Fact]
-    public void AValidCertificateIsNotReplacedByOneFromTheFuture()
+    [Theory]
+    [InlineData(3)] // the renewed one is not valid yet
+    [InlineData(6)]
+    public void ACertificateThatWasReplacedBetweenTwoRunsIsTakenAsSoonAsItIsValid(int day)
     {
-        var time = new TestTime();
-        using var authority = CertificateAuthority.Create("ca", time: time);
-        var valid = authority.Issue(new CertificateSpec { CommonName = "valid" });
-        time.Advance(TimeSpan.FromHours(3).TotalSeconds);
-        var future = authority.Issue(new CertificateSpec { CommonName = "future" });
-        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
-        file.Save(valid.CertificatePem, valid.PrivateKeyPem);
+        var (renewed, replaced) = (Certificate("renewed", fromDay: 5, toDay: 7), Certificate("replaced", fromDay: 2, toDay: 10));
+        Offer(Certificate("configured", fromDay: 0, toDay: 10), day: 0).Save(renewed.CertificatePem, renewed.PrivateKeyPem);
 
-        file.Offer(future.CertificatePem, future.PrivateKeyPem, time.Now.AddHours(-2), isNew: true);
-
-        Assert.Equal("CN=valid", file.Current!.Subject);
+        Assert.Equal("CN=renewed", Offer(replaced, day: 1).Current!.Subject);
+        Assert.Equal("CN=replaced", Offer(replaced, day).Current!.Subject);
     }
 
     [Fact]
@@ -227,6 +181,22 @@ public sealed class CertificateTests : IDisposable
         for (; !kubelet.IsCompleted; time.Advance(1)) await Task.Delay(10, stop.Token);
         Assert.IsType<RestartException>((await Assert.ThrowsAsync<LoopException>(() => kubelet)).InnerException);
         Assert.Equal(NodeIdentity.Client(settings).Path, KubeConfigFile.Load(settings.Kubeconfig).ClientCertificate!.Path);
+    }
+
+    private static IssuedCertificate Certificate(string name, int fromDay, int toDay)
+    {
+        var time = new TestTime();
+        time.Advance(TimeSpan.FromDays(fromDay).TotalSeconds);
+        using var authority = CertificateAuthority.Create("ca", time: time);
+        return authority.Issue(new CertificateSpec { CommonName = name, Validity = TimeSpan.FromDays(toDay - fromDay) });
+    }
+
+    /// <summary>Does what a kubelet does when it starts.</summary>
+    private CertificateFile Offer(IssuedCertificate certificate, int day)
+    {
+        var file = new CertificateFile(Path.Combine(_folder, "client.pem"));
+        file.Offer(certificate.CertificatePem, certificate.PrivateKeyPem, new TestTime().Now.AddDays(day));
+        return file;
     }
 
     /// <summary>An API server that signs every request, but lists it only after the approval.</summary>

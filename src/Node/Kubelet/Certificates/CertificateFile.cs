@@ -22,19 +22,18 @@ public sealed class CertificateFile
 
     public bool IsValidAt(DateTimeOffset now) => _current is { } current && IsValid(current, now);
 
-    /// <summary>Takes over a certificate from elsewhere if it is better: a valid one is preferred, then a newer one. So both a renewed
-    /// certificate and a replaced kubeconfig survive a restart, and a node that was off for too long to renew can still connect.</summary>
-    /// <param name="isNew">It has just been provided. Only then does it replace a newer one that is not valid yet, because the clock of
-    /// a node that has just booted may be wrong.</param>
-    public void Offer(string certificatePem, string keyPem, DateTimeOffset now, bool isNew = false)
+    /// <summary>Takes over a valid certificate from elsewhere, but only once, so that its renewal survives a restart even if the clock
+    /// is wrong. It is taken again if the renewed one has expired, so that a node that was off for long can still connect.</summary>
+    public void Offer(string certificatePem, string keyPem, DateTimeOffset now)
     {
         using var offered = X509Certificate2.CreateFromPem(certificatePem);
-        if (_current is not { } current || IsBetterThan(current)) Save(certificatePem, keyPem);
-
-        bool IsBetterThan(X509Certificate2 own) => IsValid(own, now)
-            ? IsValid(offered, now) && offered.NotBefore > own.NotBefore
-            : offered.NotBefore > own.NotBefore || (isNew && IsValid(offered, now))
-                || (own.NotAfter.ToUniversalTime() <= now && offered.NotAfter > own.NotAfter);
+        var lastTaken = Path + ".taken";
+        var isNew = !File.Exists(lastTaken) || File.ReadAllText(lastTaken) != offered.Thumbprint;
+        if (_current is null || (IsValid(offered, now) && (isNew || _current.NotAfter.ToUniversalTime() <= now)))
+        {
+            Save(certificatePem, keyPem);
+            PemFiles.WritePrivate(lastTaken, offered.Thumbprint);
+        }
     }
 
     /// <exception cref="CryptographicException">The key does not belong to the certificate.</exception>

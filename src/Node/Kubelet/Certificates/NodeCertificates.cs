@@ -39,18 +39,11 @@ public sealed class NodeCertificates(KubeletParts parts)
     private async Task FollowKubeconfigAsync(CertificateFile client, CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(KubeconfigInterval, parts.Time);
-        var atStart = File.GetLastWriteTimeUtc(_settings.Kubeconfig);
-        DateTime seen = default;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
-            var written = File.GetLastWriteTimeUtc(_settings.Kubeconfig);
-            // A certificate that was refused may have become the better one.
-            if (written == seen && client.IsValidAt(parts.Time.GetUtcNow())) continue;
-            var isNew = written != seen && written != atStart;
-            seen = written;
             try
             {
-                NodeIdentity.Offer(KubeConfigFile.Load(_settings.Kubeconfig), client, parts.Time, isNew);
+                NodeIdentity.Offer(KubeConfigFile.Load(_settings.Kubeconfig), client, parts.Time);
             }
             catch (Exception e) when (e is KubeConfigException or CryptographicException or IOException)
             {

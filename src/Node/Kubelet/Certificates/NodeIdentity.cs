@@ -32,11 +32,11 @@ public static class NodeIdentity
         return config with { ClientCertificate = renewed, ClientKey = renewed };
     }
 
-    /// <summary>Copies the certificate of a kubeconfig to the file, if <see cref="CertificateFile.Offer"/> prefers it.</summary>
-    public static void Offer(ClientConfig config, CertificateFile file, TimeProvider time, bool isNew = false)
+    /// <summary>Copies the certificate of a kubeconfig to the file, if <see cref="CertificateFile.Offer"/> takes it.</summary>
+    public static void Offer(ClientConfig config, CertificateFile file, TimeProvider time)
     {
         if (config is { ClientCertificate: { } certificate, ClientKey: { } key } && certificate.Path != file.Path)
-            file.Offer(certificate.Read(), key.Read(), time.GetUtcNow(), isNew);
+            file.Offer(certificate.Read(), key.Read(), time.GetUtcNow());
     }
 
     /// <summary>Writes the kubeconfig if there is none, or if its certificate has expired: requests a client certificate with the
