@@ -113,6 +113,25 @@ public sealed class CertificateTests : IDisposable
     }
 
     [Fact]
+    public async Task ARenewalEndsWhenAnEarlyClockIsCorrected()
+    {
+        var time = new TestTime();
+        await using var api = await EmptyApi.StartAsync();
+        await using var client = api.Client();
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var file = Offer(Certificate("n1", fromDay: 1, toDay: 3000), day: 0);
+        var renewal = new CertificateRotation(client, file, CertificateTemplate.Client("n1"), time, NullLogger.Instance)
+            .RenewAsync(stop.Token);
+        await api.FirstRequest.WaitAsync(stop.Token);
+
+        time.Advance(TimeSpan.FromDays(1).TotalSeconds);
+
+        for (; !renewal.IsCompleted; time.Advance(1)) await Task.Delay(10, stop.Token);
+        await renewal;
+        Assert.Equal(1, api.Asked);
+    }
+
+    [Fact]
     public void ARequestContainsTheIdentityOfTheNodeAndItsAddresses()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);

@@ -19,6 +19,8 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(5);
 
+    private readonly double _random = Random.Shared.NextDouble();
+
     /// <summary>Between 70 and 90 percent of the certificate's lifetime, so that nodes that were started together do not renew together.
     /// </summary>
     /// <param name="random">From 0 to 1.</param>
@@ -32,28 +34,29 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
     {
         while (true)
         {
-            await WaitUntilDueAsync(Random.Shared.NextDouble(), cancellationToken);
+            // In short steps, because an administrator can replace the certificate with one that expires earlier.
+            while (TimeUntilDue() is { Ticks: > 0 } rest)
+                await Task.Delay(rest < LongestWait ? rest : LongestWait, time, cancellationToken);
             await RenewAsync(cancellationToken);
             // The new certificate is due at once if the authority expires soon, or the clocks of the machines differ much.
             await Task.Delay(LongestPause, time, cancellationToken);
         }
     }
 
-    /// <summary>Returns when a new certificate is in use.</summary>
+    /// <summary>Returns when a new certificate is in use, or the old one is no longer due because the clock was corrected.</summary>
     public async Task RenewAsync(CancellationToken cancellationToken)
     {
-        for (var pause = FirstPause; !await TryRenewAsync(cancellationToken); pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        var pause = FirstPause;
+        while (TimeUntilDue() <= TimeSpan.Zero && !await TryRenewAsync(cancellationToken))
+        {
             await Task.Delay(pause, time, cancellationToken);
+            pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+        }
     }
 
-    /// <summary>Waits in short steps, because an administrator can replace the certificate with one that expires earlier.
-    /// A certificate that is not valid yet is due, too: the clock was set back.</summary>
-    private async Task WaitUntilDueAsync(double random, CancellationToken cancellationToken)
-    {
-        while (file.IsValidAt(time.GetUtcNow()) && file.Current is { } current
-            && DeadlineOf(current, random) - time.GetUtcNow() is { Ticks: > 0 } rest)
-            await Task.Delay(rest < LongestWait ? rest : LongestWait, time, cancellationToken);
-    }
+    /// <summary>A certificate that is not valid yet is due, too: the clock was set back.</summary>
+    private TimeSpan TimeUntilDue() =>
+        file.IsValidAt(time.GetUtcNow()) ? DeadlineOf(file.Current!, _random) - time.GetUtcNow() : TimeSpan.Zero;
 
     private async Task<bool> TryRenewAsync(CancellationToken cancellationToken)
     {
