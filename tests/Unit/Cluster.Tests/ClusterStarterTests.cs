@@ -82,6 +82,13 @@ public sealed class ClusterStarterTests : IDisposable
         Assert.Contains("node-3 is locked out", _output.ToString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_node_that_does_not_remove_its_old_images_is_only_reported()
+    {
+        await Starter.RemoveOldImagesAsync(2, new ClusterStarter.NodeImageSet("", Image, null), CancellationToken.None);
+        Assert.Contains("not removed from node-2", _output.ToString(), StringComparison.Ordinal);
+    }
+
     /// <param name="import">That of node-3. The others have succeeded.</param>
     /// <param name="ended">The name of a process that is not running.</param>
     private Task FinishImportsAsync(Task<bool> import, string? ended = null)

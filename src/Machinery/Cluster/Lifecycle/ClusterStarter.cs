@@ -13,6 +13,7 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, TimeProvider time)
 {
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RemovalTimeout = TimeSpan.FromMinutes(1);
 
     private readonly ClusterPaths _paths = cluster.Paths;
     private readonly ClusterSpec _spec = cluster.Spec;
@@ -54,7 +55,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     }
 
     /// <param name="ControlPlane">Null unless it consists of static pods.</param>
-    private sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane);
+    internal sealed record NodeImageSet(string Local, ProgramImage Addons, ProgramImage? ControlPlane);
 
     private async Task StartAsync(NodeImageSet images, bool isNew, CancellationToken cancellationToken)
     {
@@ -245,10 +246,20 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     }
 
     /// <summary>Each changed build has new images. Pods need the old ones until they have been replaced.</summary>
-    private async Task RemoveOldImagesAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
+    internal async Task RemoveOldImagesAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
     {
-        foreach (var image in new[] { images.Addons, images.ControlPlane }.OfType<ProgramImage>())
-            await NodeImages.RemoveOtherTagsAsync(_paths.ContainerdSocket(node), image.Name, cancellationToken).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(RemovalTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            foreach (var image in new[] { images.Addons, images.ControlPlane }.OfType<ProgramImage>())
+                await NodeImages.RemoveOtherTagsAsync(_paths.ContainerdSocket(node), image.Name, either.Token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            var reason = timeout.IsCancellationRequested ? "containerd does not respond" : e.Message;
+            progress.Line("!", "node images", $"old ones were not removed from {ClusterNetwork.NodeName(node)}: {reason}");
+        }
     }
 
     /// <summary>The cluster is usable without add-ons, so pods that take long to start are only reported.</summary>
