@@ -29,7 +29,7 @@ internal sealed class ClusterStopper(LocalCluster cluster, PodRemover removePods
     /// <summary>Removes what exists once per machine. If this cluster was already stopped, it may belong to another one by now.</summary>
     private async Task RemoveSharedAsync(CancellationToken cancellationToken)
     {
-        Leftovers.RemoveCgroups();
+        await Leftovers.RemoveCgroupsAsync("/sys/fs/cgroup", cancellationToken).ConfigureAwait(false);
         await NodeMounts.RemoveAsync(cancellationToken).ConfigureAwait(false);
         await progress.StepAsync("network", () => BridgeNetwork.RemoveAsync(cancellationToken),
             n => $"{n} namespaces removed").ConfigureAwait(false);

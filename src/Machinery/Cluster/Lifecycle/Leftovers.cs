@@ -16,18 +16,12 @@ internal static partial class Leftovers
         Unmount(paths));
 
     /// <summary>Removes the cgroups of all nodes on this machine, except those that still contain processes.</summary>
-    public static void RemoveCgroups()
+    /// <param name="mount">Contains the hierarchy of cgroup v2, or those of v1.</param>
+    public static Task RemoveCgroupsAsync(string mount, CancellationToken cancellationToken)
     {
-        foreach (var root in new[] { "/sys/fs/cgroup/mk" }.Concat(Directory.Exists("/sys/fs/cgroup")
-            ? Directory.EnumerateDirectories("/sys/fs/cgroup").Select(c => c + "/mk")
-            : []))
-        {
-            if (!Directory.Exists(root)) continue;
-            foreach (var folder in Directory.EnumerateDirectories(root, "*", SearchOption.AllDirectories)
-                .OrderByDescending(f => f.Length)
-                .Append(root))
-                _ = Rmdir(folder);
-        }
+        var roots = (Directory.Exists(mount) ? Directory.GetDirectories(mount) : []).Append(mount).Select(folder => folder + "/mk");
+        // Containers can nest cgroups beyond the maximum path length, with any names. Errors about busy and missing ones are ignored.
+        return Tool.RunAsync("find", [.. roots, "-depth", "-type", "d", "-delete"], cancellationToken: cancellationToken);
     }
 
     /// <param name="Shims">Shims that were still running after their containerd had ended.</param>
@@ -92,7 +86,4 @@ internal static partial class Leftovers
 
     [LibraryImport("libc", EntryPoint = "umount2", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int Umount(string target, int flags);
-
-    [LibraryImport("libc", EntryPoint = "rmdir", StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int Rmdir(string path);
 }
