@@ -44,6 +44,11 @@ public sealed partial class DialectTests
     public void Files_are_synced_through_DurableFiles() =>
         Assert.Empty(Repository.SourceFiles().Where(f => FlushToDisk().IsMatch(File.ReadAllText(f))).Select(Repository.Relative));
 
+    /// <summary>.NET's own locking is disabled, so <c>FileShare.None</c> locks nothing.</summary>
+    [Fact]
+    public void Files_are_locked_through_FileLock() =>
+        Assert.DoesNotContain(Repository.SourceFiles(), f => File.ReadAllText(f).Contains("FileShare.None", StringComparison.Ordinal));
+
     [GeneratedRegex(@"[Ff]lushToDisk|\.Flush\(true\)")]
     private static partial Regex FlushToDisk();
 

@@ -6,7 +6,7 @@ using MiniKube.Cli.Mk.Drills.Scenarios;
 using MiniKube.Cli.Mk.Printing;
 using MiniKube.Cli.Mk.Resources;
 using MiniKube.Machinery.Cluster;
-using MiniKube.Machinery.Cluster.Processes;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Cli.Mk.Commands;
 
@@ -92,7 +92,7 @@ public static class DrillCommand
         bool isJson, TimeProvider time, CancellationToken cancellationToken)
     {
         var (text, json) = isJson ? (TextWriter.Null, Console.Out) : (Console.Out, TextWriter.Null);
-        using var alone = StateLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))
+        using var alone = FileLock.TryTake(Path.Combine(cluster.Paths.Run, "drilling"))
             ?? throw new CommandException("another drill is running, in a terminal or in the console");
         await using var client = cluster.Connect();
         await using var runner = new DrillRunner(cluster, client, text, time)

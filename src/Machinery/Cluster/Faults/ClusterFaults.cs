@@ -1,6 +1,7 @@
 using System.Text.Json;
 using MiniKube.Machinery.Cluster.Processes;
 using MiniKube.Machinery.Cluster.Status;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Faults;
 
@@ -157,5 +158,5 @@ public sealed class ClusterFaults
     }
 
     private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
-        StateLock.TakeAsync(Path.Combine(_cluster.Paths.Run, "breaking"), _time, cancellationToken);
+        FileLock.TakeAsync(Path.Combine(_cluster.Paths.Run, "breaking"), _time, cancellationToken);
 }

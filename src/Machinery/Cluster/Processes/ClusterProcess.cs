@@ -1,5 +1,6 @@
 using System.Globalization;
 using MiniKube.Machinery.Cluster.Faults;
+using MiniKube.Machinery.Hosting.Files;
 
 namespace MiniKube.Machinery.Cluster.Processes;
 
@@ -238,5 +239,5 @@ public sealed partial class ClusterProcess(ProcessSpec spec, ClusterPaths paths,
 
     /// <summary>Only one program at a time may start the process, or two that find it dead would both start it.</summary>
     private Task<IDisposable> LockAsync(CancellationToken cancellationToken) =>
-        StateLock.TakeAsync(Path.Combine(RunFolder, Name + ".starting"), time, cancellationToken);
+        FileLock.TakeAsync(Path.Combine(RunFolder, Name + ".starting"), time, cancellationToken);
 }
