@@ -77,7 +77,7 @@ public sealed class ClusterStarterTests : IDisposable
     public async Task The_add_ons_do_not_wait_for_the_pods_of_a_locked_out_node()
     {
         await using var api = await ServeAsync();
-        var nodes = new ReadyNodes([1, 2], [], LockedOut: ["node-3"]);
+        var nodes = new ReadyNodes([1, 2], LockedOut: ["node-3"]);
         await Starter.InstallAddonsAsync(Image, Task.FromResult(nodes), isNew: false, CancellationToken.None);
         Assert.Contains("node-3 is locked out", _output.ToString(), StringComparison.Ordinal);
     }

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Catalogue;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -28,8 +29,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     {
         await progress.StepAsync("API", () => UntilAsync(() => IsApiReadyAsync(client, limit), limit),
             _ => "responds through the load balancer").ConfigureAwait(false);
-        await RetryAsync(() => ConnectNodesAsync(client, limit), limit).ConfigureAwait(false);
-        return true;
+        return await UntilAsync(async () => await ConnectNodesAsync(client, limit).ConfigureAwait(false), limit).ConfigureAwait(false);
     }, cancellationToken);
 
     /// <summary>Waits for the imports of the nodes that are not locked out, and returns how many of them have imported something.</summary>
@@ -45,10 +45,10 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     public Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {
         var nodes = await progress.StepAsync("nodes", () => UntilAsync(() => ReadyNodesAsync(client, limit), limit),
-            n => $"{n.Ready.Count} Ready").ConfigureAwait(false);
+            n => $"{n.Numbers.Count} Ready").ConfigureAwait(false);
         if (_filterProblem is not null)
             progress.Line("!", "network", $"the bridge cannot check source addresses, so nodes can forge them: {_filterProblem}");
-        await RetryAsync(() => new StaticControlPlane(cluster).LabelNodesAsync(client, nodes.Objects, limit), limit).ConfigureAwait(false);
+        await RetryAsync(() => StaticControlPlane.LabelNodesAsync(client, nodes.Numbers, limit), limit).ConfigureAwait(false);
         return nodes;
     }, cancellationToken);
 
@@ -105,13 +105,14 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             .ConfigureAwait(false);
         if (finished is null) return null;
         var lockedOut = nodes.Select(n => n.Name).Except(finished.Select(ClusterNetwork.NodeName)).ToList();
-        return new ReadyNodes(finished, ready, lockedOut);
+        return new ReadyNodes(finished, lockedOut);
     }
 
     /// <returns>The nodes that are not locked out; null while one of them has not finished.</returns>
     private async Task<List<int>?> FinishedNodesAsync(KubeClient client, Predicate<int> isFinished, CancellationToken cancellationToken)
     {
-        var maps = await client.Resource<ConfigMap>().ListAsync("kube-system", null, cancellationToken).ConfigureAwait(false);
+        var maps = await client.Metadata(BuiltInResources.Of<ConfigMap>()).ListAsync("kube-system", null, cancellationToken)
+            .ConfigureAwait(false);
         var nodes = cluster.Spec.NodeNumbers.Where(n => maps.Items.All(m => m.Name != $"locked-out-{ClusterNetwork.NodeName(n)}")).ToList();
         RequireProcesses(p => nodes.Contains(p.Node));
         _awaitedNodes = nodes.FindAll(n => !isFinished(n));
@@ -167,7 +168,6 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
     }
 }
 
-/// <param name="Ready">The numbers of all nodes that are not locked out.</param>
-/// <param name="Objects">The Node objects that are Ready.</param>
+/// <param name="Numbers">Those of all nodes that are not locked out.</param>
 /// <param name="LockedOut">The names of the nodes that are locked out but still registered.</param>
-internal sealed record ReadyNodes(List<int> Ready, List<Node> Objects, List<string> LockedOut);
+internal sealed record ReadyNodes(List<int> Numbers, List<string> LockedOut);

@@ -87,7 +87,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
-        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Ready: var ready })
+        if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready })
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 

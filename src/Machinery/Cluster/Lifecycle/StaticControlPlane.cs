@@ -32,10 +32,9 @@ internal sealed class StaticControlPlane(LocalCluster cluster)
     }
 
     /// <summary>A kubelet may register its node with the taint of the control plane, but not with its label.</summary>
-    public async Task LabelNodesAsync(KubeClient client, IEnumerable<Node> nodes, CancellationToken cancellationToken)
+    public static async Task LabelNodesAsync(KubeClient client, IEnumerable<int> nodes, CancellationToken cancellationToken)
     {
-        var names = cluster.Spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).Select(ClusterNetwork.NodeName);
-        foreach (var name in names.Intersect(nodes.Select(n => n.Name)))
+        foreach (var name in nodes.Where(ClusterNetwork.IsControlPlaneNode).Select(ClusterNetwork.NodeName))
             await client.Resource<Node>().PatchAsync(null, name, PatchKind.StrategicMerge, Labels, null, cancellationToken)
                 .ConfigureAwait(false);
     }

@@ -38,19 +38,15 @@ public static class ClientTls
         return handler;
     }
 
-    /// <summary>For handlers that use one connection per request. If the server closes it without a response, .NET would send a request
-    /// without a body three more times, whatever its method.</summary>
+    /// <summary>For handlers that use one HTTP/1.1 connection per request. If the server closes it without a response, .NET would send
+    /// a request without a body three more times, whatever its method.</summary>
     public static SocketsHttpHandler WithoutRetries(this SocketsHttpHandler handler)
     {
         var connect = handler.ConnectCallback ?? HttpConnections.ConnectAsync;
         handler.ConnectCallback = (context, cancellationToken) =>
-        {
-            // The fallback from HTTP/2 may need a second connection.
-            var request = context.InitialRequestMessage;
-            return request.Version.Major > 1 || request.Options.TryAdd(nameof(WithoutRetries), true)
+            context.InitialRequestMessage.Options.TryAdd(nameof(WithoutRetries), true)
                 ? connect(context, cancellationToken)
                 : throw new HttpIOException(HttpRequestError.ResponseEnded, "EOF");
-        };
         return handler;
     }
 

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Node.Kubelet.Cleanup;
 using MiniKube.Node.Kubelet.Pods;
 using MiniKube.Node.Kubelet.Runtime;
@@ -68,7 +69,7 @@ public sealed class StaticPodSource(string folder, string nodeName, PodManager p
             var watcher = new FileSystemWatcher(folder) { NotifyFilter = NotifyFilters.FileName };
             watcher.Deleted += (_, _) => _renamed?.TrySetResult();
             watcher.Renamed += (_, _) => _renamed?.TrySetResult();
-            watcher.EnableRaisingEvents = true;
+            FileWatching.Start(watcher);
             return watcher;
         }
         catch (Exception e) when (e is ArgumentException or IOException)
