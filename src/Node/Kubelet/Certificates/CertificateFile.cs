@@ -11,7 +11,7 @@ public sealed class CertificateFile
 
     public CertificateFile(string path)
     {
-        Path = path;
+        Path = System.IO.Path.GetFullPath(path);
         _current = Read();
     }
 

@@ -90,7 +90,7 @@ public static class NodeIdentity
             var template = CertificateTemplate.Client(settings.NodeName);
             await new CertificateRotation(client, file, template, time, log).RenewAsync(cancellationToken);
         }
-        PemFiles.WritePrivate(settings.Kubeconfig, Kubeconfig(config, Path.GetFullPath(file.Path)));
+        PemFiles.WritePrivate(settings.Kubeconfig, Kubeconfig(config, file.Path));
     }
 
     private static bool HasExpired(ClientConfig config, TimeProvider time)
