@@ -103,7 +103,7 @@ public sealed class FullDiskTests : IAsyncLifetime
     /// <summary>Fills the disk. A restart of the member frees some space again, because it deletes temporary files.</summary>
     private void FillTheRest()
     {
-        using var file = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
+        using var file = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
         var block = new byte[4096];
         try
         {

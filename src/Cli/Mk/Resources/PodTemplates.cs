@@ -4,7 +4,7 @@ using MiniKube.Machinery.Api.Types.Core;
 
 namespace MiniKube.Cli.Mk.Resources;
 
-/// <summary>The pod templates of revisions beside that of their workload.</summary>
+/// <summary>Compares the pod templates of revisions with that of their workload.</summary>
 internal static class PodTemplates
 {
     private const string HashLabel = "pod-template-hash";

@@ -25,7 +25,7 @@ public static class NodeImages
         var images = await CtrAsync(socket, ["images", "ls"], cancellationToken).ConfigureAwait(false); // REF TYPE DIGEST ...
         var containers = await CtrAsync(socket, ["containers", "ls"], cancellationToken).ConfigureAwait(false); // CONTAINER IMAGE ...
         var kept = containers.Select(row => row[1]).Append(name).ToHashSet(StringComparer.Ordinal);
-        // The ID is a further name, which would keep the image on the disk.
+        // An image's ID is one of its names, and would keep it on the disk.
         string[] unused =
         [
             .. images.GroupBy(row => row[2], row => row[0])

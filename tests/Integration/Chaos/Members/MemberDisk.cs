@@ -17,7 +17,7 @@ internal sealed class MemberDisk(string folder) : IAsyncDisposable
     /// <summary>Fills the disk.</summary>
     public void Fill()
     {
-        using var filler = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.None, bufferSize: 0);
+        using var filler = new FileStream(Filler, FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0);
         for (var chunk = new byte[1 << 20]; chunk.Length >= 4096;)
         {
             try

@@ -85,7 +85,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
             throw a.Forbidden($"node \"{node}\" can only update pod status for pods with spec.nodeName set to itself");
         if (!JsonEquality.Same(new ObjectMeta { Labels = pod.Labels }, new ObjectMeta { Labels = old.Labels }))
             throw a.Forbidden($"node \"{node}\" cannot update labels through pod status");
-        // With the last applied configuration, it could make an administrator's next apply remove labels.
+        // By changing the last applied configuration, a node could make an administrator's next apply remove labels.
         if (!JsonEquality.Same(new ObjectMeta { Annotations = pod.Annotations }, new ObjectMeta { Annotations = old.Annotations }))
             throw a.Forbidden($"node \"{node}\" cannot update annotations through pod status");
         if ((old.Metadata?.Finalizers ?? []).Except(pod.Metadata?.Finalizers ?? [], StringComparer.Ordinal).Any())

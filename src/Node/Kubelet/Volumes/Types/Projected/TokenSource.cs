@@ -18,7 +18,7 @@ public sealed class TokenSource(KubeClient client, Func<bool> serverSeen, TimePr
     {
         var key = (pod.Uid, audience ?? "", expirationSeconds);
         var now = time.GetUtcNow();
-        // The API server refuses a token from the future, which it becomes when the clock is set back.
+        // After the clock is set back, the cached token is not valid yet, and the API server refuses it.
         if (_tokens.TryGetValue(key, out var cached) && cached.ReceivedAt <= now && now < cached.RefreshAt) return cached;
         if (!serverSeen()) throw new ObjectUnavailableException("failed to fetch token: the API server has not answered yet");
         var account = pod.Spec?.ServiceAccountName is { Length: > 0 } name ? name : "default";
