@@ -39,7 +39,7 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "node status was not written: {Problem}")]
     public static partial void NodeStatusFailed(this ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "free resources of the node were not measured: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "failed to measure the node's available resources: {Problem}")]
     public static partial void NodeNotMeasured(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "lease was not renewed: {Problem}")]

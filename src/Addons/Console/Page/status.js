@@ -17,7 +17,7 @@ export class Status {
     const outages = view.problems.filter(p => p.outage);
     set(this.root, 'data-state', outages.length ? 'outage' : view.problems.length ? 'degraded' : 'ok');
     const state = outages.length ? 'Something does not work'
-      : `The cluster's own processes work${view.problems.length ? ', with reduced redundancy' : ''}`;
+      : `The cluster's components are working${view.problems.length ? ', with reduced redundancy' : ''}`;
     setText(this.state, isPast ? `${state} (as of ${clock(view.time)})` : state);
     setText(this.titles, view.problems.map(p => `. ${p.title}`).join(''));
     sync(this.list, view.problems, p => p.id + p.outage, () => this.create(), (item, problem) => this.update(item, problem, view, isPast));

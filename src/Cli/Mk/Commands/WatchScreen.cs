@@ -17,7 +17,7 @@ internal sealed class WatchScreen(WatchedObjects objects, string shell)
         foreach (var change in view.Changes.Concat(objects.Evictions())) _latest.Enqueue(change);
         while (_latest.Count > Entries) _latest.Dequeue();
         var text = new StringBuilder();
-        if (view.Problems.Count == 0) text.Append("The cluster's own processes work.\n");
+        if (view.Problems.Count == 0) text.Append("The cluster's components are working.\n");
         foreach (var problem in view.Problems)
         {
             text.Append(CultureInfo.InvariantCulture, $"{problem.Title}, for {Age.Short(view.Time - problem.Since)}.\n");

@@ -42,7 +42,7 @@ public sealed record AggregatedOpenApi(byte[]? V3, JsonObject Paths, JsonObject 
         return copy;
     }
 
-    /// <summary>The same for the operations of a path, from which kubectl learns the parameters that a kind supports.</summary>
+    /// <summary>Removes other groups' kinds from the operations of a path, which tell kubectl what a kind supports.</summary>
     internal static JsonNode? RestrictPath(JsonNode? path, IReadOnlySet<string> groups)
     {
         JsonNode? copy = path?.DeepClone();

@@ -12,7 +12,7 @@ public enum QueuePlace
     InFlight,
 }
 
-/// <summary>A pod in the queue. Only the queue changes its state, under its lock. Its times are those of the steady clock.</summary>
+/// <summary>A pod in the queue. Only the queue changes its state, under its lock. Its times come from the steady clock.</summary>
 public sealed class QueuedPod(PodInfo pod, DateTimeOffset added)
 {
     public PodInfo Pod { get; internal set; } = pod;

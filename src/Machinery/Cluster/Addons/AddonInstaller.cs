@@ -27,7 +27,7 @@ public sealed class AddonInstaller(KubeClient client, ProgramImage image, string
     /// <exception cref="ClusterException">The server refused an object.</exception>
     public Task<IReadOnlyList<string>> ApplyAsync(CancellationToken cancellationToken) => ApplyAsync(_manifests, cancellationToken);
 
-    /// <summary>The same for the admission policies and their bindings alone, which need no image.</summary>
+    /// <summary>Applies only the admission policies and their bindings, which need no image.</summary>
     public Task<IReadOnlyList<string>> ApplyPoliciesAsync(CancellationToken cancellationToken) =>
         ApplyAsync(_manifests.FindAll(m => (string?)m["apiVersion"] == "admissionregistration.k8s.io/v1"), cancellationToken);
 

@@ -73,7 +73,7 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             : $"\nStill waiting for {string.Join(", ", nodes)}; see `mk describe node NODE`.\n"
             + "To go on without a node, lock it out: `mk create configmap locked-out-NODE -n kube-system`. "
             + "This denies it all access to the API until you delete that ConfigMap.\n"
-            + "If it will not return, also run `mk delete node NODE`, which discards its labels, taints and pod network.");
+            + "To remove the node permanently, also run `mk delete node NODE`, which discards its labels, taints and pod network.");
 
     private static async Task<string?> IsApiReadyAsync(KubeClient client, CancellationToken cancellationToken) =>
         (int)(await client.Raw.SendAsync(HttpMethod.Get, "/readyz", null, null, null,

@@ -245,7 +245,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             n => n == 0 ? "already imported" : $"imported into {Count(n, "node")}").ConfigureAwait(false);
     }
 
-    /// <summary>Each changed build has new images. Pods need the old ones until they have been replaced.</summary>
+    /// <summary>Removes the images of earlier builds. Call it after the pods that use them have been replaced.</summary>
     internal async Task RemoveOldImagesAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(RemovalTimeout, time);

@@ -44,7 +44,7 @@ internal sealed class ReleaseBackoff(TimeProvider time)
             var now = time.GetSteadyNow();
             if (round.Generation != owner.Metadata?.Generation || now > round.Until + ResetAfter) _byOwner.Remove(owner.Uid);
             else if (now < round.Until)
-                throw ApiErrors.BadRequest("backing off, because `selector` does not match the labels that new objects are given");
+                throw ApiErrors.BadRequest("back-off: `selector` does not match the labels of newly created objects");
         }
     }
 

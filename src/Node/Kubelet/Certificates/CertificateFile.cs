@@ -22,8 +22,8 @@ public sealed class CertificateFile
 
     public bool IsValidAt(DateTimeOffset now) => _current is { } current && IsValid(current, now);
 
-    /// <summary>Takes over a valid certificate from elsewhere, but only once, so that its renewal survives a restart even if the clock
-    /// is wrong. It is taken again if the renewed one has expired, so that a node that was off for long can still connect.</summary>
+    /// <summary>Imports a valid certificate, but only once, so that its renewal survives a restart even if the clock
+    /// is wrong. It is imported again if the renewed one has expired, so that a node that was off for long can still connect.</summary>
     public void Offer(string certificatePem, string keyPem, DateTimeOffset now)
     {
         using var offered = X509Certificate2.CreateFromPem(certificatePem);

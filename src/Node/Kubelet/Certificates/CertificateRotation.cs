@@ -34,7 +34,7 @@ public sealed class CertificateRotation(KubeClient client, CertificateFile file,
     {
         while (true)
         {
-            // In short steps, because an administrator can replace the certificate with one that expires earlier.
+            // Wait in short steps, because an administrator can replace the certificate with one that expires earlier.
             while (TimeUntilDue() is { Ticks: > 0 } rest)
                 await Task.Delay(rest < LongestWait ? rest : LongestWait, time, cancellationToken);
             await RenewAsync(cancellationToken);

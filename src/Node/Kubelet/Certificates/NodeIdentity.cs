@@ -32,7 +32,7 @@ public static class NodeIdentity
         return config with { ClientCertificate = renewed, ClientKey = renewed };
     }
 
-    /// <summary>Copies the certificate of a kubeconfig to the file, if <see cref="CertificateFile.Offer"/> takes it.</summary>
+    /// <summary>Imports the certificate of a kubeconfig, under the conditions of <see cref="CertificateFile.Offer"/>.</summary>
     public static void Offer(ClientConfig config, CertificateFile file, TimeProvider time)
     {
         if (config is { ClientCertificate: { } certificate, ClientKey: { } key } && certificate.Path != file.Path)

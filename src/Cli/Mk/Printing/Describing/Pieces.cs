@@ -28,7 +28,7 @@ internal static class Pieces
         return text;
     }
 
-    /// <summary>Fields under a title, which is left out if none of them has a value.</summary>
+    /// <summary>A titled group of fields. It is omitted if no field has a value.</summary>
     public static TabbedText Section(this TabbedText text, string title, params (string Title, object? Value)[] fields) =>
         fields.Any(f => f.Value is not null) ? text.Add(0, title + ":").Fields(1, fields) : text;
 

@@ -17,7 +17,7 @@ public sealed class EndpointsController : KeyedController
     private readonly ILister<Endpoints> _endpoints;
     private readonly ILister<Pod> _pods;
 
-    /// <summary>By key, the version at which a Service was deleted, until that has been reconciled.</summary>
+    /// <summary>The resource version of each Service deletion that has not been reconciled yet, by key.</summary>
     private readonly ConcurrentDictionary<string, long> _deletions = new(StringComparer.Ordinal);
 
     public EndpointsController(ControllerContext context)
