@@ -66,6 +66,8 @@ tests:
       - { series: 'kube_pod_info{node="c", namespace="shop", created_by_kind="ReplicaSet"}', values: 1 1 }
       - { series: 'kube_pod_status_phase{namespace="shop", pod="a", phase="Running"}', values: 1 1 }
       - { series: 'kube_pod_status_phase{namespace="logs", pod="a", phase="Running"}', values: 1 1 }
+      - { series: 'kube_pod_container_status_waiting_reason{namespace="shop", pod="a", reason="ContainerCreating"}', values: 1 1 }
+      - { series: 'kube_pod_container_status_waiting_reason{namespace="logs", pod="a", reason="CrashLoopBackOff"}', values: 1 1 }
       - { series: 'kube_pod_container_resource_requests{namespace="shop", pod="a", resource="cpu"}', values: 1 1 }
       - { series: 'kube_pod_container_resource_requests{namespace="shop", pod="a", resource="memory"}', values: 1 1 }
       - { series: 'kube_pod_container_resource_requests{namespace="logs", pod="a", resource="cpu"}', values: 1 1 }
@@ -86,6 +88,7 @@ tests:
         exp_samples:
           - { labels: '{alertname="ControlPlaneNodeNotTainted"}', value: 1 }
           - { labels: '{alertname="WorkloadOnControlPlaneNode"}', value: 1 }
+          - { labels: '{alertname="PodNotRunning"}', value: 1 }
           - { labels: '{alertname="PodWithoutRequests"}', value: 1 }
           - { labels: '{alertname="EverythingInOneNamespace"}', value: 1 }
           - { labels: '{alertname="DeploymentWithFixedReplicas"}', value: 1 }

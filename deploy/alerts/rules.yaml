@@ -134,6 +134,16 @@ groups:
         annotations:
           summary: Workloads run on the control-plane node {{ $labels.node }}.
           fix: kubectl drain {{ $labels.node }} --ignore-daemonsets
+      - alert: PodNotRunning
+        expr: |
+          count by (namespace, pod) (
+            kube_pod_status_phase{phase="Pending"} == 1
+              or kube_pod_container_status_waiting_reason{reason!~"ContainerCreating|PodInitializing"} == 1)
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The pod {{ $labels.namespace }}/{{ $labels.pod }} is crashing or cannot start.
+          fix: kubectl describe pod {{ $labels.pod }} -n {{ $labels.namespace }}
       - alert: PodWithoutRequests
         expr: |
           count by (namespace) (

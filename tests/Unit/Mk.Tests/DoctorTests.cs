@@ -14,7 +14,7 @@ using MiniKube.Machinery.Cluster.Status;
 namespace MiniKube.Mk.Tests;
 
 /// <summary>Each test changes one fact of a healthy cluster.</summary>
-public sealed class DoctorTests
+public sealed partial class DoctorTests
 {
     private static readonly DateTimeOffset Now = new(2026, 5, 1, 12, 0, 0, TimeSpan.Zero);
 
