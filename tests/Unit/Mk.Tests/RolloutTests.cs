@@ -75,6 +75,38 @@ public sealed class RolloutTests : ApiCommandTests
         Assert.Equal((1, "", Refusal + Refusal), await RunAsync("rollout", "pause", "daemonset", "db", "db"));
     }
 
+    [Fact]
+    public async Task A_selector_filters_a_type_but_not_a_name()
+    {
+        Serve("DaemonSet");
+        Assert.Equal((0, "daemonset.apps/db restarted\n", ""), await RunAsync("rollout", "restart", "daemonset", "-l", "app=db"));
+        Assert.Contains(Api.Requests, r => r.Path.Contains("/daemonsets?labelSelector=app", StringComparison.Ordinal));
+        Assert.Equal((1, "", "error: name cannot be provided when a selector is specified\n"),
+            await RunAsync("rollout", "restart", "daemonset", "db", "-l", "app=db"));
+    }
+
+    [Theory]
+    [InlineData("Deployment", "deployment.apps/db Pod Template:\n")]
+    [InlineData("DaemonSet", "daemonset.apps/db will roll back to Pod Template:\n")]
+    public async Task A_dry_run_of_undo_prints_the_template_and_changes_nothing(string kind, string expected)
+    {
+        Serve(kind);
+        var output = (await RunAsync("rollout", "undo", kind, "db", "--dry-run=client")).Output;
+        Assert.StartsWith(expected, output, StringComparison.Ordinal);
+        Assert.Contains("db:1", output, StringComparison.Ordinal);
+        Assert.EndsWith("\n (dry run)\n", output, StringComparison.Ordinal);
+        Assert.Empty(Changes());
+    }
+
+    [Fact]
+    public async Task A_dry_run_of_undo_on_the_server_is_requested_in_the_query()
+    {
+        Serve("DaemonSet");
+        Assert.Equal((0, "daemonset.apps/db rolled back (server dry run)\n", ""),
+            await RunAsync("rollout", "undo", "daemonset/db", "--dry-run=server"));
+        Assert.EndsWith("&dryRun=All", Assert.Single(Changes()).Path, StringComparison.Ordinal);
+    }
+
     private void Serve(string kind, string strategy = "{}", string status = "\"observedGeneration\": 2") => ServeKind("apps", kind, new()
     {
         ["db"] = $$"""

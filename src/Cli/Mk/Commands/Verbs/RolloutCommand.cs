@@ -57,10 +57,12 @@ public sealed class RolloutCommand(TimeProvider time)
     private static Command ForEach(Command command, Func<ApiSession, ResourceTarget, ParseResult, CancellationToken, Task> act)
     {
         var words = Words.Argument("RESOURCE", "TYPE [NAME...] or TYPE/NAME...");
+        var selector = new Option<string?>("--selector", "-l") { Description = "label selector to filter on, such as app=web" };
         command.Arguments.Add(words);
+        command.Options.Add(selector);
         return new Connection().Verb(command, async (session, arguments, cancellation) =>
         {
-            var targets = await TargetsAsync(session, arguments.GetValue(words)!, cancellation);
+            var targets = await TargetsAsync(session, arguments.GetValue(words)!, arguments.GetValue(selector), cancellation);
             if (targets.Count == 0) await Console.Error.WriteLineAsync($"No resources found in {session.Namespace} namespace.");
             var exitCode = 0;
             foreach (var target in targets)
@@ -80,16 +82,19 @@ public sealed class RolloutCommand(TimeProvider time)
         });
     }
 
-    private static async Task<List<ResourceTarget>> TargetsAsync(ApiSession session, string[] words, CancellationToken cancellationToken)
+    private static async Task<List<ResourceTarget>> TargetsAsync(ApiSession session, string[] words, string? selector,
+        CancellationToken cancellationToken)
     {
         if (words.Length == 0) throw new CommandException("required resource not specified");
+        var query = string.IsNullOrEmpty(selector) ? "" : "?labelSelector=" + Uri.EscapeDataString(selector);
         List<ResourceTarget> targets = [];
         foreach (var target in ResourceArguments.Parse(words, await ResourceCatalog.ReadAsync(session, cancellationToken)))
         {
-            if (target.Name is not null) targets.Add(target);
-            else
-                targets.AddRange(OutputOption.Items(await session.GetAsync(target.Type.Path(session.Namespace), cancellationToken))
+            if (target.Name is null)
+                targets.AddRange(OutputOption.Items(await session.GetAsync(target.Type.Path(session.Namespace) + query, cancellationToken))
                     .Select(item => target with { Name = (string?)item["metadata"]?["name"] }));
+            else if (query.Length == 0) targets.Add(target);
+            else throw new CommandException("name cannot be provided when a selector is specified");
         }
 
         return targets;
@@ -183,29 +188,38 @@ public sealed class RolloutCommand(TimeProvider time)
     private static Command Undo()
     {
         var to = new Option<long>("--to-revision") { Description = "revision to roll back to (0 is the previous one)" };
-        return ForEach(new Command("undo", "Undo a previous rollout") { to },
-            async (session, target, arguments, cancellation) =>
+        var command = new Command("undo", "Undo a previous rollout") { to };
+        var dryRun = new DryRunOption();
+        dryRun.AddTo(command);
+        return ForEach(command, async (session, target, arguments, cancellation) =>
+        {
+            var workload = await Workload.ReadAsync(session, target, cancellation)
+                ?? throw new CommandException($"no rollbacker has been implemented for \"{GroupKind(target)}\"");
+            if (workload.IsPaused)
+                throw new CommandException(
+                    "you cannot rollback a paused deployment; "
+                    + $"resume it first with 'mk rollout resume deployment/{target.Name}' and try again");
+            var revision = Earlier(workload, await workload.HistoryAsync(session, cancellation), arguments.GetValue(to));
+            var outcome = "rolled back";
+            if (dryRun.IsClient(arguments))
             {
-                var workload = await Workload.ReadAsync(session, target, cancellation)
-                    ?? throw new CommandException($"no rollbacker has been implemented for \"{GroupKind(target)}\"");
-                if (workload.IsPaused)
-                    throw new CommandException(
-                        "you cannot rollback a paused deployment; "
-                        + $"resume it first with 'mk rollout resume deployment/{target.Name}' and try again");
-                var revision = Earlier(workload, await workload.HistoryAsync(session, cancellation), arguments.GetValue(to));
-                if (PodTemplates.AreSame(revision.Template, workload.Template))
-                {
-                    await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} skipped rollback "
-                        + $"(current template already matches revision {revision.Number})");
-                    return;
-                }
-
-                var path = target.Type.Path(session.Namespace, target.Name);
+                var prefix = workload.Item is Deployment ? "" : "will roll back to ";
+                outcome = $"{prefix}Pod Template:\n{PodTemplateText.Of(revision.Template)}";
+            }
+            else if (PodTemplates.AreSame(revision.Template, workload.Template))
+            {
+                outcome = $"skipped rollback (current template already matches revision {revision.Number})";
+            }
+            else
+            {
+                var path = $"{target.Type.Path(session.Namespace, target.Name)}?fieldManager=mk&{dryRun.Query(arguments)}".TrimEnd('&');
                 var template = ApiJson.ToDocument(PodTemplates.WithoutHash(revision.Template));
                 var patch = new JsonArray(new JsonObject { ["op"] = "replace", ["path"] = "/spec/template", ["value"] = template });
-                await session.SendAsync(HttpMethod.Patch, path + "?fieldManager=mk", patch, "application/json-patch+json", cancellation);
-                await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} rolled back");
-            });
+                await session.SendAsync(HttpMethod.Patch, path, patch, "application/json-patch+json", cancellation);
+            }
+
+            await Console.Out.WriteLineAsync($"{target.Type.Named(target.Name!)} {outcome}{dryRun.Suffix(arguments)}");
+        });
     }
 
     /// <param name="number">0 for the previous revision.</param>
