@@ -23,6 +23,10 @@ public sealed class WatchTests : IDisposable
     [Fact]
     public async Task The_first_frame_has_no_CPU_usage() => Assert.DoesNotContain('%', await FirstFrameAsync());
 
+    [Fact]
+    public async Task A_frame_in_a_pipe_starts_with_its_time() =>
+        Assert.Matches(@"^--- \d{4}-\d\d-\d\d \d\d:\d\d:\d\d\n", await FirstFrameAsync());
+
     private async Task<string> FirstFrameAsync()
     {
         var frame = (await RunAsync(watch => $"{watch} | sed '/In total/q'", "")).Output;

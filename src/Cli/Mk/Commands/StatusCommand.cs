@@ -21,8 +21,8 @@ public static class StatusCommand
             var cluster = LocalCluster.Open(ClusterPaths.From(result.GetValue(state)), time);
             while (result.GetValue(watch))
             {
-                var screen = TerminalText.Screen(StatusTable.Full(await cluster.ReadStatusAsync(Interval, cancellationToken)));
-                await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(screen), cancellationToken);
+                var table = StatusTable.Full(await cluster.ReadStatusAsync(Interval, cancellationToken));
+                await StandardOutput.WriteAsync(Encoding.UTF8.GetBytes(TerminalText.Screen(table, time.GetUtcNow())), cancellationToken);
             }
 
             var processes = await cluster.ReadStatusAsync(Sample, cancellationToken);

@@ -29,6 +29,6 @@ internal sealed class WatchScreen(WatchedObjects objects, string shell)
         text.Append('\n').Append(StatusTable.Full(view.Processes)).Append('\n').Append(objects.Text()).Append('\n');
         foreach (var change in _latest)
             text.Append(CultureInfo.InvariantCulture, $"{change.Time.ToLocalTime():HH:mm:ss}  {TerminalText.Line(change.Text)}\n");
-        return TerminalText.Screen(text.ToString());
+        return TerminalText.Screen(text.ToString(), view.Time);
     }
 }

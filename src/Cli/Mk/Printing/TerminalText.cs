@@ -1,3 +1,5 @@
+using System.Globalization;
+
 namespace MiniKube.Cli.Mk.Printing;
 
 /// <summary>Makes the text of objects harmless: with control characters, whoever writes an object could command the reader's terminal.
@@ -15,10 +17,11 @@ public static class TerminalText
     /// <summary>For text that must stay on one line, where a line break could forge a row or an entry.</summary>
     public static string Line(string text) => Escape(text).Replace("\n", @"\n", StringComparison.Ordinal);
 
-    /// <summary>The text that replaces what a terminal shows; in a pipe, an empty line follows it instead. Write it to
-    /// <see cref="StandardOutput"/>, which does not escape it.</summary>
-    public static string Screen(string text) =>
-        Console.IsOutputRedirected ? Escape(text) + "\n" : "\e[H\e[2J" + Crop(Escape(text), Console.WindowWidth, Console.WindowHeight);
+    /// <summary>The text that replaces what a terminal shows; in a pipe, it stands between its time and an empty line instead. Write it
+    /// to <see cref="StandardOutput"/>, which does not escape it.</summary>
+    public static string Screen(string text, DateTimeOffset time) => Console.IsOutputRedirected
+        ? string.Create(CultureInfo.InvariantCulture, $"--- {time.ToLocalTime():yyyy-MM-dd HH:mm:ss}\n{Escape(text)}\n")
+        : "\e[H\e[2J" + Crop(Escape(text), Console.WindowWidth, Console.WindowHeight);
 
     /// <summary>Truncates the text to the size of the window, so that its first lines stay visible.</summary>
     public static string Crop(string text, int width, int height)
