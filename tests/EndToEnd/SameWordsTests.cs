@@ -267,6 +267,7 @@ public sealed partial class SameWordsTests(LocalClusterFixture cluster)
         text = Ages().Replace(PortName().Replace(NewerField().Replace(text, ""), ""), "AGE");
         return Gaps()
             .Replace(Program().Replace(Moments().Replace(text, "MOMENT"), "PROGRAM"), " ")
+            .Replace("ConfigMapOptional: <nil>", "Optional: false", StringComparison.Ordinal)
             .Replace("'PROGRAM", "PROGRAM", StringComparison.Ordinal);
     }
 

@@ -77,4 +77,19 @@ public sealed class DescribingTests
             """,
             PodTemplateText.Of(template));
     }
+
+    [Fact]
+    public void A_pod_template_has_its_priority_class_and_the_optional_sources_of_projected_volumes()
+    {
+        var volume = new Volume
+        {
+            Name = "v",
+            Projected = new()
+            {
+                Sources = [new() { ConfigMap = new() { Name = "c" } }, new() { Secret = new() { Name = "s", Optional = true } }],
+            },
+        };
+        var text = PodTemplateText.Of(new PodTemplateSpec { Spec = new() { PriorityClassName = "high", Volumes = [volume] } });
+        Assert.Matches("ConfigMapName: +c\n +Optional: +false\n +SecretName: +s\n +Optional: +true\n  Priority Class Name: +high\n", text);
+    }
 }

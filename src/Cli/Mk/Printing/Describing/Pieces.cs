@@ -18,7 +18,7 @@ internal static class Pieces
     public static string Moment(DateTimeOffset? time) =>
         time?.ToUniversalTime().ToString("ddd, dd MMM yyyy HH:mm:ss +0000", CultureInfo.InvariantCulture) ?? Unset;
 
-    public static string Truth(bool? value, string unset = "false") => value switch { null => unset, true => "true", false => "false" };
+    public static string Truth(bool? value) => value == true ? "true" : "false";
 
     /// <summary>One line for each field whose value is not null.</summary>
     public static TabbedText Fields(this TabbedText text, int level, params ReadOnlySpan<(string Title, object? Value)> fields)

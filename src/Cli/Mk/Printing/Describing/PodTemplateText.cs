@@ -22,6 +22,7 @@ public static class PodTemplateText
         text.Containers("Init Containers", spec?.InitContainers, null, template: true);
         text.Containers("Containers", spec?.Containers, null, template: true);
         text.Volumes(spec?.Volumes, template: true);
+        if (spec?.PriorityClassName is { Length: > 0 } priority) text.Add(1, $"Priority Class Name:\t{priority}");
         text.Placement(spec, level: 1);
     }
 

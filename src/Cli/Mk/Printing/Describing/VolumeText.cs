@@ -70,13 +70,13 @@ internal static class VolumeText
             switch (source)
             {
                 case { Secret: { } secret }:
-                    text.Add(2, $"SecretName:\t{secret.Name}").Add(2, $"SecretOptionalName:\t{Pieces.Truth(secret.Optional, "<nil>")}");
+                    text.Add(2, $"SecretName:\t{secret.Name}").Add(2, $"Optional:\t{Pieces.Truth(secret.Optional)}");
                     break;
                 case { DownwardAPI: not null }:
                     text.Add(2, "DownwardAPI:\ttrue");
                     break;
                 case { ConfigMap: { } map }:
-                    text.Add(2, $"ConfigMapName:\t{map.Name}").Add(2, $"ConfigMapOptional:\t{Pieces.Truth(map.Optional, "<nil>")}");
+                    text.Add(2, $"ConfigMapName:\t{map.Name}").Add(2, $"Optional:\t{Pieces.Truth(map.Optional)}");
                     break;
                 case { ServiceAccountToken: { } token }:
                     text.Add(2, $"TokenExpirationSeconds:\t{token.ExpirationSeconds}");
