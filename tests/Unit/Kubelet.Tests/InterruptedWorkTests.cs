@@ -44,18 +44,38 @@ public sealed class InterruptedWorkTests : IAsyncLifetime
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_container_that_was_killed_for_a_restart_is_still_restarted(bool onlyInCheckpoint)
+    public async Task A_container_that_was_being_killed_for_a_restart_is_still_restarted(bool hasExited)
     {
         var running = await StartAsync();
-        (_world.Runtime.StopExitCode, _world.Runtime.PullError) = (0, "not found");
+        var stopping = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _world.Runtime.StopExitCode = 0;
+        _world.Runtime.Stopping = _ =>
+        {
+            stopping.TrySetResult();
+            return Task.Delay(Timeout.Infinite, _stop.Token);
+        };
         _pods!.Apply(Job.With(s => s with { Containers = [Container("main", "busybox:1.37")] }));
-        var waiting = await _world.SeeAsync(s => s.ContainerStatuses![0].State!.Waiting is not null);
+        await stopping.Task.WaitAsync(TimeSpan.FromMinutes(1));
         await StopKubeletAsync();
+        if (hasExited) _world.Runtime.Exit("main", 0);
 
-        var (stored, checkpointed) = onlyInCheckpoint ? (running, waiting) : (waiting, running);
-        var status = await RestartAsync(stored, checkpointed, s => s.Phase != "Running" || s.ContainerStatuses![0].RestartCount == 1);
+        var status = await RestartAsync(running, running, s => s.Phase != "Running" || s.ContainerStatuses![0].RestartCount == 1);
 
         Assert.Equal("Running", status.Phase);
+    }
+
+    [Fact]
+    public async Task A_container_is_restarted_even_if_the_kill_cannot_be_recorded()
+    {
+        await StartAsync();
+        var folder = _world.Services().Paths.ReplacedContainers(Job.Uid);
+        Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
+        await File.WriteAllTextAsync(folder, "not a folder");
+        _world.Runtime.StopExitCode = 0;
+
+        _pods!.Apply(Job.With(s => s with { Containers = [Container("main", "busybox:1.37")] }));
+
+        await _world.SeeAsync(s => s.ContainerStatuses![0].RestartCount == 1);
     }
 
     private Task<PodStatus> StartAsync()

@@ -70,6 +70,9 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>The file that records the host ID of the pod's root user.</summary>
     public string UserNamespace(string uid) => Path.Combine(Pod(uid), "userns");
 
+    /// <summary>The IDs of the containers that were killed for a restart, one file per container name.</summary>
+    public string ReplacedContainers(string uid) => Path.Combine(Pod(uid), "replaced");
+
     public string Container(string uid, string container) => Path.Combine(Writable(uid), "containers", Step(container));
 
     /// <summary>The writable layer of a container's latest instance. It exists only on a mounted <see cref="PodDisk"/>.</summary>
