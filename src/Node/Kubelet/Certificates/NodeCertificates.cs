@@ -1,6 +1,4 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Hosting.Loops;
 using MiniKube.Machinery.Hosting.Tls;
 
@@ -9,8 +7,6 @@ namespace MiniKube.Node.Kubelet.Certificates;
 /// <summary>The certificates of a running kubelet, and their renewal if it is enabled.</summary>
 public sealed class NodeCertificates(KubeletParts parts)
 {
-    private static readonly TimeSpan KubeconfigInterval = TimeSpan.FromSeconds(10);
-
     private readonly KubeletSettings _settings = parts.Settings;
     private readonly CertificateFile? _requested = parts.Settings.ServerTlsBootstrap ? NodeIdentity.Serving(parts.Settings) : null;
     private readonly Func<X509Certificate2> _configured = Configured(parts.Settings, parts.Time);
@@ -27,29 +23,12 @@ public sealed class NodeCertificates(KubeletParts parts)
         {
             var client = NodeIdentity.Client(_settings);
             loops.Add("client certificate", Rotation(client, CertificateTemplate.Client(_settings.NodeName)).RunAsync);
-            loops.Add("kubeconfig", stop => FollowKubeconfigAsync(client, stop));
+            loops.Add("kubeconfig", new KubeconfigReloader(_settings.Kubeconfig, client, parts.Time, parts.Log).RunAsync);
         }
         if (_requested is not null)
             loops.Add("serving certificate",
                 Rotation(_requested, CertificateTemplate.Serving(_settings.NodeName, _settings.NodeAddresses)).RunAsync);
         if (_settings.RotateCertificates || _requested is not null) await loops.RunAsync(cancellationToken);
-    }
-
-    /// <summary>An administrator may renew the certificate in the kubeconfig before the kubelet renews its own.</summary>
-    private async Task FollowKubeconfigAsync(CertificateFile client, CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(KubeconfigInterval, parts.Time);
-        while (await timer.WaitForNextTickAsync(cancellationToken))
-        {
-            try
-            {
-                NodeIdentity.Offer(KubeConfigFile.Load(_settings.Kubeconfig), client, parts.Time);
-            }
-            catch (Exception e) when (e is KubeConfigException or CryptographicException or IOException)
-            {
-                parts.Log.KubeconfigNotReloaded(_settings.Kubeconfig, e.Message);
-            }
-        }
     }
 
     private CertificateRotation Rotation(CertificateFile file, CertificateTemplate template) =>
