@@ -177,7 +177,8 @@ public sealed class HostileVolumeTests : IDisposable
         using var held = File.OpenHandle(Path.Combine(_folder, "a"));
         Assert.Equal((0, 0), (Control(held, SetSignal, IgnoredSignal), Control(held, SetLease, WriteLease)));
         Assert.Throws<IOException>(() => Read("a"));
-        Assert.True(writer.Write(_folder, files, null), "a file that cannot be compared is written again");
+        writer.Write(_folder, files, null);
+        Assert.Equal("1", Read("a")); // a file that cannot be compared is written again
 
         [DllImport("libc", EntryPoint = "fcntl")]
         static extern int Control(SafeHandle file, int command, int argument);

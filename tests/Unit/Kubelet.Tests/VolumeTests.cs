@@ -13,13 +13,14 @@ public sealed class VolumeTests : IDisposable
     public void Files_appear_through_links_and_change_all_at_once()
     {
         var writer = new AtomicWriter(_time);
-        Assert.True(writer.Write(_folder, Files(("a", "1"), ("sub/b", "2")), null));
+        writer.Write(_folder, Files(("a", "1"), ("sub/b", "2")), null);
         Assert.Equal(("1", "2"), (Read("a"), Read("sub/b")));
         Assert.Equal("..data/a", new FileInfo(Path.Combine(_folder, "a")).LinkTarget);
-        var before = new FileInfo(Path.Combine(_folder, "..data")).LinkTarget;
-        Assert.False(writer.Write(_folder, Files(("a", "1"), ("sub/b", "2")), null));
+        var before = DataTarget();
+        writer.Write(_folder, Files(("a", "1"), ("sub/b", "2")), null);
+        Assert.Equal(before, DataTarget());
         _time.Advance(1);
-        Assert.True(writer.Write(_folder, Files(("a", "9")), null));
+        writer.Write(_folder, Files(("a", "9")), null);
         Assert.Equal("9", Read("a"));
         Assert.False(Path.Exists(Path.Combine(_folder, "sub")));
         Assert.False(Directory.Exists(Path.Combine(_folder, before!)));
@@ -87,9 +88,11 @@ public sealed class VolumeTests : IDisposable
     {
         var writer = new AtomicWriter(_time);
         var files = Files(("x//y", "old"), ("./x/y", "new"));
-        Assert.True(writer.Write(_folder, files, null));
+        writer.Write(_folder, files, null);
         Assert.Equal("new", Read("x/y"));
-        Assert.False(writer.Write(_folder, files, null));
+        var before = DataTarget();
+        writer.Write(_folder, files, null);
+        Assert.Equal(before, DataTarget());
     }
 
     [Fact]
@@ -140,6 +143,8 @@ public sealed class VolumeTests : IDisposable
         checkpoint.Save("u", "c", half);
         Assert.Null(checkpoint.Load("u", "c"));
     }
+
+    private string? DataTarget() => new FileInfo(Path.Combine(_folder, "..data")).LinkTarget;
 
     private string Read(string path) => File.ReadAllText(Path.Combine(_folder, path));
 

@@ -15,18 +15,16 @@ public sealed class AtomicWriter(TimeProvider time)
 
     /// <summary>Makes the folder hold exactly these files. If two have the same path, the last one counts.</summary>
     /// <param name="group">Group that gets to read the files, or null.</param>
-    /// <returns>False if the content was unchanged.</returns>
-    public bool Write(string folder, IReadOnlyDictionary<string, VolumeFile> contents, long? group)
+    public void Write(string folder, IReadOnlyDictionary<string, VolumeFile> contents, long? group)
     {
         var files = new Dictionary<string, VolumeFile>(StringComparer.Ordinal);
         foreach (var (path, file) in contents) files[VolumeFiles.CleanPath(path)] = file;
         Directory.CreateDirectory(folder, FolderMode);
         var link = new FileInfo(Path.Combine(folder, Data));
         var current = link.LinkTarget is { } target ? Path.Combine(folder, target) : null;
-        var isChanged = current is null || !Same(current, files);
         try
         {
-            if (isChanged) Swap(folder, files, group);
+            if (current is null || !Same(current, files)) Swap(folder, files, group);
             // Even if the content is unchanged, because the previous call may have been interrupted after the swap.
             Link(folder, files.Keys);
         }
@@ -34,7 +32,6 @@ public sealed class AtomicWriter(TimeProvider time)
         {
             RemoveStale(folder, new FileInfo(link.FullName).LinkTarget);
         }
-        return isChanged;
     }
 
     public static bool HasContent(string folder) => Directory.Exists(Path.Combine(folder, Data));
