@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -156,6 +157,30 @@ public sealed class PodResizeTests
         var reasons = world.Events.Select(e => e.Split(' ', ':')[1]).Where(reason => reason is "Started" or "ResizeCompleted");
         Assert.Equal([.. Enumerable.Repeat("Started", 2 + restarts), "ResizeCompleted"], reasons);
         Assert.Equal(restarts, world.Events.Count(e => e.EndsWith("resize requires restart", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task The_events_of_a_resize_contain_the_new_resources()
+    {
+        const string Summary = """{"containers":[{"name":"main","resources":{"requests":{"cpu":"1"}}}],"generation":1}""";
+        await using var world = new WorkerWorld();
+        using var stop = new CancellationTokenSource();
+        var services = world.Services();
+        var allocatable = new Dictionary<string, Quantity>(Node) { ["pods"] = new("1") };
+        services = services with { Node = services.Node with { Allocatable = allocatable } };
+        var pods = new PodManager(services, new PodCheckpoint(services.Paths, NullLogger.Instance), () => null);
+        pods.Start(stop.Token);
+        pods.Complete();
+        pods.Apply(Requesting("2"));
+        await world.SeeAsync(s => s.Phase == "Running");
+
+        pods.Apply(Requesting("1"));
+        await world.SeeAsync(s => s.ContainerStatuses![0].Resources!.Requests!["cpu"].Text == "1");
+        await stop.CancelAsync();
+        await pods.DrainAsync();
+
+        Assert.Contains($"Normal ResizeStarted: Pod resize started: {Summary}", world.Events);
+        Assert.Contains($"Normal ResizeCompleted: Pod resize completed: {Summary}", world.Events);
     }
 
     private static bool HasResizeError(PodStatus status) =>
