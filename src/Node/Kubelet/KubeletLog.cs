@@ -33,6 +33,9 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "node {Node} is not registered yet: {Problem}")]
     public static partial void NotRegistered(this ILogger log, string node, string problem);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "node {Node} was deleted; restart the kubelet to register it again")]
+    public static partial void NodeDeleted(this ILogger log, string node);
+
     [LoggerMessage(Level = LogLevel.Information, Message = "node {Node} is now {State}: {Message}")]
     public static partial void NodeReadiness(this ILogger log, string node, string state, string message);
 

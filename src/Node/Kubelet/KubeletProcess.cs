@@ -197,7 +197,7 @@ public sealed class KubeletProcess : IAsyncDisposable
             cidr.Observe(node);
         }
         _parts.Informers.For<KubeNode>(fieldSelector: $"metadata.name={_parts.Settings.NodeName}").AddHandler(Observe,
-            (_, node) => Observe(node));
+            (_, node) => Observe(node), _ => _agent.ObserveDeletion());
     }
 
     private void AddHealth()

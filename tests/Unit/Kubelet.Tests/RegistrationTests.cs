@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Registration;
@@ -48,9 +49,7 @@ public sealed class RegistrationTests : IAsyncLifetime
     {
         await using var client = _api.Client("kubelet");
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
-        var agent = new NodeAgent(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
-            new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
-            _world.Time, NullLogger.Instance);
+        var agent = AgentWithDisk(client);
         var running = agent.RunAsync(stop.Token);
         while (agent.Node?.Status?.VolumesInUse is null) await Task.Delay(10, stop.Token);
         await stop.CancelAsync();
@@ -92,6 +91,32 @@ public sealed class RegistrationTests : IAsyncLifetime
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
     }
+
+    [Fact]
+    public async Task A_deleted_node_stays_deleted_and_has_no_lease()
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var agent = AgentWithDisk(client);
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.NodeInfo is null) await Task.Delay(10, stop.Token);
+
+        await client.Resource<MiniKube.Machinery.Api.Types.Core.Node>().DeleteAsync(null, "node", null, stop.Token);
+        agent.ObserveDeletion();
+        for (var before = _api.Writes.Count; _api.Writes.Count < before + 2; await Task.Delay(10, stop.Token)) agent.Wake();
+        var renewing = new NodeLease(client, "node", () => agent.Node, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(running, renewing));
+
+        Assert.Null(agent.Node);
+        Assert.Empty(_api.All("nodes"));
+        Assert.Empty(_api.All("leases"));
+    }
+
+    private NodeAgent AgentWithDisk(KubeClient client) =>
+        new(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
+            new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,
+            _world.Time, NullLogger.Instance);
 
     private async Task<NodeStatus> ReportAsync(params string[] addresses)
     {

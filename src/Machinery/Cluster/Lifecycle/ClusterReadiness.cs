@@ -41,6 +41,15 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             return (await Task.WhenAll(nodes.Select(n => imports[n])).ConfigureAwait(false)).Count(isNew => isNew);
         }, cancellationToken);
 
+    /// <summary>The nodes that have no Node object and are not locked out.</summary>
+    public Task<List<int>> UnregisteredNodesAsync(CancellationToken cancellationToken) => WaitAsync((client, limit) =>
+        UntilAsync(async () =>
+        {
+            var registered = await ConnectNodesAsync(client, limit).ConfigureAwait(false);
+            var nodes = await FinishedNodesAsync(client, _ => true, limit).ConfigureAwait(false);
+            return nodes?.FindAll(n => registered.All(r => r.Name != ClusterNetwork.NodeName(n)));
+        }, limit), cancellationToken);
+
     /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
     public Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {

@@ -83,12 +83,21 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             await importing.CancelAsync().ConfigureAwait(false);
         }
 
-        await StartAsync("components", [.. processes.Except(first)], cancellationToken).ConfigureAwait(false);
+        await StartComponentsAsync([.. processes.Except(first)], readiness, cancellationToken).ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
         if (await nodes.ConfigureAwait(false) is { LockedOut: [], Numbers: var ready })
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
+    }
+
+    /// <summary>A kubelet registers only when it starts, so it is restarted if its Node has been deleted.</summary>
+    private async Task StartComponentsAsync(List<ClusterProcess> processes, ClusterReadiness readiness, CancellationToken cancellationToken)
+    {
+        var missing = await readiness.UnregisteredNodesAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var kubelet in processes.Where(p => p.Spec.Kind == ProcessKind.Kubelet && missing.Contains(p.Spec.Node) && p.IsRunning))
+            await kubelet.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        await StartAsync("components", processes, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>

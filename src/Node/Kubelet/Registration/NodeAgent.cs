@@ -31,7 +31,7 @@ public sealed class NodeAgent(
     private bool? _ready;
     private volatile bool _isShuttingDown;
 
-    /// <summary>The Node object as last seen; null before registration.</summary>
+    /// <summary>The Node object as last seen; null before registration, and after its deletion.</summary>
     public KubeNode? Node => _node;
 
     /// <summary>Whether runtime and network were ready at the last look.</summary>
@@ -52,6 +52,17 @@ public sealed class NodeAgent(
     public void Observe(KubeNode node)
     {
         lock (_volumesGate) _node = node;
+    }
+
+    /// <summary>As in Kubernetes, the node registers again only when the kubelet is restarted. Otherwise, a node that was drained and
+    /// deleted would return without its cordon.</summary>
+    public void ObserveDeletion()
+    {
+        lock (_volumesGate)
+        {
+            if (_node is not null) log.NodeDeleted(settings.NodeName);
+            _node = null;
+        }
     }
 
     /// <summary>Something happened that the status may have to tell: look now.</summary>
@@ -199,14 +210,10 @@ public sealed class NodeAgent(
             if (flipped) Tell(readiness);
             return true;
         }
-        catch (StatusException e) when (e.IsNotFound && settings.RegisterNode)
-        {
-            await RegisterAsync(cancellationToken);
-            return false;
-        }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             log.NodeStatusFailed(e.Message);
+            if (e is StatusException { IsNotFound: true }) ObserveDeletion();
             // What could not be told is told as soon as the server is back, though not more often than it is looked.
             _conditions = [];
             return true;

@@ -4,7 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.Node.Kubelet.Registration;
 
-/// <summary>The node's heartbeat: a Lease of forty seconds in kube-node-lease, renewed every ten.</summary>
+/// <summary>The node's heartbeat: a Lease of forty seconds in kube-node-lease, renewed every ten while the Node exists.</summary>
 public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?> node, TimeProvider time, ILogger log)
 {
     public const string Namespace = "kube-node-lease";
@@ -16,7 +16,7 @@ public sealed class NodeLease(KubeClient client, string nodeName, Func<KubeNode?
     {
         while (true)
         {
-            var renewed = await RenewAsync(cancellationToken);
+            var renewed = node() is not null && await RenewAsync(cancellationToken);
             await Task.Delay(renewed ? Renewal : RetryPause, time, cancellationToken);
         }
     }
