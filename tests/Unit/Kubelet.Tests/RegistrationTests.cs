@@ -51,7 +51,7 @@ public sealed class RegistrationTests : IAsyncLifetime
         using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
         var agent = AgentWithDisk(client);
         var running = agent.RunAsync(stop.Token);
-        while (agent.Node?.Status?.VolumesInUse is null) await Task.Delay(10, stop.Token);
+        while (agent.Node?.Status?.NodeInfo is null) await Task.Delay(10, stop.Token);
         await stop.CancelAsync();
         await running.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         Assert.False(agent.HasReported("disk"));
@@ -86,7 +86,7 @@ public sealed class RegistrationTests : IAsyncLifetime
             _world, _world.Time, NullLogger.Instance);
 
         var running = agent.RunAsync(stop.Token);
-        while (agent.Node?.Status?.VolumesInUse is null && !running.IsCompleted) await Task.Delay(10, stop.Token);
+        while (agent.Node?.Status?.NodeInfo is null && !running.IsCompleted) await Task.Delay(10, stop.Token);
         await stop.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
@@ -111,6 +111,19 @@ public sealed class RegistrationTests : IAsyncLifetime
         Assert.Null(agent.Node);
         Assert.Empty(_api.All("nodes"));
         Assert.Empty(_api.All("leases"));
+    }
+
+    [Fact]
+    public async Task A_node_is_created_with_its_volumes_in_use()
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource();
+        var running = AgentWithDisk(client).RunAsync(stop.Token);
+        await _api.UntilAsync(() => _api.All("nodes").Count > 0, "the node");
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+
+        Assert.Contains("\"volumesInUse\":[\"disk\"]", _api.Writes.First(), StringComparison.Ordinal);
     }
 
     private NodeAgent AgentWithDisk(KubeClient client) =>

@@ -115,7 +115,9 @@ public sealed class NodeAgent(
         var nodes = client.Resource<KubeNode>();
         try
         {
-            return await nodes.CreateAsync(NodeBuilder.Build(settings, facts), cancellationToken);
+            // Volumes may still be mounted for an earlier Node of this name, and would be detached unless they are listed.
+            var status = volumesInUse() is { Count: > 0 } volumes ? new NodeStatus { VolumesInUse = volumes } : null;
+            return await nodes.CreateAsync(NodeBuilder.Build(settings, facts) with { Status = status }, cancellationToken);
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
