@@ -4,6 +4,7 @@ using MiniKube.Machinery.Client.Rest;
 using MiniKube.Node.Kubelet;
 using MiniKube.Node.Kubelet.Eviction;
 using MiniKube.Node.Kubelet.Registration;
+using MiniKube.Node.Kubelet.Volumes.Types.Csi;
 
 namespace MiniKube.Kubelet.Tests;
 
@@ -124,6 +125,17 @@ public sealed class RegistrationTests : IAsyncLifetime
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
 
         Assert.Contains("\"volumesInUse\":[\"disk\"]", _api.Writes.First(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_new_node_takes_over_the_CSINode_of_a_deleted_one()
+    {
+        await using var client = _api.Client("kubelet");
+        foreach (var uid in new[] { "old", "new" })
+            await new CsiNodeObject(client, "node", () => new() { Metadata = new() { Name = "node", Uid = uid } }).WriteAsync([], default);
+
+        var owners = Assert.Single(_api.All("csinodes"))["metadata"]!["ownerReferences"]!.AsArray();
+        Assert.Equal("new", (string?)Assert.Single(owners)!["uid"]);
     }
 
     private NodeAgent AgentWithDisk(KubeClient client) =>

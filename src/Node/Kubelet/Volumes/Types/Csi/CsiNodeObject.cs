@@ -21,6 +21,10 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
         try
         {
             var existing = await resource.GetAsync(null, nodeName, cancellationToken);
+            // It would be garbage-collected with an earlier Node of this name.
+            if (existing.Metadata!.OwnerReferences?.Any(o => o.Uid == owner.Uid) != true)
+                existing = await resource.UpdateAsync(
+                    existing with { Metadata = existing.Metadata with { OwnerReferences = OwnedBy(owner) } }, cancellationToken);
             foreach (var spec in Updates(existing.Spec, wanted))
                 existing = await resource.UpdateAsync(existing with { Spec = spec }, cancellationToken);
         }
@@ -64,13 +68,12 @@ public sealed class CsiNodeObject(KubeClient client, string nodeName, Func<KubeN
     {
         ApiVersion = "storage.k8s.io/v1",
         Kind = "CSINode",
-        Metadata = new ObjectMeta
-        {
-            Name = nodeName,
-            OwnerReferences = [new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = owner.Name, Uid = owner.Uid }],
-        },
+        Metadata = new ObjectMeta { Name = nodeName, OwnerReferences = OwnedBy(owner) },
         Spec = spec,
     };
+
+    private static OwnerReference[] OwnedBy(KubeNode owner) =>
+        [new OwnerReference { ApiVersion = "v1", Kind = "Node", Name = owner.Name, Uid = owner.Uid }];
 
     /// <summary>Each driver has a request of its own, because the API server refuses some labels from a node.</summary>
     private async Task LabelAsync(KubeNode owner, IReadOnlyList<CsiDriver> drivers, CancellationToken cancellationToken)
