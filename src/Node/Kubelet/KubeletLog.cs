@@ -51,7 +51,7 @@ internal static partial class KubeletLog
     [LoggerMessage(Level = LogLevel.Information, Message = "pod CIDR is {Cidr}")]
     public static partial void PodCidr(this ILogger log, string cidr);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "the runtime refused the pod CIDR: {Problem}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "failed to pass the pod CIDR to the runtime: {Problem}")]
     public static partial void PodCidrFailed(this ILogger log, string problem);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "cleaned up {What} {Name}")]

@@ -27,6 +27,9 @@ public sealed record KubeletOptions
         "containerd's certs.d directory. If set, the kubelet downloads and verifies images itself. Requires containerd with overlayfs.")]
     public string? RegistryConfigDir { get; init; }
 
+    [Flag("cni-conf-file", "The file that containerd generates from its conf_template. If set, the kubelet updates the pod CIDRs in it.")]
+    public string? CniConfFile { get; init; }
+
     [Flag("root-dir", "Directory for the files of the kubelet, such as volumes.")]
     public string RootDir { get; init; } = KubeletSettings.DefaultRoot;
 

@@ -37,6 +37,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     private readonly VolumeManager _volumes;
     private readonly StatusManager _status;
     private readonly PodCheckpoint _checkpoint;
+    private readonly CniConfigFile _cni;
     private readonly PodServices _services;
     private readonly PodManager _pods;
     private readonly NodeAgent _agent;
@@ -58,6 +59,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _configs = new ConfigBudget(parts.Node.MemoryBytes);
         _volumes = Volumes();
         _subPaths = new SubPathMonitor(_parts.Paths, _parts.Time, _parts.Log);
+        _cni = new CniConfigFile(parts.Settings.CniConfFile);
         _services = Services();
         _agent = new NodeAgent(parts.Client, parts.Settings, parts.Facts, parts.Room, parts.Runtime, parts.Runtime, _volumes.InUse,
             parts.Events, parts.Time, parts.Log);
@@ -74,7 +76,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         _volumes.Prepare();
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _pods.Start(stop.Token);
-        var cidr = new PodCidrLoop(_parts.Runtime, _agent.Wake, _parts.Time, _parts.Log);
+        var cidr = new PodCidrLoop(_parts.Runtime, _cni, _agent.Wake, _pods.WakeAll, _parts.Time, _parts.Log);
         WatchNode(cidr);
         _source.Register();
         AddHealth();
@@ -156,7 +158,7 @@ public sealed class KubeletProcess : IAsyncDisposable
         return new PodServices
         {
             Runtime = runtime,
-            State = new RuntimeStateReader(runtime),
+            State = new RuntimeStateReader(runtime, _cni.IsStale),
             Volumes = _volumes,
             Disks = disks,
             Starter = starter,

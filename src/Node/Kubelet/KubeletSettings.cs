@@ -21,6 +21,8 @@ public sealed record KubeletSettings
     /// <summary>Null if the runtime pulls images.</summary>
     public string? RegistryConfigDir { get; init; }
 
+    public string? CniConfFile { get; init; }
+
     /// <summary>Absolute. Links are not resolved, because the containers of CSI drivers share the directory under this path.</summary>
     public required string RootDir { get; init; }
 
@@ -118,6 +120,7 @@ public sealed record KubeletSettings
             RootDir = root,
             RuntimeEndpoint = flags.RuntimeEndpoint ?? "unix:///run/containerd/containerd.sock",
             RegistryConfigDir = flags.RegistryConfigDir is "" ? null : flags.RegistryConfigDir,
+            CniConfFile = flags.CniConfFile,
             LogRoot = flags.PodLogsDir ?? (root == DefaultRoot ? "/var/log/pods" : Path.Combine(root, "logs")),
             CgroupRoot = flags.CgroupRoot ?? "/",
             NodeAddresses = [.. flags.NodeIp.Select(EndpointRules.Canonical)],

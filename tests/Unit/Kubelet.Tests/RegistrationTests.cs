@@ -138,6 +138,30 @@ public sealed class RegistrationTests : IAsyncLifetime
         Assert.Equal("new", (string?)Assert.Single(owners)!["uid"]);
     }
 
+    [Fact]
+    public async Task Another_pod_CIDR_replaces_the_one_of_the_runtime_and_the_addresses_of_pods()
+    {
+        static string Config(string v4) => $$"""{"ranges": [[{"subnet": "{{v4}}"}], [{"subnet": "fd00:1::/64"}]], "dst": "0.0.0.0/0"}""";
+        var services = _world.Services();
+        var file = Path.Combine(services.Paths.Root, "net.conflist");
+        await File.WriteAllTextAsync(file, Config("10.244.1.0/24"));
+        var cni = new CniConfigFile(file);
+        await using var worker = new PodWorker(services with { State = new(_world.Runtime, cni.IsStale) }, new PodTarget(Samples.Pod()));
+        using var stop = new CancellationTokenSource();
+        var loop = new PodCidrLoop(_world.Runtime, cni, () => { }, worker.Wake, _world.Time, NullLogger.Instance);
+        var running = Task.WhenAll(worker.RunAsync(stop.Token), loop.RunAsync(stop.Token));
+        await _world.SeeAsync(s => s is { Phase: "Running", PodIP: "10.244.1.5" });
+        Assert.False(cni.Update(["10.244.1.0/24", "fd00:1::/64"]));
+
+        _world.Runtime.SandboxAddress = "10.244.3.2";
+        loop.Observe(new() { Spec = new() { PodCIDR = "10.244.3.0/24", PodCIDRs = ["10.244.3.0/24", "fd00:1::/64"] } });
+
+        await _world.SeeLaterAsync((s, _) => s is { Phase: "Running", PodIP: "10.244.3.2" });
+        Assert.Equal(Config("10.244.3.0/24"), await File.ReadAllTextAsync(file));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
     private NodeAgent AgentWithDisk(KubeClient client) =>
         new(client, KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node"), MachineFacts.Read("/"),
             new NodeRoomReader("/", 0, new(2, null, null), () => new(0, 0, [])), _world.Runtime, _world.Runtime, () => ["disk"], _world,

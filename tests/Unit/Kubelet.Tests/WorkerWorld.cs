@@ -266,7 +266,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         return new PodServices
         {
             Runtime = Runtime,
-            State = new RuntimeStateReader(Runtime),
+            State = new RuntimeStateReader(Runtime, _ => false),
             Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids,

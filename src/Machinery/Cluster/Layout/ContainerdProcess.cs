@@ -27,6 +27,9 @@ public static class ContainerdProcess
 
     public static string RegistryFolder(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "certs.d");
 
+    /// <summary>containerd generates this file from <see cref="CniTemplate"/>, and chooses its name.</summary>
+    public static string CniConfigFile(int n, ClusterPaths paths) => Path.Combine(paths.Node(n), "cni", "10-containerd-net.conflist");
+
     /// <summary>All paths are in the folder of the node, because every containerd of a machine has the same defaults.</summary>
     /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. Null for crun, which takes half
     /// the CPU time.</param>

@@ -45,6 +45,7 @@ public static class KubeletProcess
                 $"--node-ip={string.Join(',', spec.NodeIps(n))}",
                 $"--container-runtime-endpoint=unix://{paths.ContainerdSocket(n)}",
                 $"--registry-config-dir={ContainerdProcess.RegistryFolder(n, paths)}",
+                $"--cni-conf-file={ContainerdProcess.CniConfigFile(n, paths)}",
                 $"--root-dir={paths.Node(n)}/kubelet",
                 $"--cgroup-root={NodeCgroup.Root(n)}",
                 $"--capacity=cpu={spec.NodeCpu},memory={spec.NodeMemory}",

@@ -4,7 +4,8 @@ using MiniKube.Node.Kubelet.Runtime;
 namespace MiniKube.Node.Kubelet.Registration;
 
 /// <summary>Hands the node's pod CIDR, once it is assigned, to the runtime, which makes its network configuration from it.</summary>
-public sealed class PodCidrLoop(IContainerRuntime runtime, Action told, TimeProvider time, ILogger log)
+/// <param name="replaced">Called when pods may have addresses of a former CIDR.</param>
+public sealed class PodCidrLoop(IContainerRuntime runtime, CniConfigFile cni, Action told, Action replaced, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
     private readonly Channel<string> _cidrs =
@@ -32,11 +33,12 @@ public sealed class PodCidrLoop(IContainerRuntime runtime, Action told, TimeProv
     {
         try
         {
+            if (cni.Update(cidr.Split(','))) replaced();
             await runtime.UpdatePodCidrAsync(cidr, cancellationToken);
             log.PodCidr(cidr);
             return true;
         }
-        catch (RuntimeException e)
+        catch (Exception e) when (e is RuntimeException or IOException or UnauthorizedAccessException or FormatException)
         {
             log.PodCidrFailed(e.Message);
             return false;

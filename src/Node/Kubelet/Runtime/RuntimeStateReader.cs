@@ -7,7 +7,8 @@ using MiniKube.Node.Kubelet.Pods;
 namespace MiniKube.Node.Kubelet.Runtime;
 
 /// <summary>Reads what the runtime knows of a pod into our own records.</summary>
-public sealed class RuntimeStateReader(IContainerRuntime runtime)
+/// <param name="isStale">Whether an address is no longer the node's. Its sandbox is read as having none, and is therefore replaced.</param>
+public sealed class RuntimeStateReader(IContainerRuntime runtime, Func<string, bool> isStale)
 {
     /// <exception cref="RuntimeException">The runtime did not answer.</exception>
     public async Task<PodRuntimeState> ReadAsync(string podUid, CancellationToken cancellationToken)
@@ -15,7 +16,9 @@ public sealed class RuntimeStateReader(IContainerRuntime runtime)
         var sandboxes = new List<SandboxRecord>();
         foreach (var listed in await runtime.ListPodSandboxesAsync(podUid, cancellationToken))
         {
-            if (await runtime.PodSandboxStatusAsync(listed.Id, cancellationToken) is { } status) sandboxes.Add(Sandbox(status));
+            if (await runtime.PodSandboxStatusAsync(listed.Id, cancellationToken) is not { } status) continue;
+            var sandbox = Sandbox(status);
+            sandboxes.Add(sandbox.Addresses.Any(isStale) ? sandbox with { Addresses = [] } : sandbox);
         }
         var containers = new List<ContainerRecord>();
         foreach (var listed in await runtime.ListContainersAsync(podUid, cancellationToken))
