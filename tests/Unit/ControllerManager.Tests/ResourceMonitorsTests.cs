@@ -51,12 +51,37 @@ public sealed class ResourceMonitorsTests
         Assert.Equal(["events.example.com"], seen.Distinct());
     }
 
+    [Theory]
+    [InlineData("Event", "Namespaced")]
+    [InlineData("Other", "Cluster")]
+    public async Task A_resource_that_is_defined_again_is_monitored_with_its_new_kind_and_scope(string kind, string scope)
+    {
+        var (server, time) = (new CustomEvents(new InMemoryApi()), new FakeTimeProvider());
+        await using var client = InMemoryApi.Client("test", server);
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        var seen = new ConcurrentQueue<(string, bool)>();
+        var monitors = new ResourceMonitors(client, o => seen.Enqueue((o.Resource.Kind, o.Resource.Namespaced)), (_, _) => { },
+            (_, _) => { }, (_, _) => Task.CompletedTask, time, NullLogger.Instance);
+        var running = monitors.RunAsync(stop.Token);
+        await monitors.Synced;
+
+        (server.Kind, server.Scope) = (kind, scope);
+
+        for (; !seen.Contains((kind, scope == "Namespaced")); await Task.Delay(10, stop.Token)) time.Advance(TimeSpan.FromMinutes(1));
+        await stop.CancelAsync();
+        await running;
+    }
+
     /// <summary>Serves the core group, and a custom resource named <c>events</c> with one object.</summary>
     private sealed class CustomEvents(InMemoryApi api) : DelegatingHandler(api)
     {
-        private const string Groups = """
+        public string Kind { get; set; } = "Event";
+
+        public string Scope { get; set; } = "Cluster";
+
+        private string Groups => $$"""
             {"items":[{"metadata":{"name":"example.com"},"versions":[{"version":"v1","resources":[
-              {"resource":"events","responseKind":{"kind":"Event"},"verbs":["list","watch","delete"]}]}]}]}
+              {"resource":"events","responseKind":{"kind":"{{Kind}}"},"scope":"{{Scope}}","verbs":["list","watch","delete"]}]}]}]}
             """;
 
         protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)

@@ -142,7 +142,7 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         {
             _monitors.TryGetValue(name, out var monitor);
             if (monitor is not null && IsServed(monitor.Resource)) continue;
-            // If the resource is new, nothing is known. Otherwise the version that was monitored is no longer served.
+            // If the resource is new, nothing is known. Otherwise what was monitored is no longer served.
             var known = monitor is null ? [] : await monitor.StopAsync();
             _monitors[name] = Monitor(resource, known, cancellationToken);
         }
@@ -172,8 +172,9 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
         _changes.Writer.TryWrite(true);
     }
 
-    private bool IsServed(ResourceType resource) =>
-        Resources.All.Any(r => r.GroupResource == resource.GroupResource && r.Version == resource.Version);
+    /// <summary>A definition can be created again with another kind or scope between two discoveries.</summary>
+    private bool IsServed(ResourceType resource) => Resources.All.Any(r => r.GroupResource == resource.GroupResource
+        && r.Version == resource.Version && r.Kind == resource.Kind && r.Namespaced == resource.Namespaced);
 
     /// <summary>Events have no owners, and there are many of them.</summary>
     private static bool IsCollected(ResourceType resource) =>
