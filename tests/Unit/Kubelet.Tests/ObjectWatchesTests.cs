@@ -162,6 +162,21 @@ public sealed class ObjectWatchesTests
         Assert.False(wasAsked);
     }
 
+    [Fact]
+    public async Task A_new_pod_does_not_get_the_object_of_a_watch_that_is_forbidden()
+    {
+        var version = "1";
+        await using var app = await ServeAsync(query => query.ContainsKey("watch") ? null : version);
+        await using var client = KubeClient.FromConfig(new ClientConfig { Server = new Uri(app.Urls.First()) });
+        await using var watches = new ObjectWatches<ConfigMap>(client, "map", () => true, new TestTime(), NullLogger.Instance, _ => { });
+        Assert.Equal("1", await VersionAsync(watches, "m", "deleted"));
+
+        version = "2";
+
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        for (var i = 0; await VersionAsync(watches, "m", $"new-{i}") != "2"; i++) await Task.Delay(10, limit.Token);
+    }
+
     private static async Task UseAllWatchesAsync(ObjectWatches<ConfigMap> watches)
     {
         for (var i = 0; i < 450; i++) await VersionAsync(watches, $"m{i}", "filler");

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Machinery.Api;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta.Validation;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
@@ -56,10 +57,7 @@ public sealed class ObjectWatches<T>(
             throw Unreadable(entry);
         }
 
-        lock (_gate)
-        {
-            return entry.IsRefused ? throw OverLimit(name) : entry.Current;
-        }
+        lock (_gate) return entry.IsRefused ? throw OverLimit(name) : entry.Current;
     }
 
     public void ForgetPod(string podUid)
@@ -86,7 +84,9 @@ public sealed class ObjectWatches<T>(
         lock (_gate)
         {
             var key = $"{pod.Namespace}/{name}";
-            if (!_entries.TryGetValue(key, out var entry) || (entry.IsRefused && Fits(entry)))
+            // The node loses access when a pod is deleted by force, so the watch may have missed changes that a new pod must see.
+            if (!_entries.TryGetValue(key, out var entry) || (entry.IsRefused && Fits(entry))
+                || (entry is { IsWatched: true, IsForbidden: true } && !entry.Users.Contains(pod.Uid)))
             {
                 var previous = entry;
                 entry = new Entry(this, key, CancellationTokenSource.CreateLinkedTokenSource(_stop.Token))
@@ -249,6 +249,8 @@ public sealed class ObjectWatches<T>(
         /// <summary>Why the object could not be read last.</summary>
         public string Problem { get; private set; } = "";
 
+        public bool IsForbidden { get; private set; }
+
         /// <summary>Pods are notified when this changes.</summary>
         private (bool IsRefused, bool IsCached, string? Version) State => (IsRefused, Current is not null, Current?.ResourceVersion);
 
@@ -268,7 +270,7 @@ public sealed class ObjectWatches<T>(
 
         public void Failed(Exception error)
         {
-            Problem = error.Message;
+            (Problem, IsForbidden) = (error.Message, error is StatusException { IsForbidden: true });
             owner.Log(key, error.Message);
         }
 
@@ -280,7 +282,7 @@ public sealed class ObjectWatches<T>(
             {
                 var before = State;
                 var needsRoom = IsRefused || bytes > Bytes;
-                (Bytes, Problem) = (bytes, "");
+                (Bytes, Problem, IsForbidden) = (bytes, "", false);
                 IsRefused = needsRoom && !owner.Fits(this);
                 Current = IsRefused ? null : value;
                 users = State == before || !_synced.Task.IsCompleted ? [] : [.. Users];
