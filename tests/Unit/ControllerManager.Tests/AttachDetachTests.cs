@@ -180,6 +180,26 @@ public sealed class AttachDetachTests
         AttachmentPlan For(Node? node) => AttachmentPlan.For(node, [], [attachment], _ => false);
     }
 
+    [Fact]
+    public async Task TheAttachmentOfAnEarlierVolumeOfTheSameNameIsReplaced()
+    {
+        await using var world = new ControllerWorld(paused: true);
+        await AddVolumeAsync(world, "unknown");
+        await world.PatchAsync(world.All<PersistentVolume>()[0], """{"spec":{"claimRef":{"namespace":"default","name":"unknown"}}}""");
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(User("first", "node-1", "unknown"));
+        await AttachAsync(world, VolumeAttachments.NameOf("disk-0", Driver, "node-1"), "node-1");
+        await world.UntilCachedAsync<PersistentVolume>(v => v.Spec?.ClaimRef is not null);
+        await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
+        await world.UntilCachedAsync<Pod>(_ => true);
+        await world.UntilCachedAsync<VolumeAttachment>(_ => true);
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => Attachments(world).SequenceEqual([VolumeAttachments.NameOf("disk-1", Driver, "node-1")]),
+            "an attachment of the new disk only");
+    }
+
     /// <summary>The controller has one worker, so it is done with the first node when it detaches something from the second.</summary>
     private static async Task UntilReconciledAsync(ControllerWorld world)
     {

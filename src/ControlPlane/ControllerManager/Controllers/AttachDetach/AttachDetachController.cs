@@ -97,9 +97,10 @@ public sealed class AttachDetachController : KeyedController
         .OfType<PersistentVolume>()
         .Where(v => v.Spec?.Csi is { } csi && _drivers.Get(csi.Driver)?.Spec?.AttachRequired != false);
 
-    private string NameInUse(VolumeAttachment attachment) => _volumes.Get(AttachmentPlan.VolumeOf(attachment))?.Spec?.Csi is { } csi
-        ? VolumeAttachments.UniqueNameOf(csi.VolumeHandle, csi.Driver)
-        : "";
+    private string NameInUse(VolumeAttachment attachment) =>
+        _volumes.Get(AttachmentPlan.VolumeOf(attachment)) is { Spec.Csi: { } csi } volume && AttachmentPlan.IsFor(attachment, volume)
+            ? VolumeAttachments.UniqueNameOf(csi.VolumeHandle, csi.Driver)
+            : "";
 
     /// <summary>Asks the API server, because the cache may not show yet that the volume was attached to another node.</summary>
     private async Task<bool> TryAttachAsync(PersistentVolume volume, string node, CancellationToken cancellationToken)

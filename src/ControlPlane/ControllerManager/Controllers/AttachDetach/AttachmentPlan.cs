@@ -21,8 +21,8 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
         Func<PersistentVolume, bool> isElsewhere)
     {
         // An attachment that is being deleted must be gone before there can be a new one of the same name.
-        var missing = needed.Where(v => attached.All(a => VolumeOf(a) != v.Name)).ToLookup(v => IsExclusive(v) && isElsewhere(v));
-        var surplus = attached.Where(a => !a.IsBeingDeleted && needed.All(v => v.Name != VolumeOf(a)))
+        var missing = needed.Where(v => !attached.Any(a => IsFor(a, v))).ToLookup(v => IsExclusive(v) && isElsewhere(v));
+        var surplus = attached.Where(a => !a.IsBeingDeleted && !needed.Any(v => IsFor(a, v)))
             .ToLookup(a => node is null || (!node.IsOutOfService && IsInUse(a, node)));
         return new AttachmentPlan([.. missing[false]], [.. missing[true]], [.. surplus[false]], [.. surplus[true]]);
     }
@@ -30,13 +30,20 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     public static string VolumeOf(VolumeAttachment attachment) => attachment.Spec?.Source?.PersistentVolumeName ?? "";
 
     /// <summary>Whether the attachment is for this volume, or for another one with the same driver and handle.</summary>
-    public static bool IsSameDisk(VolumeAttachment attachment, PersistentVolume volume) => VolumeOf(attachment) == volume.Name
-        || (volume.Spec?.Csi is { } csi && attachment.Spec is { } spec && spec.Attacher == csi.Driver
-            && attachment.Name == VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, spec.NodeName));
+    public static bool IsSameDisk(VolumeAttachment attachment, PersistentVolume volume) =>
+        VolumeOf(attachment) == volume.Name || HasHandleOf(attachment, volume);
+
+    /// <summary>Whether the attachment is for this volume, and not for an earlier one of the same name with another disk.</summary>
+    public static bool IsFor(VolumeAttachment attachment, PersistentVolume volume) =>
+        VolumeOf(attachment) == volume.Name && HasHandleOf(attachment, volume);
 
     /// <summary>Whether the volume can be attached to one node only.</summary>
     public static bool IsExclusive(PersistentVolume volume) =>
         volume.Spec?.AccessModes?.Any(m => m is "ReadWriteMany" or "ReadOnlyMany") != true;
+
+    private static bool HasHandleOf(VolumeAttachment attachment, PersistentVolume volume) =>
+        volume.Spec?.Csi is { } csi && attachment.Spec is { } spec && spec.Attacher == csi.Driver
+            && attachment.Name == VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, spec.NodeName);
 
     /// <summary>Compares by the name of the attachment, because its PersistentVolume may have been deleted.</summary>
     private static bool IsInUse(VolumeAttachment attachment, Node node)
