@@ -74,6 +74,21 @@ public sealed class PodManagerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_pod_that_returns_while_it_is_being_removed_is_started_again()
+    {
+        _pods.Apply(Pod());
+        var first = (await _world.SeeLaterAsync((s, _) => s.Phase == "Running")).ContainerStatuses![0].ContainerID;
+        var returned = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _world.Runtime.Stopping = _ => returned.Task.IsCompleted ? null : returned.Task;
+
+        _pods.Remove(Pod().Uid);
+        _pods.Apply(Pod());
+        returned.SetResult();
+
+        await _world.SeeLaterAsync((s, _) => s.ContainerStatuses?[0] is { State.Running: not null } main && main.ContainerID != first);
+    }
+
+    [Fact]
     public void The_checkpoint_does_not_replace_a_pod_from_the_API_server()
     {
         _pods.Apply(Pod(Container("main") with { Image = "new" }));
