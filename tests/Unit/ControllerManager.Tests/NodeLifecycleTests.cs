@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControllerManager.Tests.World;
 using MiniKube.ControlPlane.ControllerManager;
 using MiniKube.ControlPlane.ControllerManager.Controllers.NodeLifecycle;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodGc;
@@ -32,6 +34,24 @@ public sealed class NodeLifecycleTests
         Assert.Equal(("NodeStatusUnknown", "Kubelet stopped posting node status."), (silent[0].Reason, silent[0].Message));
         Assert.Equal("NodeStatusNeverUpdated", silent[1].Reason);
         Assert.Null(NodeConditionPlan.WhenSilent(Node("True") with { Status = new NodeStatus { Conditions = silent } }, Now));
+    }
+
+    [Fact]
+    public async Task ANewNodeDoesNotInheritTheSilenceOfADeletedOne()
+    {
+        var time = new FakeTimeProvider();
+        await using var world = new ControllerWorld(paused: true, time: time);
+        var old = await world.CreateAsync(Node(null));
+        await world.UntilCachedAsync<Node>(_ => true);
+        time.Advance(TimeSpan.FromHours(1));
+        await world.DeleteAsync(old);
+        await world.CreateAsync(Node(null) with { Spec = new NodeSpec { Unschedulable = true } });
+        await world.UntilCachedAsync<Node>(n => n.Uid != old.Uid);
+
+        world.Resume();
+
+        await world.Api.UntilAsync(() => world.All<Node>()[0].Spec?.Taints is { Count: > 0 }, "the taint of the cordon");
+        Assert.Null(world.All<Node>()[0].Status?.Conditions);
     }
 
     [Fact]

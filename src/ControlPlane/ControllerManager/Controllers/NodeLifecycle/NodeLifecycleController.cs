@@ -151,6 +151,8 @@ public sealed class NodeLifecycleController : KeyedController
     private void NodeGone(Node node)
     {
         Events.Event(node, "Normal", "RemovingNode", $"Node {node.Name} event: Removing Node {node.Name} from Controller");
+        // The next reconcile may already find a new node of this name.
+        _health.Forget(node.Name);
         Queue.Add(node.Name);
         Queue.Add(NotReady);
     }
