@@ -87,9 +87,11 @@ public static class PodResources
         return isInfeasible ? has : Combine(requests, has, Max);
     }
 
-    /// <summary>A node can write any number of resources into a status, so only those count that the container can have.</summary>
+    /// <summary>A node can write any number of resources into a status, so only those count that the container can have.
+    /// A negative amount would cancel the quota usage of other pods.</summary>
     private static ResourceList Reported(ResourceList? reported, ResourceList requested) => reported is null ? None
-        : Valid(reported.Where(r => r.Key is "cpu" or "memory" || requested.ContainsKey(r.Key)).ToDictionary(StringComparer.Ordinal));
+        : reported.Where(r => (r.Key is "cpu" or "memory" || requested.ContainsKey(r.Key))
+            && Quantity.TryParse(r.Value.Text, out var amount) && amount.Sign >= 0).ToDictionary(StringComparer.Ordinal);
 
     private static ResourceList Sum(PodSpec spec, Func<Container, ResourceList> amountsOf) => PodDemand.Total(
         (spec.Containers ?? []).Select(amountsOf), (spec.InitContainers ?? []).Select(c => (amountsOf(c), c.IsSidecar())), None,

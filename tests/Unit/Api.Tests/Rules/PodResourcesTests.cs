@@ -46,6 +46,7 @@ public sealed class PodResourcesTests
         Assert.Equal(2000, PodResources.Requests(Resized("300", "2", "Infeasible"))["cpu"].MilliValue);
         Assert.Equal(3000, PodResources.Requests(Resized("3", "2", "Infeasible", generation: 3))["cpu"].MilliValue);
         Assert.Equal(1000, PodResources.Requests(Resized("1", "99", generation: 1))["cpu"].MilliValue);
+        Assert.Equal(0, PodResources.Requests(Resized("1", "-1M", "Infeasible")).GetValueOrDefault("cpu").MilliValue);
     }
 
     [Theory]
