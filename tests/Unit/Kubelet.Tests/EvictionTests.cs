@@ -26,6 +26,18 @@ public sealed class EvictionTests
     }
 
     [Fact]
+    public void A_container_with_a_limit_of_zero_is_held_only_to_the_total_of_its_pod()
+    {
+        static Container Limited(string name, string limit) => Container(name) with
+        {
+            Resources = new ResourceRequirements { Limits = new Dictionary<string, Quantity> { ["ephemeral-storage"] = new(limit) } },
+        };
+        var pod = Pod(Limited("main", "0"), Limited("other", "1Ki"));
+        Assert.Null(EvictionPlan.OverLimit(Using(pod, layer: 1024, volume: 0)));
+        Assert.NotNull(EvictionPlan.OverLimit(Using(pod, layer: 1025, volume: 0)));
+    }
+
+    [Fact]
     public void Under_pressure_the_least_important_pod_above_its_request_goes_first()
     {
         PodUsage[] pods = [Named("critical", 2_000_000_000, 900), Named("high", 10, 800), Named("low", 1, 100), Named("idle", 0, 0)];

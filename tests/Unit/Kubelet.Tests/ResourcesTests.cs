@@ -63,6 +63,18 @@ public sealed class ResourcesTests
     }
 
     [Fact]
+    public void A_container_with_a_limit_of_zero_is_not_held_to_that_of_the_others()
+    {
+        var (limited, unlimited) = (Sized("a", cpuLimit: "100m", memoryLimit: "64Mi"), Sized("b", cpuLimit: "0", memoryLimit: "0"));
+        Pod[] pods = [Pod(limited, unlimited), Pod(limited).With(s => s with { InitContainers = [unlimited] })];
+        Assert.All(pods, pod => Assert.Equal(new CgroupLimits(102, null, null), CgroupLimits.ForPod(pod)));
+    }
+
+    [Fact]
+    public void The_downward_API_shows_the_allocatable_amount_for_a_limit_of_zero() => Assert.Equal("4",
+        FieldPaths.Resource(Pod(Sized("a", cpuLimit: "0")), "a", new ResourceFieldSelector { Resource = "limits.cpu" }, Map("4", null)));
+
+    [Fact]
     public void Cgroups_are_grouped_by_namespace()
     {
         Assert.Equal("/mk/node-1/kubepods/ns-shop/podu-1", CgroupPath.ForPod("/mk/node-1", Pod()));

@@ -42,8 +42,8 @@ public static class FieldPaths
         };
     }
 
-    /// <summary>A container's request or limit divided by the divisor, rounded up. A missing limit defaults to the pod's limit,
-    /// or to the node's allocatable amount.</summary>
+    /// <summary>A container's request or limit divided by the divisor, rounded up. A limit that is missing or 0 defaults to the
+    /// pod's limit, or to the node's allocatable amount.</summary>
     public static string? Resource(Pod pod, string containerName, ResourceFieldSelector selector,
         IReadOnlyDictionary<string, Quantity> allocatable)
     {
@@ -56,9 +56,8 @@ public static class FieldPaths
         switch (side)
         {
             case "limits":
-                value = container.Resources?.Limits?.TryGetValue(name, out var limit) == true ? Amount.Of(limit)
-                    : pod.Spec?.Resources?.Limits?.TryGetValue(name, out var shared) == true ? Amount.Of(shared)
-                    : allocatable.TryGetValue(name, out var whole) ? Amount.Of(whole) : 0;
+                value = new[] { container.Resources?.Limits, pod.Spec?.Resources?.Limits, allocatable }
+                    .Select(limits => limits?.TryGetValue(name, out var limit) == true ? Amount.Of(limit) : 0).FirstOrDefault(v => v > 0);
                 break;
             case "requests":
                 value = container.Resources?.Requests?.TryGetValue(name, out var request) == true ? Amount.Of(request)

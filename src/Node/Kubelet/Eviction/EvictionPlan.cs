@@ -36,8 +36,8 @@ public static class EvictionPlan
         }
         foreach (var container in usage.Pod.Spec.AllContainers())
         {
-            if (container.Resources?.Limits?.TryGetValue(Disk, out var limit) == true
-                && usage.Containers.GetValueOrDefault(container.Name) > Amount.Units(limit))
+            if (container.Resources?.Limits?.TryGetValue(Disk, out var limit) == true && Amount.Units(limit) is > 0 and var most
+                && usage.Containers.GetValueOrDefault(container.Name) > most)
                 return Evicted($"Container {container.Name} exceeded its local ephemeral storage limit \"{limit}\". ");
         }
         return PodResources.Limits(usage.Pod.Spec ?? new()).TryGetValue(Disk, out var total) && usage.Disk > Amount.Units(total)

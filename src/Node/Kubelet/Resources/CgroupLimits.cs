@@ -20,7 +20,7 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
     {
         var spec = pod.Spec ?? new PodSpec();
         var requests = PodResources.Requests(pod);
-        var limits = PodResources.Limits(spec).Where(l => HoldsForInitContainers(spec, l.Key)).ToDictionary(StringComparer.Ordinal);
+        var limits = PodResources.Limits(spec).Where(l => IsLimited(spec, l.Key)).ToDictionary(StringComparer.Ordinal);
         var qos = QosClass.Of(pod);
         if (qos == QosClass.BestEffort) return new CgroupLimits(2, null, null, pids);
         var cpuLimit = Amount.Milli(limits, "cpu") ?? 0;
@@ -30,10 +30,11 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
             pids);
     }
 
-    /// <summary>Ordinary init containers run in the pod's cgroup too. One without a limit must not get that of the others.</summary>
-    private static bool HoldsForInitContainers(PodSpec spec, string resource) =>
-        spec.Resources?.Limits?.ContainsKey(resource) == true
-        || (spec.InitContainers ?? []).All(c => c.Resources?.Limits?.ContainsKey(resource) == true);
+    /// <summary>Ordinary init containers run in the pod's cgroup too. A container without a limit, or with a limit of 0,
+    /// must not get that of the others.</summary>
+    private static bool IsLimited(PodSpec spec, string resource) =>
+        Amount.Milli(spec.Resources?.Limits, resource) > 0
+        || (spec.Containers ?? []).Concat(spec.InitContainers ?? []).All(c => Amount.Milli(c.Resources?.Limits, resource) > 0);
 
     /// <summary>The CRI form of a container's own requests and limits.</summary>
     public static Cri.LinuxContainerResources ForContainer(Pod pod, Container container, long nodeMemoryBytes)
