@@ -128,6 +128,10 @@ public sealed class ResourcesTests
     }
 
     [Fact]
+    public void A_huge_request_does_not_fit_on_a_very_large_node() =>
+        Assert.Equal("OutOfmemory", PodAdmission.Check(Pod(Sized("a", null, "1Ei")), [], Map(null, "100Ti"), null)?.Reason);
+
+    [Fact]
     public void The_requests_of_many_huge_pods_do_not_overflow()
     {
         var allocatable = new Dictionary<string, Quantity> { ["memory"] = new("1Gi"), ["pods"] = new("1000") };
