@@ -33,6 +33,17 @@ public sealed class CacheTests
         Assert.InRange((GC.GetAllocatedBytesForCurrentThread() - before) / pods.Length, 0, 20_000);
     }
 
+    [Fact]
+    public void The_requests_of_many_huge_pods_do_not_overflow()
+    {
+        var huge = Enumerable.Range(0, 500).Select(i => Make.Info(Make.Pod($"p{i}", cpu: "1E"))).ToArray();
+        var node = Make.Info(Make.Node("n"), [Make.Info(Make.Pod("small", cpu: "1")), .. huge]);
+
+        Assert.True(node.Requested.MilliCpu > node.Allocatable.MilliCpu);
+        Assert.True(node.NonZeroRequested.MilliCpu > node.Allocatable.MilliCpu);
+        Assert.Equal(1000, huge.Aggregate(node, (rest, pod) => rest.Without(pod.Uid)).Requested.MilliCpu);
+    }
+
     private static void Try(Random random)
     {
         var cache = new ClusterCache(new FakeTimeProvider());

@@ -33,9 +33,9 @@ public sealed record NodeInfo
     /// <summary>The pods with persistent volume claims.</summary>
     public PodSet PodsWithClaims { get; private init; } = PodSet.Empty;
 
-    public ResourceAmounts Requested { get; private init; } = ResourceAmounts.None;
+    public ResourceAmounts Requested => Requests.Total;
 
-    public ResourceAmounts NonZeroRequested { get; private init; } = ResourceAmounts.None;
+    public ResourceAmounts NonZeroRequested => NonZeroRequests.Total;
 
     public IReadOnlyDictionary<string, string> Labels => Node?.Labels ?? ImmutableDictionary<string, string>.Empty;
 
@@ -46,6 +46,10 @@ public sealed record NodeInfo
     public bool IsUnschedulable { get; private init; }
 
     public int PodCount { get; private init; }
+
+    private ResourceSum Requests { get; init; }
+
+    private ResourceSum NonZeroRequests { get; init; }
 
     public static NodeInfo Empty(string name) => new(name);
 
@@ -73,8 +77,8 @@ public sealed record NodeInfo
             PodsWithAffinity = pod.HasAffinity ? others.PodsWithAffinity.With(pod) : others.PodsWithAffinity,
             PodsWithPorts = pod.Ports.Count > 0 ? others.PodsWithPorts.With(pod) : others.PodsWithPorts,
             PodsWithClaims = pod.Claims.Count > 0 ? others.PodsWithClaims.With(pod) : others.PodsWithClaims,
-            Requested = others.Requested + pod.Requests,
-            NonZeroRequested = others.NonZeroRequested + pod.NonZeroRequests,
+            Requests = others.Requests.Plus(pod.Requests),
+            NonZeroRequests = others.NonZeroRequests.Plus(pod.NonZeroRequests),
         };
     }
 
@@ -89,8 +93,8 @@ public sealed record NodeInfo
             PodsWithAffinity = gone.HasAffinity ? PodsWithAffinity.Without(uid) : PodsWithAffinity,
             PodsWithPorts = gone.Ports.Count > 0 ? PodsWithPorts.Without(uid) : PodsWithPorts,
             PodsWithClaims = gone.Claims.Count > 0 ? PodsWithClaims.Without(uid) : PodsWithClaims,
-            Requested = Requested - gone.Requests,
-            NonZeroRequested = NonZeroRequested - gone.NonZeroRequests,
+            Requests = Requests.Minus(gone.Requests),
+            NonZeroRequests = NonZeroRequests.Minus(gone.NonZeroRequests),
         };
     }
 

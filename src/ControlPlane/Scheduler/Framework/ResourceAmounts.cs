@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using MiniKube.Machinery.Api.Quantities;
-using MiniKube.Machinery.Api.Rules;
 
 namespace MiniKube.ControlPlane.Scheduler.Framework;
 
@@ -12,6 +11,9 @@ public readonly record struct ResourceAmounts
     public const string MemoryName = "memory";
     public const string EphemeralStorageName = "ephemeral-storage";
     public const string PodsName = "pods";
+
+    /// <summary>More than any node has, and little enough that scores do not overflow. Larger amounts are counted as this.</summary>
+    public const long Largest = long.MaxValue / 256;
 
     public static ResourceAmounts None => default;
 
@@ -43,7 +45,7 @@ public readonly record struct ResourceAmounts
         if (list is null || list.Count == 0) return None;
         var amounts = None;
         foreach (var (name, quantity) in list)
-            amounts = amounts.With(name, Math.Clamp(name == Cpu ? quantity.MilliValue : quantity.Value, 0, PodResources.LargestAmount));
+            amounts = amounts.With(name, Math.Clamp(name == Cpu ? quantity.MilliValue : quantity.Value, 0, Largest));
         return amounts;
     }
 
@@ -65,7 +67,7 @@ public readonly record struct ResourceAmounts
         _ => this with { Others = Others.SetItem(name, amount) },
     };
 
-    private static ResourceAmounts Combine(ResourceAmounts a, ResourceAmounts b, Func<long, long, long> combine)
+    internal static ResourceAmounts Combine(ResourceAmounts a, ResourceAmounts b, Func<long, long, long> combine)
     {
         var others = a.Others;
         foreach (var (name, amount) in b.Others)

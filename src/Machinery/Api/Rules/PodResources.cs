@@ -9,12 +9,6 @@ namespace MiniKube.Machinery.Api.Rules;
 /// refuses, are ignored.</summary>
 public static class PodResources
 {
-    /// <summary>
-    /// More than any node has, and little enough that the sum over the pods of a node does not overflow. Larger amounts are counted as
-    /// this.
-    /// </summary>
-    public const long LargestAmount = long.MaxValue / 256;
-
     private static readonly ResourceList None = new Dictionary<string, Quantity>();
 
     /// <summary>Whether an administrator or a device plugin added this resource, such as <c>example.com/gpu</c>.</summary>
