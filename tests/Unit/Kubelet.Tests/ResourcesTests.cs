@@ -75,6 +75,10 @@ public sealed class ResourcesTests
         FieldPaths.Resource(Pod(Sized("a", cpuLimit: "0")), "a", new ResourceFieldSelector { Resource = "limits.cpu" }, Map("4", null)));
 
     [Fact]
+    public void A_huge_CPU_limit_gets_the_largest_quota_that_the_kernel_accepts() =>
+        Assert.InRange(CgroupLimits.QuotaFor(long.MaxValue), 1L << 43, (1L << 44) - 1);
+
+    [Fact]
     public void Cgroups_are_grouped_by_namespace()
     {
         Assert.Equal("/mk/node-1/kubepods/ns-shop/podu-1", CgroupPath.ForPod("/mk/node-1", Pod()));

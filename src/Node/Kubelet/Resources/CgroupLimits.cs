@@ -9,10 +9,14 @@ public sealed record CgroupLimits(long CpuShares, long? CpuQuotaMicroseconds, lo
 {
     public const long CpuPeriodMicroseconds = 100_000;
 
+    /// <summary>The kernel accepts quotas below 2^44 microseconds.</summary>
+    private const long LargestMilliCpu = (1L << 44) * 1000 / CpuPeriodMicroseconds;
+
     public static long SharesFor(long milliCpu) => milliCpu <= 0 ? 2 : Math.Clamp(milliCpu * 1024 / 1000, 2, 262_144);
 
-    /// <summary>Quota for a CPU limit, at least the 1 ms the kernel accepts; zero means unlimited.</summary>
-    public static long QuotaFor(long milliCpu) => milliCpu <= 0 ? 0 : Math.Max(milliCpu * CpuPeriodMicroseconds / 1000, 1000);
+    /// <summary>Quota for a CPU limit, within the range that the kernel accepts (from 1 ms); zero means unlimited.</summary>
+    public static long QuotaFor(long milliCpu) =>
+        milliCpu <= 0 ? 0 : Math.Max(Math.Min(milliCpu, LargestMilliCpu) * CpuPeriodMicroseconds / 1000, 1000);
 
     /// <summary>The limits of a whole pod: a limit exists only if the pod itself or every container has one.</summary>
     /// <param name="pids">The limit of the node for the processes and threads of a pod.</param>
