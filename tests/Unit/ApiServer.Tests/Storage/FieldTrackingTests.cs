@@ -1,6 +1,8 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api.Apply;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 
@@ -17,6 +19,37 @@ public sealed class FieldTrackingTests
         var owners = new FieldTracking(context.Time).Owners(context, OwnedBy("sent"), OwnedBy("stored"));
 
         Assert.Equal(manager, (string?)Assert.Single(owners)!["manager"]);
+    }
+
+    [Theory]
+    [InlineData("", "nodes", "system:node:n1", "system:nodes", false)]
+    [InlineData("", "nodes", "admin", "system:masters", true)]
+    [InlineData("storage.k8s.io", "volumeattachments", "admin", "system:masters", false)]
+    public void A_label_that_is_repeated_in_an_apply_to_the_status_stays_only_if_the_writer_may_own_it(
+        string apiGroup, string resource, string user, string group, bool stays)
+    {
+        var usual = Requests.Context(new InMemoryObjects(), apiGroup, resource);
+        var tracking = new FieldTracking(usual.Time);
+        var ofStatus = tracking.Write(new RequestContext
+        {
+            User = Requests.User(user, group),
+            Verb = "patch",
+            IsApply = true,
+            Resource = usual.Resource,
+            Subresource = "status",
+            Time = usual.Time,
+            Objects = usual.Objects,
+            Writer = usual.Writer,
+            Services = usual.Services,
+        });
+        var ofOwner = tracking.Write(usual) with { Manager = "owner" };
+        var labelled = Requests.Json("""{"metadata":{"name":"n1","labels":{"a":"b"}}}""");
+
+        var live = FieldManager.Apply(null, labelled, ofOwner, force: false);
+        live = FieldManager.Apply(live, labelled, ofStatus, force: false);
+        live = FieldManager.Apply(live, Requests.Json("""{"metadata":{"name":"n1"}}"""), ofOwner, force: false);
+
+        Assert.Equal(stays, live["metadata"]!["labels"]?["a"] is not null);
     }
 
     private static ApiObject OwnedBy(string manager) => new(Requests.Json($$"""

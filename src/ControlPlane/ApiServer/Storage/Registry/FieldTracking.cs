@@ -14,6 +14,7 @@ public sealed class FieldTracking(TimeProvider time)
     private static readonly FieldSet StatusOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:status":{}}"""));
     private static readonly FieldSet SpecOnly = FieldSet.FromJson(JsonNode.Parse("""{"f:spec":{}}"""));
     private static readonly FieldSet SpecAndStatus = SpecOnly.Union(StatusOnly);
+    private static readonly FieldSet SpecAndMetadata = FieldSet.FromJson(JsonNode.Parse("""{"f:metadata":{},"f:spec":{}}"""));
 
     /// <summary>The managedFields of an object that a write other than apply has made.</summary>
     /// <param name="old">Null on create.</param>
@@ -35,6 +36,8 @@ public sealed class FieldTracking(TimeProvider time)
         {
             "" when !c.Resource.Strategy.SpecHasOwners => SpecAndStatus,
             "" or "scale" => c.Resource.Subresource("status") is null ? null : StatusOnly,
+            // By repeating a label, the writer would become one of its owners, and others could no longer remove it with an apply.
+            "status" when c.IsApply && (c.Resource.StatusKeepsMetadata || NodeIdentity.IsNode(c.User)) => SpecAndMetadata,
             "status" => SpecOnly,
             _ => null,
         },
