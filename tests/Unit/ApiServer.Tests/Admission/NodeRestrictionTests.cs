@@ -174,6 +174,18 @@ public sealed class NodeRestrictionTests
     public Task It_cannot_orphan_the_dependents_of_a_pod(string options, string? refusal) => CheckAsync(
         Write(_objects, "pods", $$"""{"deleteOptions":{{options}} }""", name: "near", user: Node, subresource: "eviction"), refusal);
 
+    [Theory]
+    [InlineData("orphan", "{}", null)]
+    [InlineData("orphan", """{"propagationPolicy":"Background"}""", "cannot remove finalizers")]
+    [InlineData("foregroundDeletion", """{"orphanDependents":false}""", "cannot remove finalizers")]
+    public Task It_cannot_replace_the_propagation_policy_of_a_pod(string finalizer, string options, string? refusal)
+    {
+        _objects.With("", "pods",
+            $$"""{"metadata":{"name":"kept","namespace":"default","finalizers":["{{finalizer}}"]},"spec":{"nodeName":"n1"} }""");
+        return CheckAsync(
+            Write(_objects, "pods", $$"""{"deleteOptions":{{options}} }""", name: "kept", user: Node, subresource: "eviction"), refusal);
+    }
+
     [Fact]
     public Task It_cannot_remove_the_finalizers_of_a_pod() => CheckAsync(
         Write(_objects, "pods", """{"spec":{"nodeName":"n1","containers":[]}}""",

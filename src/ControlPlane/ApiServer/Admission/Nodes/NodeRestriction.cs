@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -147,6 +148,10 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         // These policies add a finalizer, and an orphaned claim would never be deleted.
         if (options is { OrphanDependents: true } or { PropagationPolicy: "Orphan" or "Foreground" })
             throw a.Forbidden($"node \"{node}\" can only {verb} a pod with the Background propagation policy");
+        // An explicit policy replaces the one that the pod's owner has chosen.
+        if (options is { OrphanDependents: not null } or { PropagationPolicy: not null }
+            && pod.Metadata.Finalizers.Any(f => f is DeleteSteps.Orphan or DeleteSteps.Foreground))
+            throw a.Forbidden($"node \"{node}\" cannot remove finalizers by setting a propagation policy");
         a.Context.AdmittedUid = pod.Metadata.Uid;
     }
 

@@ -18,8 +18,8 @@ public enum DeleteStep
 /// <summary>The rules of deletion: grace periods, and the finalizers that the propagation policy adds.</summary>
 public static class DeleteSteps
 {
-    private const string Orphan = "orphan";
-    private const string Foreground = "foregroundDeletion";
+    internal const string Orphan = "orphan";
+    internal const string Foreground = "foregroundDeletion";
 
     /// <summary>68 years. With more, the deletion timestamp could exceed the range of dates.</summary>
     private const long LongestGrace = int.MaxValue;
