@@ -76,14 +76,20 @@ internal static class DefinitionRules
         errors.RequireText(Names.Child("singular"), names.Singular);
         errors.RequireText(Names.Child("kind"), names.Kind);
         errors.RequireText(Names.Child("listKind"), names.ListKind);
-        Label(Names.Child("plural"), names.Plural, errors);
-        Label(Names.Child("singular"), names.Singular, errors);
-        MixedCase(Names.Child("kind"), names.Kind, errors);
-        MixedCase(Names.Child("listKind"), names.ListKind, errors);
+        CheckNameFormats(names, Names, errors);
+    }
+
+    /// <summary>Allows missing names, because those in the status are accepted one by one.</summary>
+    public static void CheckNameFormats(CustomResourceDefinitionNames names, FieldPath path, FieldErrors errors)
+    {
+        Label(path.Child("plural"), names.Plural, errors);
+        Label(path.Child("singular"), names.Singular, errors);
+        MixedCase(path.Child("kind"), names.Kind, errors);
+        MixedCase(path.Child("listKind"), names.ListKind, errors);
         if (names.Kind.Length > 0 && names.Kind == names.ListKind)
-            errors.Invalid(Names.Child("listKind"), names.ListKind, "kind and listKind may not be the same");
-        Labels(Names.Child("shortNames"), names.ShortNames, errors);
-        Labels(Names.Child("categories"), names.Categories, errors);
+            errors.Invalid(path.Child("listKind"), names.ListKind, "kind and listKind may not be the same");
+        Labels(path.Child("shortNames"), names.ShortNames, errors);
+        Labels(path.Child("categories"), names.Categories, errors);
     }
 
     private static void CheckVersions(CustomResourceDefinitionSpec spec, FieldErrors errors)

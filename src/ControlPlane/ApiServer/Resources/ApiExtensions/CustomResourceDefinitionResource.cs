@@ -2,6 +2,7 @@ using MiniKube.ControlPlane.ApiServer.CustomResources.Definitions;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Schema;
 using MiniKube.Machinery.Api.Types.ApiExtensions;
 
@@ -47,6 +48,14 @@ public sealed class CustomResourceDefinitionStrategy : DefaultingStrategy<Custom
     {
         base.PrepareForUpdate(c, obj, old);
         obj.Set(WithStorageVersion(obj.As<CustomResourceDefinition>()));
+    }
+
+    public override IEnumerable<FieldError> ValidateSubresourceUpdate(RequestContext c, string subresource, ApiObject obj, ApiObject old)
+    {
+        var errors = new FieldErrors(c);
+        if (obj.As<CustomResourceDefinition>().Status?.AcceptedNames is { } names)
+            DefinitionRules.CheckNameFormats(names, FieldPath.Of("status", "acceptedNames"), errors);
+        return errors;
     }
 
     protected override CustomResourceDefinition Default(CustomResourceDefinition obj)

@@ -53,9 +53,12 @@ public sealed class NamespaceStrategy : DefaultingStrategy<Namespace>
     {
         string? phase = obj.As<Namespace>().Status?.Phase;
         var (wanted, deletion) = old.Metadata.IsBeingDeleted ? ("Terminating", "not empty") : ("Active", "empty");
-        return subresource != "status" || phase == wanted
-            ? []
-            : [FieldError.Invalid(FieldPath.Of("status", "Phase"), phase, $"may only be '{wanted}' if `deletionTimestamp` is {deletion}")];
+        if (subresource == "status" && phase != wanted)
+            yield return FieldError.Invalid(FieldPath.Of("status", "Phase"), phase,
+                $"may only be '{wanted}' if `deletionTimestamp` is {deletion}");
+        // An invalid value that is already stored must not keep the namespace from being finalized.
+        foreach (FieldError error in Validate(c, obj))
+            yield return error with { OnlyIfNew = true };
     }
 
     public override bool HasPendingFinalizers(ApiObject obj) =>

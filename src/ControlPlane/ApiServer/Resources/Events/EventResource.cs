@@ -44,8 +44,7 @@ public sealed class EventStrategy : TypedStrategy<Event>
         ShortText("reportingInstance", obj.ReportingInstance, errors);
         ShortText("action", obj.Action, errors);
         ShortText("reason", obj.Reason, errors);
-        if (obj.Series?.Count < 2)
-            errors.Invalid(FieldPath.Of("series", "count"), "", "should be at least 2");
+        Series(obj, errors);
         if (obj.Note?.Length > MaxNote)
             errors.Invalid(FieldPath.Of("note"), "", $"can have at most {MaxNote} characters");
         if (obj.Type is not ("Normal" or "Warning"))
@@ -59,6 +58,7 @@ public sealed class EventStrategy : TypedStrategy<Event>
 
     protected override void ValidateUpdate(RequestContext c, Event obj, Event old, FieldErrors errors)
     {
+        Series(obj, errors);
         errors.SameJson(FieldPath.Of("involvedObject"), obj.Regarding, old.Regarding);
         errors.Same(FieldPath.Of("reason"), obj.Reason, old.Reason);
         errors.Same(FieldPath.Of("reportingController"), obj.ReportingController, old.ReportingController);
@@ -66,6 +66,16 @@ public sealed class EventStrategy : TypedStrategy<Event>
         errors.Same(FieldPath.Of("message"), obj.Note, old.Note);
         errors.Same(FieldPath.Of("action"), obj.Action, old.Action);
         errors.Same(FieldPath.Of("reportingInstance"), obj.ReportingInstance, old.ReportingInstance);
+        errors.Same(FieldPath.Of("firstTimestamp"), obj.DeprecatedFirstTimestamp?.ToString(), old.DeprecatedFirstTimestamp?.ToString());
+        errors.Same(FieldPath.Of("lastTimestamp"), obj.DeprecatedLastTimestamp?.ToString(), old.DeprecatedLastTimestamp?.ToString());
+        if (obj.DeprecatedCount != old.DeprecatedCount)
+            errors.Invalid(FieldPath.Of("count"), obj.DeprecatedCount ?? 0, FieldErrors.Immutable);
+    }
+
+    private static void Series(Event obj, FieldErrors errors)
+    {
+        if (obj.Series?.Count < 2)
+            errors.InvalidIfNew(FieldPath.Of("series", "count"), "", "should be at least 2");
     }
 
     private static void ShortText(string name, string? text, FieldErrors errors)
