@@ -46,8 +46,7 @@ public static class ApiServerHost
         AggregationLoop aggregation = services.GetRequiredService<AggregationLoop>();
         aggregation.AddChecks(health);
         storage.Served.IsComplete = () => custom.IsStarted && aggregation.IsStarted;
-        var repair = new ServiceRepair(storage.Reader, services.GetRequiredService<IObjectWriter>(), time, log);
-        var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, repair)], health,
+        var hooks = new PostStartHooks([.. services.GetServices<IStartupTask>(), .. ServiceHooks.All(options, services, log)], health,
             time, log);
         ServiceEndpoints endpoints = Endpoints(options, storage, services, log);
 
@@ -55,7 +54,7 @@ public static class ApiServerHost
         {
             await using WebApplication app = await WebServer.StartAsync(options, pipeline, time, logs, ending);
             ApiLog.Serving(log, options.BindAddress, options.SecurePort);
-            LoopGroup presence = AfterStart(hooks, repair, storage.Caches, time);
+            LoopGroup presence = AfterStart(hooks, storage.Caches, time);
             if (options.ControlPlaneEndpoint.Length == 0)
                 presence.Add("endpoints of the kubernetes service", ct => endpoints.RunAsync(hooks.Done, ct));
             await presence.RunAsync(ending);
@@ -75,7 +74,7 @@ public static class ApiServerHost
     }
 
     /// <summary>The post-start hooks, and the loops that wait for them.</summary>
-    private static LoopGroup AfterStart(PostStartHooks hooks, ServiceRepair repair, CacheSet caches, TimeProvider time) =>
+    private static LoopGroup AfterStart(PostStartHooks hooks, CacheSet caches, TimeProvider time) =>
         new LoopGroup(time)
             .AddTask("post-start hooks", async ct =>
             {
@@ -87,11 +86,7 @@ public static class ApiServerHost
                 await hooks.Done.WaitAsync(ct); // the start itself holds up the pool, but more threads would only take memory
                 await new StarvationMonitor().RunAsync(ct);
             })
-            .Add("repair of the claims of Services", async ct =>
-            {
-                await hooks.Done.WaitAsync(ct);
-                await repair.RepeatAsync(ct);
-            });
+            .Add("repair of the standard objects", hooks.RepeatAsync);
 
     private static ServiceEndpoints Endpoints(ApiServerOptions options, StorageParts storage, IServiceProvider services, ILogger log)
     {

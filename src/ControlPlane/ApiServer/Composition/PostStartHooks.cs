@@ -1,11 +1,12 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
 
-/// <summary>Runs the hooks in order, each until it succeeds, and reports each as a health check.</summary>
+/// <summary>Runs the hooks in order, each until it succeeds, and reports each as a health check. Then repeats them.</summary>
 public sealed class PostStartHooks
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
@@ -30,32 +31,55 @@ public sealed class PostStartHooks
         }
     }
 
-    /// <summary>Completes when every hook has succeeded.</summary>
+    /// <summary>Completes when every hook has succeeded, or has been postponed because the store is full.</summary>
     public Task Done => _finished.Task;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         for (int i = 0; i < _hooks.Count; i++)
         {
-            while (!await TryAsync(_hooks[i], cancellationToken))
+            while (await TryAsync(_hooks[i], cancellationToken) is { } failure && !CanPostpone(_hooks[i], failure))
                 await Task.Delay(Retry, _time, cancellationToken);
+            ApiLog.HookDone(_log, _hooks[i].Name);
             Volatile.Write(ref _done[i], true);
         }
         _finished.TrySetResult();
     }
 
-    private async Task<bool> TryAsync(IStartupTask hook, CancellationToken cancellationToken)
+    /// <summary>Runs until cancelled. Failures are only logged, and a hook that fails or is slow does not delay the others.</summary>
+    public async Task RepeatAsync(CancellationToken cancellationToken)
+    {
+        await Done.WaitAsync(cancellationToken);
+
+        // A write that has been sent cannot be cancelled, and must not delay the shutdown if the store does not answer.
+        await Task.WhenAll(_hooks.Select(hook => RepeatAsync(hook, cancellationToken))).WaitAsync(cancellationToken);
+    }
+
+    /// <summary>Space is freed through the API, so the server has to become ready although the store is full.</summary>
+    private static bool CanPostpone(IStartupTask hook, Exception failure) =>
+        hook.Interval is not null && failure is StatusException && failure.Message.Contains("(NOSPACE)", StringComparison.Ordinal);
+
+    private async Task RepeatAsync(IStartupTask hook, CancellationToken cancellationToken)
+    {
+        if (hook.Interval is not { } interval)
+            return;
+        using var timer = new PeriodicTimer(interval, _time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+            await TryAsync(hook, cancellationToken);
+    }
+
+    /// <returns>The failure, if any.</returns>
+    private async Task<Exception?> TryAsync(IStartupTask hook, CancellationToken cancellationToken)
     {
         try
         {
             await hook.RunAsync(cancellationToken);
-            ApiLog.HookDone(_log, hook.Name);
-            return true;
+            return null;
         }
         catch (Exception e) when (e is not OperationCanceledException || !cancellationToken.IsCancellationRequested)
         {
             ApiLog.HookFailed(_log, hook.Name, e.Message);
-            return false;
+            return e;
         }
     }
 }

@@ -37,16 +37,13 @@ public sealed class ServiceRepairTests
     public async Task A_recent_claim_is_released_later_although_nothing_has_changed()
     {
         _objects.With(Ips, Claim("10.96.0.10", "web")).With(Ports, Claim("30080", "web")).With(Ports, Claim("30081", "failed", age: 10));
-        using var stop = new CancellationTokenSource();
         await Repair.RunAsync(default);
         Assert.Equal(["30080 web", "30081 failed"], await ClaimsAsync(Ports));
 
-        Task repeating = Repair.RepeatAsync(stop.Token);
         _time.Advance(TimeSpan.FromMinutes(1));
+        await Repair.RunAsync(default);
 
-        while ((await ClaimsAsync(Ports)).Length > 1) await Task.Delay(10);
-        await stop.CancelAsync();
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => repeating);
+        Assert.Equal(["30080 web"], await ClaimsAsync(Ports));
     }
 
     [Fact]

@@ -18,6 +18,9 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
 
     public string Name => "rbac/bootstrap-roles";
 
+    /// <summary>As in Kubernetes, a permission that an administrator has removed does not return before a restart.</summary>
+    public TimeSpan? Interval => null;
+
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         foreach (var role in UserRoles.All.Concat(ComponentRoles.All).Concat(ControllerRoles.All))

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -9,11 +10,12 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 /// <summary>The startup tasks for Services.</summary>
 public static class ServiceHooks
 {
-    public static IReadOnlyList<IStartupTask> All(ApiServerOptions options, IServiceProvider services, ServiceRepair repair)
+    public static IReadOnlyList<IStartupTask> All(ApiServerOptions options, IServiceProvider services, ILogger log)
     {
         IObjectReader reader = services.GetRequiredService<IObjectReader>();
         IObjectWriter writer = services.GetRequiredService<IObjectWriter>();
         (string? address, int port) = Endpoint(options);
+        var repair = new ServiceRepair(reader, writer, services.GetRequiredService<TimeProvider>(), log);
         return [new KubernetesService(reader, writer, services.GetRequiredService<ServiceNetwork>(), address, port), repair];
     }
 

@@ -18,7 +18,6 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 /// is deleted by its UID, and only one creation succeeds.</summary>
 public sealed class ServiceRepair(IObjectReader reader, IObjectWriter writer, TimeProvider time, ILogger log) : IStartupTask
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan GracePeriod = TimeSpan.FromMinutes(1);
 
     /// <summary>The revisions at which claims and Services were last found to be consistent.</summary>
@@ -26,13 +25,7 @@ public sealed class ServiceRepair(IObjectReader reader, IObjectWriter writer, Ti
 
     public string Name => "start-service-ip-repair-controllers";
 
-    /// <summary>Repairs every minute until cancelled. Call it after the startup task has ended.</summary>
-    public async Task RepeatAsync(CancellationToken cancellationToken)
-    {
-        using var timer = new PeriodicTimer(Interval, time);
-        while (await timer.WaitForNextTickAsync(cancellationToken))
-            await RunAsync(cancellationToken);
-    }
+    public TimeSpan? Interval => TimeSpan.FromMinutes(1);
 
     /// <summary>Repairs once. A failure is only logged, so that one bad object cannot keep the server from becoming ready.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)

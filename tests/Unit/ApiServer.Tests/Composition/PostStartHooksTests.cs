@@ -1,0 +1,66 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
+using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.Machinery.Api.Errors;
+using MiniKube.Machinery.Hosting.Health;
+
+namespace MiniKube.ApiServer.Tests.Composition;
+
+public sealed class PostStartHooksTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
+    private readonly FakeTimeProvider _time = new(Requests.Now);
+    private readonly InMemoryObjects _objects = new();
+
+    [Fact]
+    public async Task A_deleted_namespace_returns_although_other_hooks_fail_or_hang()
+    {
+        var never = new TaskCompletionSource();
+        var nextRound = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var namespaces = new SystemNamespaces(_objects, _objects);
+        PostStartHooks hooks = Hooks(
+            new Hook(run => run == 1 ? Task.CompletedTask : never.Task),
+            new Hook(run => run == 1 ? Task.CompletedTask : throw new InvalidOperationException("broken")),
+            new Hook(async run =>
+            {
+                await namespaces.RunAsync(default);
+                if (run == 2) nextRound.SetResult();
+            }));
+        using var stop = new CancellationTokenSource();
+        await hooks.RunAsync(stop.Token);
+        Task repeating = hooks.RepeatAsync(stop.Token);
+
+        _objects.Without("", "namespaces", "", "kube-node-lease");
+        _time.Advance(((IStartupTask)namespaces).Interval!.Value);
+        await nextRound.Task.WaitAsync(Patience);
+
+        Assert.NotNull(await _objects.FindAsync(_objects.Resource("", "namespaces"), "", "kube-node-lease", default));
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => repeating.WaitAsync(Patience));
+    }
+
+    [Theory]
+    [InlineData("the store refuses writes, its disk is full (NOSPACE)", true)]
+    [InlineData("the store cannot take the write", false)]
+    public void Only_a_full_store_lets_the_server_become_ready_without_its_objects(string failure, bool isReady)
+    {
+        PostStartHooks hooks = Hooks(new Hook(_ => throw ApiErrors.ServiceUnavailable(failure)));
+
+        Assert.Equal(isReady, hooks.RunAsync(default).IsCompletedSuccessfully);
+    }
+
+    private PostStartHooks Hooks(params IStartupTask[] hooks) => new(hooks, new HealthChecks(), _time, NullLogger.Instance);
+
+    /// <param name="run">Gets the number of the run, starting at 1.</param>
+    private sealed class Hook(Func<int, Task> run) : IStartupTask
+    {
+        private int _runs;
+
+        public string Name { get; } = Guid.NewGuid().ToString();
+
+        public Task RunAsync(CancellationToken cancellationToken) => run(++_runs);
+    }
+}
