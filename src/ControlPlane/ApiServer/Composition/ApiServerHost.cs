@@ -91,7 +91,7 @@ public static class ApiServerHost
     private static ServiceEndpoints Endpoints(ApiServerOptions options, StorageParts storage, IServiceProvider services, ILogger log)
     {
         var self = new ServerAddress(options.Advertised, options.SecurePort);
-        var objects = new KubernetesObjects(storage.Reader, services.GetRequiredService<IObjectWriter>());
+        var objects = new KubernetesObjects(storage.Reader, services.GetRequiredService<IObjectWriter>(), followsLeases: true);
         return new ServiceEndpoints(self, new ServerLeases(storage.Client, storage.Keys), objects,
             services.GetRequiredService<TimeProvider>(), log);
     }

@@ -1,6 +1,7 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Discovery;
 using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 
@@ -8,6 +9,8 @@ namespace MiniKube.ApiServer.Tests.Composition;
 
 public sealed class ServiceHooksTests
 {
+    private static readonly ResourceDescriptor Slices = EndpointSliceResource.Descriptor;
+
     private readonly InMemoryObjects _objects = new();
 
     [Fact]
@@ -51,6 +54,40 @@ public sealed class ServiceHooksTests
         Assert.Equal(isKept, await _objects.FindAsync(claims, "", "10.96.0.1", CancellationToken.None) is not null);
     }
 
-    private Task HookAsync(string address, int port) =>
-        new KubernetesService(_objects, _objects, ServiceNetwork.Default, address, port).RunAsync(CancellationToken.None);
+    [Fact]
+    public async Task Edited_endpoints_are_restored()
+    {
+        KubernetesService hook = Hook("10.89.0.1", 6443);
+        await hook.RunAsync(default);
+        _objects.With(Slices, """{"metadata":{"name":"kubernetes","namespace":"default","labels":{"a":"b"}},"addressType":"IPv4"}""");
+
+        await hook.RunAsync(default);
+
+        var slice = (await _objects.FindAsync(Slices, "default", "kubernetes", default))!;
+        Assert.Equal(("b", "kubernetes"), (slice.Labels["a"], slice.Labels.GetValueOrDefault("kubernetes.io/service-name")));
+        Assert.Equal("10.89.0.1", await EndpointAsync());
+    }
+
+    [Fact]
+    public async Task Servers_with_different_endpoints_leave_the_store_alone_until_there_is_an_edit()
+    {
+        KubernetesService[] servers = [Hook("10.89.0.1", 6443), Hook("10.89.0.2", 6443)];
+        foreach (KubernetesService server in servers) await server.RunAsync(default);
+        var before = (_objects.FreshReads, (await _objects.SnapshotAsync(Slices, default)).Revision);
+
+        foreach (KubernetesService server in servers) await server.RunAsync(default);
+
+        Assert.Equal(before, (_objects.FreshReads, (await _objects.SnapshotAsync(Slices, default)).Revision));
+        Assert.Equal("10.89.0.2", await EndpointAsync());
+        await _objects.UpdateAsync(null, Slices, "default", "kubernetes", slice => slice.Edit().Remove("endpoints"), default);
+        await servers[0].RunAsync(default);
+        Assert.Equal("10.89.0.1", await EndpointAsync());
+    }
+
+    private async Task<string?> EndpointAsync() =>
+        (string?)(await _objects.FindAsync(Slices, "default", "kubernetes", default))!.Parse()["endpoints"]?[0]!["addresses"]![0];
+
+    private Task HookAsync(string address, int port) => Hook(address, port).RunAsync(CancellationToken.None);
+
+    private KubernetesService Hook(string address, int port) => new(_objects, _objects, ServiceNetwork.Default, address, port);
 }

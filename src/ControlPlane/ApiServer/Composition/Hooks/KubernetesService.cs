@@ -1,20 +1,14 @@
-using System.Net;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
+using MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
-using MiniKube.ControlPlane.ApiServer.Resources.Discovery;
 using MiniKube.ControlPlane.ApiServer.Resources.Networking;
 using MiniKube.ControlPlane.ApiServer.Resources.Services;
 using MiniKube.ControlPlane.ApiServer.Storage;
-using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
-using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Api.Types.Networking;
-using DiscoveryEndpoint = MiniKube.Machinery.Api.Types.Discovery.Endpoint;
-using DiscoveryPort = MiniKube.Machinery.Api.Types.Discovery.EndpointPort;
-using EndpointPort = MiniKube.Machinery.Api.Types.Core.EndpointPort;
 using IPAddress = System.Net.IPAddress;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
@@ -28,7 +22,8 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 {
     private const string Namespace = "default";
     private const string Service = "kubernetes";
-    private const string PortName = "https";
+
+    private readonly KubernetesObjects _endpoints = new(reader, writer, followsLeases: false);
 
     public string Name => "bootstrap-controller";
 
@@ -36,13 +31,16 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        await EnsureAsync(ServiceCIDRResource.Descriptor, "", Range(), cancellationToken);
-        await ReleaseUnusedClaimAsync(cancellationToken);
-        await EnsureAsync(ServiceResource.Descriptor, Namespace, TheService(), cancellationToken);
+        if (await reader.FindAsync(ServiceCIDRResource.Descriptor, "", Service, cancellationToken) is null)
+            await StartupWrites.CreateOnceAsync(writer, ServiceCIDRResource.Descriptor, ApiObject.Of(Range()), cancellationToken);
+        if (await reader.FindAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is null)
+        {
+            await ReleaseUnusedClaimAsync(cancellationToken);
+            await StartupWrites.CreateOnceAsync(writer, ServiceResource.Descriptor, ApiObject.Of(TheService()), cancellationToken);
+        }
         if (address is null || IPAddress.IsLoopback(IPAddress.Parse(address)))
             return; // no pod could reach it there
-        await EnsureAsync(EndpointsResource.Descriptor, Namespace, TheEndpoints(), cancellationToken);
-        await EnsureAsync(EndpointSliceResource.Descriptor, Namespace, TheSlice(), cancellationToken);
+        await _endpoints.ReconcileAsync([new ServerAddress(address, port)], cancellationToken);
     }
 
     /// <summary>A failed creation of the Service can leave its claim behind, which would block every further attempt. If another server is
@@ -58,29 +56,6 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
         await writer.DeleteAsync(null, claims, "", ClusterIp, options, cancellationToken);
     }
 
-    /// <summary>Creates the object, or brings its endpoints up to date.</summary>
-    private async Task EnsureAsync<T>(ResourceDescriptor resource, string ns, T wanted, CancellationToken cancellationToken)
-        where T : class
-    {
-        var obj = ApiObject.Of(wanted);
-        if (await reader.GetFreshAsync(resource, ns, Service, cancellationToken) is null)
-        {
-            try
-            {
-                await writer.CreateAsync(null, resource, obj, cancellationToken);
-            }
-            catch (StatusException e) when (e.IsAlreadyExists)
-            {
-                // created by another server meanwhile
-            }
-            return;
-        }
-        foreach (string member in new[] { "subsets", "endpoints", "ports" })
-            if (obj.Document[member] is { } value)
-                await writer.UpdateAsync(null, resource, ns, Service, latest => latest.Edit()[member] = value.DeepClone(),
-                    cancellationToken);
-    }
-
     private ServiceCIDR Range() => new()
     {
         ApiVersion = "networking.k8s.io/v1",
@@ -93,39 +68,17 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
     {
         ApiVersion = "v1",
         Kind = "Service",
-        Metadata = Meta(new() { ["component"] = "apiserver", ["provider"] = "kubernetes" }),
+        Metadata = new ObjectMeta
+        {
+            Name = Service,
+            Namespace = Namespace,
+            Labels = new Dictionary<string, string> { ["component"] = "apiserver", ["provider"] = "kubernetes" },
+        },
         Spec = new ServiceSpec
         {
             Type = "ClusterIP",
             ClusterIP = ClusterIp,
-            Ports = [new ServicePort { Name = PortName, Protocol = "TCP", Port = 443, TargetPort = port }],
+            Ports = [new ServicePort { Name = "https", Protocol = "TCP", Port = 443, TargetPort = port }],
         },
     };
-
-    private Endpoints TheEndpoints() => new()
-    {
-        ApiVersion = "v1",
-        Kind = "Endpoints",
-        Metadata = Meta(new() { ["endpointslice.kubernetes.io/skip-mirror"] = "true" }),
-        Subsets =
-        [
-            new EndpointSubset
-            {
-                Addresses = [new EndpointAddress { Ip = address! }],
-                Ports = [new EndpointPort { Name = PortName, Port = port, Protocol = "TCP" }],
-            },
-        ],
-    };
-
-    private EndpointSlice TheSlice() => new()
-    {
-        ApiVersion = "discovery.k8s.io/v1",
-        Kind = "EndpointSlice",
-        Metadata = Meta(new() { ["kubernetes.io/service-name"] = Service }),
-        AddressType = "IPv4",
-        Endpoints = [new DiscoveryEndpoint { Addresses = [address!], Conditions = new EndpointConditions { Ready = true } }],
-        Ports = [new DiscoveryPort { Name = PortName, Port = port, Protocol = "TCP" }],
-    };
-
-    private static ObjectMeta Meta(Dictionary<string, string> labels) => new() { Name = Service, Namespace = Namespace, Labels = labels };
 }

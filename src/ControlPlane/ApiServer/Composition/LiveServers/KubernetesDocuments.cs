@@ -18,8 +18,7 @@ public static class KubernetesDocuments
 
     public static JsonObject Endpoints(IReadOnlyList<ServerAddress> servers)
     {
-        JsonObject metadata = Metadata(Name);
-        metadata["labels"]!["endpointslice.kubernetes.io/skip-mirror"] = "true";
+        JsonObject metadata = Metadata(Name, "endpointslice.kubernetes.io/skip-mirror", "true");
         return new JsonObject { ["apiVersion"] = "v1", ["kind"] = "Endpoints", ["metadata"] = metadata, ["subsets"] = Subsets(servers) };
     }
 
@@ -30,13 +29,11 @@ public static class KubernetesDocuments
         foreach (IGrouping<int, ServerAddress> port in servers.GroupBy(s => s.Port))
         {
             string name = slices.Count == 0 ? Name : $"{Name}-{port.Key}";
-            JsonObject metadata = Metadata(name);
-            metadata["labels"] = new JsonObject { ["kubernetes.io/service-name"] = Name };
             slices[name] = new JsonObject
             {
                 ["apiVersion"] = "discovery.k8s.io/v1",
                 ["kind"] = "EndpointSlice",
-                ["metadata"] = metadata,
+                ["metadata"] = Metadata(name, "kubernetes.io/service-name", Name),
                 ["addressType"] = "IPv4",
                 ["endpoints"] = new JsonArray([.. port.Select(s => (JsonNode)new JsonObject
                 {
@@ -48,10 +45,10 @@ public static class KubernetesDocuments
         return slices;
     }
 
-    private static JsonObject Metadata(string name) => new()
+    private static JsonObject Metadata(string name, string label, string value) => new()
     {
         ["name"] = name,
         ["namespace"] = Namespace,
-        ["labels"] = new JsonObject { ["component"] = "apiserver", ["provider"] = "kubernetes" },
+        ["labels"] = new JsonObject { [label] = value },
     };
 }

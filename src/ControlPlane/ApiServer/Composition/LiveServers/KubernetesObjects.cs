@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
@@ -6,19 +7,24 @@ using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
 
-/// <summary>Updates the stored Endpoints and EndpointSlices of the Service to the live servers. Writes only what differs.</summary>
-public sealed class KubernetesObjects(IObjectReader reader, IObjectWriter writer)
+/// <summary>Updates the stored Endpoints and EndpointSlices of the Service. Writes only what differs.</summary>
+/// <param name="followsLeases">Whether the addresses are those of the live servers, and not that of a flag.</param>
+public sealed class KubernetesObjects(IObjectReader reader, IObjectWriter writer, bool followsLeases)
 {
     private const string Namespace = KubernetesDocuments.Namespace;
 
+    private readonly StandardObjects _objects = new(reader, writer) { AlwaysReplaces = followsLeases };
+
     public async Task ReconcileAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancellationToken)
     {
-        await PutAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)), ["subsets"],
+        await _objects.KeepAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)), ["subsets"],
             cancellationToken);
         ResourceDescriptor slices = reader.Resource("discovery.k8s.io", "endpointslices");
         IReadOnlyDictionary<string, JsonObject> wanted = KubernetesDocuments.Slices(servers);
         foreach (JsonObject slice in wanted.Values)
-            await PutAsync(slices, new ApiObject(slice), ["endpoints", "ports"], cancellationToken);
+            await _objects.KeepAsync(slices, new ApiObject(slice), ["endpoints", "ports"], cancellationToken);
+        if (!followsLeases)
+            return; // a server without the flag would create its slices again
         ObjectSnapshot known = await reader.SnapshotAsync(slices, cancellationToken);
         foreach (StoredObject slice in known.InNamespace(Namespace).Where(s => IsOurs(s) && !wanted.ContainsKey(s.Name)).ToList())
             await DeleteAsync(slices, slice.Name, cancellationToken);
@@ -26,37 +32,6 @@ public sealed class KubernetesObjects(IObjectReader reader, IObjectWriter writer
 
     private static bool IsOurs(StoredObject slice) =>
         slice.Labels.TryGetValue("kubernetes.io/service-name", out string? service) && service == KubernetesDocuments.Name;
-
-    private async Task PutAsync(ResourceDescriptor resource, ApiObject wanted, string[] members, CancellationToken cancellationToken)
-    {
-        string name = wanted.Metadata.Name;
-        StoredObject? known = await reader.FindAsync(resource, Namespace, name, cancellationToken);
-        if (known is null)
-        {
-            await CreateAsync(resource, wanted, cancellationToken);
-            return;
-        }
-        JsonObject now = known.Parse();
-        if (members.All(m => JsonNode.DeepEquals(now[m], wanted.Document[m])))
-            return;
-        await writer.UpdateAsync(null, resource, Namespace, name, obj =>
-        {
-            foreach (string member in members)
-                obj.Edit()[member] = wanted.Document[member]?.DeepClone();
-        }, cancellationToken);
-    }
-
-    private async Task CreateAsync(ResourceDescriptor resource, ApiObject obj, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await writer.CreateAsync(null, resource, obj.Copy(), cancellationToken);
-        }
-        catch (StatusException e) when (e.IsAlreadyExists)
-        {
-            // created by another server meanwhile
-        }
-    }
 
     private async Task DeleteAsync(ResourceDescriptor resource, string name, CancellationToken cancellationToken)
     {

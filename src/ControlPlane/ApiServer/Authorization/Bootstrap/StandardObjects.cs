@@ -1,0 +1,71 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using MiniKube.ControlPlane.ApiServer.Objects;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
+
+namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
+
+/// <summary>Keeps objects as the server wants them. Reads only the cache, and writes only what differs. Not thread-safe.</summary>
+/// <remarks>Servers with different flags or versions want different content, and must not keep overwriting each other. So an update
+/// records a checksum of the content, which no longer matches after an edit. Edits are always reverted, but the content of another server
+/// is replaced only at startup, or when the wanted content changes.</remarks>
+internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer)
+{
+    private const string ChecksumAnnotation = "mk.dev/content-checksum";
+
+    /// <summary>The checksum of the content that this server last put in place, by object.</summary>
+    private readonly Dictionary<(string Resource, string Key), string> _published = [];
+
+    /// <summary>Whether the content of another server is replaced every time, because all servers derive it from the store.</summary>
+    public bool AlwaysReplaces { get; init; }
+
+    /// <summary>Leaves an existing object alone if this returns false.</summary>
+    public Func<ApiObject, bool> MayUpdate { get; init; } = _ => true;
+
+    /// <summary>Creates the object if it is missing. Otherwise restores its content and its labels; other labels are kept.</summary>
+    /// <param name="content">The top-level members to restore.</param>
+    public async Task KeepAsync(ResourceDescriptor resource, ApiObject wanted, string[] content, CancellationToken cancellationToken)
+    {
+        wanted.Normalize(resource.Schema);
+        var (ns, name, checksum) = (wanted.Metadata.Namespace, wanted.Metadata.Name, Checksum(wanted, content));
+        var key = (resource.Resource, StoredObject.KeyOf(ns, name));
+        bool replaces = AlwaysReplaces || _published.GetValueOrDefault(key) != checksum;
+        if (await reader.FindAsync(resource, ns, name, cancellationToken) is not { } cached)
+            await StartupWrites.CreateOnceAsync(writer, resource, wanted, cancellationToken);
+        else if (Restore(cached.ToObject()))
+            await writer.UpdateAsync(null, resource, ns, name, latest => Restore(latest), cancellationToken);
+        _published[key] = checksum;
+
+        bool Restore(ApiObject obj)
+        {
+            if (!MayUpdate(obj))
+                return false;
+            int changes = obj.Changes;
+            foreach (var (label, value) in wanted.Metadata.Labels)
+                obj.Metadata.SetLabel(label, value);
+            string found = Checksum(obj, content);
+            if (found != checksum && (replaces || found != (string?)obj.Document["metadata"]?["annotations"]?[ChecksumAnnotation]))
+            {
+                JsonObject document = obj.Edit();
+                foreach (string member in content)
+                    document[member] = wanted.Document[member]?.DeepClone();
+                (document["metadata"]!["annotations"] ??= new JsonObject())[ChecksumAnnotation] = checksum;
+            }
+            return obj.Changes != changes;
+        }
+    }
+
+    private static string Checksum(ApiObject obj, string[] content) => Convert.ToHexStringLower(
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(',', content.Select(member => Canonical(obj.Document[member]))))), 0, 8);
+
+    /// <summary>A text that does not depend on the order of members.</summary>
+    private static string Canonical(JsonNode? node) => node switch
+    {
+        JsonObject members =>
+            $"{{{string.Join(',', members.OrderBy(m => m.Key, StringComparer.Ordinal).Select(m => $"{m.Key}:{Canonical(m.Value)}"))}}}",
+        JsonArray items => $"[{string.Join(',', items.Select(Canonical))}]",
+        _ => node?.ToJsonString() ?? "",
+    };
+}
