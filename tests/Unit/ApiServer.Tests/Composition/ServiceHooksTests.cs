@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 using MiniKube.ControlPlane.ApiServer.Resources;
@@ -55,6 +56,20 @@ public sealed class ServiceHooksTests
     }
 
     [Fact]
+    public async Task The_Service_is_created_when_its_address_has_become_free()
+    {
+        var (claims, services) = (IPAddressResource.Descriptor, _objects.Resource("", "services"));
+        await _objects.CreateAsync(null, claims, ServiceClaims.NewClaim(claims, "10.96.0.1", "default", "other"), default);
+
+        await HookAsync("10.89.0.1", 6443);
+        Assert.Null(await _objects.FindAsync(services, "default", "kubernetes", default));
+
+        await _objects.DeleteAsync(null, claims, "", "10.96.0.1", null, default);
+        await HookAsync("10.89.0.1", 6443);
+        Assert.NotNull(await _objects.FindAsync(services, "default", "kubernetes", default));
+    }
+
+    [Fact]
     public async Task Edited_endpoints_are_restored()
     {
         KubernetesService hook = Hook("10.89.0.1", 6443);
@@ -89,5 +104,6 @@ public sealed class ServiceHooksTests
 
     private Task HookAsync(string address, int port) => Hook(address, port).RunAsync(CancellationToken.None);
 
-    private KubernetesService Hook(string address, int port) => new(_objects, _objects, ServiceNetwork.Default, address, port);
+    private KubernetesService Hook(string address, int port) =>
+        new(_objects, _objects, ServiceNetwork.Default, address, port, NullLogger.Instance);
 }

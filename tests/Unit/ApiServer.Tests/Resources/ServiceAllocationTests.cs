@@ -156,11 +156,21 @@ public sealed class ServiceAllocationTests
     }
 
     [Fact]
+    public async Task The_address_of_the_API_is_not_given_to_another_service()
+    {
+        var tiny = ServiceNetwork.Parse("10.96.0.0/30", "30000-30000");
+
+        await Assert.ThrowsAsync<StatusException>(() => CreateAsync(Service("a", new() { ["clusterIP"] = "10.96.0.1" }), tiny));
+        Assert.Equal("10.96.0.2", Ip(await CreateAsync(Service("b", new()), tiny)));
+        await Assert.ThrowsAsync<StatusException>(() => CreateAsync(Service("c", new()), tiny));
+    }
+
+    [Fact]
     public async Task A_full_range_says_so_and_its_last_address_is_still_given()
     {
         var tiny = ServiceNetwork.Parse("10.96.0.0/30", "30000-30000");
 
-        await CreateAsync(Service("a", new()), tiny);
+        await CreateAsync(Service("kubernetes", new() { ["clusterIP"] = "10.96.0.1" }), tiny);
         await CreateAsync(Service("b", new() { ["type"] = "NodePort" }), tiny);
         StatusException refused = await Assert.ThrowsAsync<StatusException>(() => CreateAsync(Service("c", new()), tiny));
 

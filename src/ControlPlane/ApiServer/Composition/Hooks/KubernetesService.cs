@@ -1,5 +1,7 @@
+using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Composition.LiveServers;
+using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Resources.Core;
@@ -17,8 +19,8 @@ namespace MiniKube.ControlPlane.ApiServer.Composition.Hooks;
 /// Its endpoint is the one address of all servers (a load balancer), so that it stays the same when a server stops; without
 /// such an address the endpoints follow the live servers (<c>LiveServers</c>).</summary>
 /// <param name="address">An IPv4 address; null if this hook does not maintain the endpoints.</param>
-public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer, ServiceNetwork network, string? address, int port)
-    : IStartupTask
+public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer, ServiceNetwork network, string? address, int port,
+    ILogger log) : IStartupTask
 {
     private const string Namespace = "default";
     private const string Service = "kubernetes";
@@ -27,7 +29,7 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 
     public string Name => "bootstrap-controller";
 
-    private string ClusterIp => network.ClusterIps[0].Address(1).ToString();
+    private string ClusterIp => network.ApiAddress.ToString();
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -35,7 +37,12 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
             await StartupWrites.CreateOnceAsync(writer, ServiceCIDRResource.Descriptor, ApiObject.Of(Range()), cancellationToken);
         if (await reader.FindAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is null)
         {
-            await ReleaseUnusedClaimAsync(cancellationToken);
+            if (!await TryReleaseAddressAsync(cancellationToken))
+            {
+                // The server has to become ready, so that an administrator can delete the holder.
+                ApiLog.HookFailed(log, Name, $"the address {ClusterIp} of the Service kubernetes is in use; see kubectl get ipaddresses");
+                return;
+            }
             await StartupWrites.CreateOnceAsync(writer, ServiceResource.Descriptor, ApiObject.Of(TheService()), cancellationToken);
         }
         if (address is null || IPAddress.IsLoopback(IPAddress.Parse(address)))
@@ -45,15 +52,19 @@ public sealed class KubernetesService(IObjectReader reader, IObjectWriter writer
 
     /// <summary>A failed creation of the Service can leave its claim behind, which would block every further attempt. If another server is
     /// still creating the Service, <see cref="ServiceRepair"/> restores the claim.</summary>
-    private async Task ReleaseUnusedClaimAsync(CancellationToken cancellationToken)
+    /// <returns>False if the address belongs to something else.</returns>
+    private async Task<bool> TryReleaseAddressAsync(CancellationToken cancellationToken)
     {
         ResourceDescriptor claims = IPAddressResource.Descriptor;
         var claim = (await reader.GetFreshAsync(claims, "", ClusterIp, cancellationToken))?.As<Machinery.Api.Types.Networking.IPAddress>();
-        if (claim?.Spec?.ParentRef is not { Resource: "services", Namespace: Namespace, Name: Service }
-            || await reader.GetFreshAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is not null)
-            return;
-        var options = new DeleteOptions { Preconditions = new Preconditions { Uid = claim.Uid } };
-        await writer.DeleteAsync(null, claims, "", ClusterIp, options, cancellationToken);
+        if (claim?.Spec?.ParentRef is not { Resource: "services", Namespace: Namespace, Name: Service })
+            return claim is null;
+        if (await reader.GetFreshAsync(ServiceResource.Descriptor, Namespace, Service, cancellationToken) is null)
+        {
+            var options = new DeleteOptions { Preconditions = new Preconditions { Uid = claim.Uid } };
+            await writer.DeleteAsync(null, claims, "", ClusterIp, options, cancellationToken);
+        }
+        return true;
     }
 
     private ServiceCIDR Range() => new()

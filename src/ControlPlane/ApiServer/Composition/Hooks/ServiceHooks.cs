@@ -16,7 +16,7 @@ public static class ServiceHooks
         IObjectWriter writer = services.GetRequiredService<IObjectWriter>();
         (string? address, int port) = Endpoint(options);
         var repair = new ServiceRepair(reader, writer, services.GetRequiredService<TimeProvider>(), log);
-        return [new KubernetesService(reader, writer, services.GetRequiredService<ServiceNetwork>(), address, port), repair];
+        return [new KubernetesService(reader, writer, services.GetRequiredService<ServiceNetwork>(), address, port, log), repair];
     }
 
     private static (string? Address, int Port) Endpoint(ApiServerOptions options)

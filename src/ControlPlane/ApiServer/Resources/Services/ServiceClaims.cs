@@ -21,8 +21,10 @@ internal sealed class ServiceClaims(RequestContext context, string ns, string se
 
     private readonly ServiceNetwork _network = ServiceNetwork.Of(context);
 
-    public ValueTask<bool> TryClaimIpAsync(Address address, CancellationToken cancellationToken) =>
-        TryCreateAsync(IPAddressResource.Descriptor, IpFamily.Text(address), cancellationToken);
+    /// <summary>The address of the API counts as taken even while <c>default/kubernetes</c> is missing.</summary>
+    public async ValueTask<bool> TryClaimIpAsync(Address address, CancellationToken cancellationToken) =>
+        ((ns, service) is ("default", "kubernetes") || !address.Equals(_network.ApiAddress))
+            && await TryCreateAsync(IPAddressResource.Descriptor, IpFamily.Text(address), cancellationToken);
 
     public ValueTask<bool> TryClaimPortAsync(int port, CancellationToken cancellationToken) =>
         TryCreateAsync(NodePortClaim.Descriptor, PortName(port), cancellationToken);

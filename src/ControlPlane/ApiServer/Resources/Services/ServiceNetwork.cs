@@ -5,7 +5,7 @@ namespace MiniKube.ControlPlane.ApiServer.Resources.Services;
 
 /// <summary>The ranges of cluster IPs and node ports. All API servers of a cluster must have the same.
 /// The lower part of each range is reserved for explicitly requested values until the upper part is full.</summary>
-/// <param name="ClusterIps">One range for each address family. The first address of the first one is that of the API itself.</param>
+/// <param name="ClusterIps">One range for each address family.</param>
 /// <param name="FirstNodePort">Inclusive.</param>
 /// <param name="LastNodePort">Inclusive.</param>
 public sealed record ServiceNetwork(IReadOnlyList<AddressRange> ClusterIps, int FirstNodePort, int LastNodePort)
@@ -16,6 +16,9 @@ public sealed record ServiceNetwork(IReadOnlyList<AddressRange> ClusterIps, int 
     public static ServiceNetwork Default { get; } = Parse("10.96.0.0/16", "30000-32767");
 
     public IReadOnlyList<IpFamily> Families => [.. ClusterIps.Select(r => r.Family)];
+
+    /// <summary>The address of the Service <c>default/kubernetes</c>.</summary>
+    public IPAddress ApiAddress => ClusterIps[0].Address(1);
 
     public int Ports => LastNodePort - FirstNodePort + 1;
 
