@@ -13,33 +13,23 @@ public sealed class AuthenticationConfigMap(AuthenticationOptions options, IObje
     private const string Namespace = "kube-system";
     private const string ConfigMapName = "extension-apiserver-authentication";
 
+    private readonly StandardObjects _standard = new(objects, writer);
+
     public string Name => "start-cluster-authentication-info-controller";
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var descriptor = objects.Resource("", "configmaps");
         var data = Data();
         if (data.Count == 0) return;
-        if (await objects.GetFreshAsync(descriptor, Namespace, ConfigMapName, cancellationToken) is not { } current)
+        var wanted = new ConfigMap
         {
-            var created = new ConfigMap
-            {
-                ApiVersion = "v1",
-                Kind = "ConfigMap",
-                Metadata = new ObjectMeta { Name = ConfigMapName, Namespace = Namespace },
-                Data = data,
-            };
-            await StartupWrites.CreateOnceAsync(writer, descriptor, ApiObject.Of(created), cancellationToken);
-        }
-        else if (!IsCurrent(current.As<ConfigMap>(), data))
-        {
-            await writer.UpdateAsync(null, descriptor, Namespace, ConfigMapName,
-                obj => obj.Set(obj.As<ConfigMap>() with { Data = data }), cancellationToken);
-        }
+            ApiVersion = "v1",
+            Kind = "ConfigMap",
+            Metadata = new ObjectMeta { Name = ConfigMapName, Namespace = Namespace },
+            Data = data,
+        };
+        await _standard.KeepAsync(objects.Resource("", "configmaps"), ApiObject.Of(wanted), ["data"], cancellationToken);
     }
-
-    private static bool IsCurrent(ConfigMap current, Dictionary<string, string> data) =>
-        current.Data?.Count == data.Count && data.All(d => current.Data.GetValueOrDefault(d.Key) == d.Value);
 
     private Dictionary<string, string> Data()
     {
