@@ -48,7 +48,7 @@ public static class DefaultSchemas
     internal static ObjectMeta Meta(string name) => new()
     {
         Name = name,
-        Annotations = new Dictionary<string, string> { ["apf.kubernetes.io/autoupdate-spec"] = "true" },
+        Annotations = new Dictionary<string, string> { [FlowBootstrap.AutoUpdate] = "true" },
     };
 
     private static FlowSchema Schema(string name, int precedence, string level, string? distinguisher,

@@ -6,10 +6,21 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Creates the default priority levels and flow schemas that do not exist.</summary>
+/// <summary>Creates the default priority levels and flow schemas, and restores the spec of those with the annotation for it.</summary>
 public sealed class FlowBootstrap(IObjectReader objects, IObjectWriter writer) : IStartupTask
 {
+    public const string AutoUpdate = "apf.kubernetes.io/autoupdate-spec";
+
+    // Validation protects the mandatory objects, except for the shares of the exempt level, which may be changed.
+    private readonly StandardObjects _standard = new(objects, writer)
+    {
+        MayUpdate = obj => !DefaultLevels.IsMandatory(obj.Metadata.Name)
+            && (string?)obj.Document["metadata"]?["annotations"]?[AutoUpdate] == "true",
+    };
+
     public string Name => "priority-and-fairness-config-producer";
+
+    public TimeSpan? Interval => TimeSpan.FromMinutes(1);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -22,7 +33,6 @@ public sealed class FlowBootstrap(IObjectReader objects, IObjectWriter writer) :
     {
         ResourceDescriptor descriptor = objects.Resource(FlowConfiguration.Group, resource);
         foreach (T item in defaults)
-            if (await objects.FindAsync(descriptor, "", item.Name, cancellationToken) is null)
-                await StartupWrites.CreateOnceAsync(writer, descriptor, ApiObject.Of(item), cancellationToken);
+            await _standard.KeepAsync(descriptor, ApiObject.Of(item), ["spec"], cancellationToken);
     }
 }

@@ -71,7 +71,7 @@ public sealed class FlowConfiguration(Func<ObjectSnapshot?> storedSchemas, Func<
 
     private List<CompiledSchema> Compile(List<FlowSchema> schemas, List<PriorityLevelConfiguration> levels)
     {
-        // A default applies unless there is another object of its name: every server creates the missing ones when it starts.
+        // A default applies unless there is another object of its name: every server creates the missing ones within a minute.
         levels.AddRange([.. DefaultLevels.All.ExceptBy(levels.Select(l => l.Name), d => d.Name)]);
         schemas.AddRange([.. DefaultSchemas.All.ExceptBy(schemas.Select(s => s.Name), d => d.Name)]);
         IReadOnlyList<PriorityLevel> dispatched = dispatcher.Configure(Limits(levels, seats));

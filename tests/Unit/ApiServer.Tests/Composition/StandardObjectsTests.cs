@@ -1,6 +1,7 @@
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
+using MiniKube.ControlPlane.ApiServer.FlowControl;
 
 namespace MiniKube.ApiServer.Tests.Composition;
 
@@ -41,5 +42,27 @@ public sealed class StandardObjectsTests
 
         async Task<string?> PublishedAsync() =>
             (string?)(await _objects.FindAsync(maps, "kube-system", Name, default))!.Parse()["data"]!["client-ca-file"];
+    }
+
+    [Theory]
+    [InlineData("workload-low", "limited", "true", 100)]
+    [InlineData("workload-low", "limited", "false", 7)]
+    [InlineData("exempt", "exempt", "true", 7)]
+    public async Task A_suggested_priority_level_is_restored_unless_its_annotation_forbids_it(string name, string type, string autoUpdate,
+        int shares)
+    {
+        var levels = _objects.Resource(FlowConfiguration.Group, "prioritylevelconfigurations");
+        var task = new FlowBootstrap(_objects, _objects);
+        await task.RunAsync(default);
+        await _objects.UpdateAsync(null, levels, "", name, level =>
+        {
+            level.Edit()["metadata"]!["annotations"]!["apf.kubernetes.io/autoupdate-spec"] = autoUpdate;
+            level.Edit()["spec"]![type]!["nominalConcurrencyShares"] = 7;
+        }, default);
+
+        await task.RunAsync(default);
+
+        var spec = (await _objects.FindAsync(levels, "", name, default))!.Parse()["spec"]!;
+        Assert.Equal(shares, (int)spec[type]!["nominalConcurrencyShares"]!);
     }
 }
