@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer;
 using MiniKube.Integration.Tests.Parts;
 
@@ -36,6 +37,24 @@ public sealed class StandardObjectTests
         await using RunningApiServer other = await RunningApiServer.StartAsync(etcd.Address, WithEndpoint);
         foreach (string collection in Collections.Where(c => !c.EndsWith("configmaps", StringComparison.Ordinal)))
             Assert.DoesNotContain("content-checksum", await other.ReadTextAsync(collection), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_system_priority_classes_cannot_be_deleted()
+    {
+        const string Classes = "/apis/scheduling.k8s.io/v1/priorityclasses";
+        await using EtcdProcess etcd = await EtcdProcess.StartAsync();
+        await using RunningApiServer server = await RunningApiServer.StartAsync(etcd.Address);
+        await server.SendAsync(HttpMethod.Post, Classes,
+            JsonNode.Parse("""{"apiVersion":"scheduling.k8s.io/v1","kind":"PriorityClass","metadata":{"name":"high"},"value":1}"""));
+        Assert.Equal(200, (await server.SendAsync(HttpMethod.Delete, $"{Classes}/high")).Code);
+
+        Answer refused = await server.SendAsync(HttpMethod.Delete, $"{Classes}/system-node-critical");
+        await server.SendAsync(HttpMethod.Delete, Classes);
+
+        Assert.Equal(403, refused.Code);
+        Assert.EndsWith("is a system priority class and cannot be deleted", (string)refused.Body["message"]!, StringComparison.Ordinal);
+        Assert.Equal(["system-cluster-critical", "system-node-critical"], (await server.GetAsync(Classes)).Names);
     }
 
     private static ApiServerOptions WithEndpoint(ApiServerOptions options) => options with { ControlPlaneEndpoint = "10.9.8.1:6443" };

@@ -1,3 +1,4 @@
+using MiniKube.ControlPlane.ApiServer.Resources.Scheduling;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Scheduling;
@@ -5,7 +6,8 @@ using MiniKube.Machinery.Api.Types.Scheduling;
 namespace MiniKube.ControlPlane.ApiServer.Admission;
 
 /// <summary>
-/// Resolves a pod's priority class to the number that the scheduler uses, and ensures that only one class is the default.
+/// Resolves a pod's priority class to the number that the scheduler uses, ensures that only one class is the default, and refuses
+/// the deletion of the system's classes.
 /// </summary>
 public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
 {
@@ -14,7 +16,8 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
 
     public string Name => PluginName;
 
-    public bool Handles(AdmissionOperation operation) => operation is AdmissionOperation.Create or AdmissionOperation.Update;
+    public bool Handles(AdmissionOperation operation) =>
+        operation is AdmissionOperation.Create or AdmissionOperation.Update or AdmissionOperation.Delete;
 
     public async ValueTask AdmitAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
@@ -35,7 +38,10 @@ public sealed class PriorityPlugin : IMutatingAdmission, IValidatingAdmission
 
     public async ValueTask ValidateAsync(AdmissionAttributes attributes, CancellationToken cancellationToken)
     {
-        if (!attributes.Is(Group, "priorityclasses") || attributes.Object?.As<PriorityClass>() is not { GlobalDefault: true } added) return;
+        if (!attributes.Is(Group, "priorityclasses")) return;
+        if (attributes.Operation == AdmissionOperation.Delete && PriorityClassStrategy.IsSystem(attributes.Name))
+            throw attributes.Forbidden("this is a system priority class and cannot be deleted");
+        if (attributes.Object?.As<PriorityClass>() is not { GlobalDefault: true } added) return;
         var other = await DefaultAsync(attributes, cancellationToken);
         if (other is not null && other.Name != added.Name)
             throw attributes.Forbidden($"PriorityClass {other.Name} is already marked as default. Only one default can exist");

@@ -30,6 +30,8 @@ public sealed class PriorityClassStrategy : TypedStrategy<PriorityClass>
 
     public override bool TracksGeneration => true;
 
+    public static bool IsSystem(string name) => System.ContainsKey(name);
+
     /// <summary>The generation stays at 1.</summary>
     public override void PrepareForUpdate(RequestContext c, ApiObject obj, ApiObject old)
     {
