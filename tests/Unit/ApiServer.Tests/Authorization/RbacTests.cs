@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization;
@@ -192,5 +193,25 @@ public class RbacTests
             Path = path,
         };
         Assert.Equal(allowed, (await new RbacAuthorizer(objects).AuthorizeAsync(attributes, default)).IsAllowed);
+    }
+
+    [Theory]
+    [InlineData("clusterroles", "system:aggregate-to-view", "metadata", """{"name":"system:aggregate-to-view"}""")]
+    [InlineData("clusterroles", "view", "aggregationRule", "null")]
+    [InlineData("clusterroles", "cluster-admin", "aggregationRule", """{"clusterRoleSelectors":[{"matchLabels":{"a":"b"}}]}""")]
+    [InlineData("clusterrolebindings", "system:discovery", "roleRef", """{"kind":"ClusterRole","name":"cluster-admin"}""")]
+    public async Task A_restart_restores_labels_aggregation_and_the_role_of_a_binding(string resource, string name, string member,
+        string edited)
+    {
+        var objects = new InMemoryObjects();
+        var descriptor = objects.Resource("rbac.authorization.k8s.io", resource);
+        await new RbacBootstrap(objects, objects).RunAsync(default);
+        var before = (await objects.FindAsync(descriptor, "", name, default))!.Parse();
+        await objects.UpdateAsync(null, descriptor, "", name, obj => obj.Edit()[member] = JsonNode.Parse(edited), default);
+
+        await new RbacBootstrap(objects, objects).RunAsync(default);
+
+        var after = (await objects.FindAsync(descriptor, "", name, default))!.Parse();
+        Assert.True(JsonNode.DeepEquals(before[member], after[member]), after.ToJsonString());
     }
 }

@@ -1,6 +1,8 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization.Rbac;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Resources.Validation;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -8,8 +10,9 @@ using MiniKube.Machinery.Api.Types.Rbac;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
-/// <summary>Creates the standard roles and bindings if they are missing, and adds the rules and subjects that an existing one lacks.
-/// Nothing is ever removed, and an object annotated <c>autoupdate: "false"</c> is left alone.</summary>
+/// <summary>Creates the standard roles and bindings if they are missing, and adds the rules, selectors, subjects, labels and annotations
+/// that an existing one lacks. A binding to another role is replaced. An object annotated <c>autoupdate: "false"</c> is left alone.
+/// </summary>
 public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) : IStartupTask
 {
     private const string ApiGroup = "rbac.authorization.k8s.io";
@@ -39,17 +42,49 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
         where T : class, IKubeObject
     {
         var descriptor = objects.Resource(ApiGroup, resource);
-        if ((await objects.FindAsync(descriptor, wanted.Namespace, wanted.Name, cancellationToken))?.As<T>() is not { } current)
+        T? current = (await objects.FindAsync(descriptor, wanted.Namespace, wanted.Name, cancellationToken))?.As<T>();
+        if (current?.Annotations.GetValueOrDefault(AutoUpdate) == "false")
+            return;
+        if (current is not null && RoleRefOf(current) != RoleRefOf(wanted)) // roleRef is immutable
+        {
+            var options = new DeleteOptions { Preconditions = new Preconditions { Uid = current.Uid } };
+            await writer.DeleteAsync(null, descriptor, wanted.Namespace, wanted.Name, options, cancellationToken);
+            current = null;
+        }
+        if (current is null)
             await StartupWrites.CreateOnceAsync(writer, descriptor, ApiObject.Of(wanted), cancellationToken);
-        else if (current.Annotations.GetValueOrDefault(AutoUpdate) != "false" && !ReferenceEquals(complete(current, wanted), current))
-            await writer.UpdateAsync(null, descriptor, wanted.Namespace, wanted.Name,
-                latest => latest.Set(complete(latest.As<T>(), wanted)), cancellationToken);
+        else if (!ReferenceEquals(complete(current, wanted), current) || MissingMetadata(current, wanted).Any())
+            await writer.UpdateAsync(null, descriptor, wanted.Namespace, wanted.Name, Update, cancellationToken);
+
+        void Update(ApiObject latest)
+        {
+            T completed = complete(latest.As<T>(), wanted);
+            latest.Set(completed);
+            foreach (var (member, entry) in MissingMetadata(completed, wanted))
+                (latest.Edit()["metadata"]![member] ??= new JsonObject())[entry.Key] = entry.Value;
+        }
     }
 
-    private static ClusterRole Complete(ClusterRole current, ClusterRole wanted) =>
-        wanted.AggregationRule is null && Missing(current.Rules, wanted.Rules) is { Count: > 0 } missing
-            ? current with { Rules = [.. current.Rules ?? [], .. missing] }
+    private static (string? Kind, string? Name) RoleRefOf(IKubeObject obj) =>
+        ((obj as RoleBinding)?.RoleRef ?? (obj as ClusterRoleBinding)?.RoleRef) is { } role ? (role.Kind, role.Name) : default;
+
+    private static IEnumerable<(string Member, KeyValuePair<string, string> Entry)> MissingMetadata(IKubeObject current,
+        IKubeObject wanted) => wanted.Labels.ExceptBy(current.Labels.Keys, l => l.Key).Select(l => ("labels", l))
+            .Concat(wanted.Annotations.ExceptBy(current.Annotations.Keys, a => a.Key).Select(a => ("annotations", a)));
+
+    private static ClusterRole Complete(ClusterRole current, ClusterRole wanted)
+    {
+        if (wanted.AggregationRule is null) // aggregation would replace the rules
+            return Missing(current.Rules, wanted.Rules) is var rules && (rules.Count > 0 || current.AggregationRule is not null)
+                ? current with { Rules = [.. current.Rules ?? [], .. rules], AggregationRule = null }
+                : current;
+        IReadOnlyList<LabelSelector> present = current.AggregationRule?.ClusterRoleSelectors ?? [];
+        List<LabelSelector> missing =
+            [.. wanted.AggregationRule.ClusterRoleSelectors!.Where(w => !present.Any(p => JsonEquality.Same(p, w)))];
+        return missing.Count > 0
+            ? current with { AggregationRule = new AggregationRule { ClusterRoleSelectors = [.. present, .. missing] } }
             : current;
+    }
 
     private static Role Complete(Role current, Role wanted) =>
         Missing(current.Rules, wanted.Rules) is { Count: > 0 } missing
