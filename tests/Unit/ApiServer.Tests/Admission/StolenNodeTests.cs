@@ -83,16 +83,20 @@ public sealed class StolenNodeTests
         await WriteNodeAsync(Node("{}", """{"providerID":"aws:///zone/i-1"}"""), null, Kubelet("n1"), null);
     }
 
-    /// <summary>It could take the name of an administrator's field manager, whose next apply would then remove the taints.</summary>
+    /// <summary>It could take the name of an administrator's field manager, whose next apply would then remove the taints, or
+    /// fill another's object with field managers.</summary>
     [Theory]
-    [InlineData("", "server-side apply")]
-    [InlineData("status", null)]
-    public Task A_node_can_only_apply_its_status(string subresource, string? refusal)
+    [InlineData("nodes", "", "server-side apply")]
+    [InlineData("nodes", "status", null)]
+    [InlineData("pods", "status", "server-side apply")]
+    [InlineData("persistentvolumeclaims", "status", "server-side apply")]
+    [InlineData("persistentvolumeclaims", "status", "server-side apply", LocalVolumes.Provisioner)]
+    public Task A_node_can_only_apply_its_status(string resource, string subresource, string? refusal, string? user = null)
     {
-        var usual = Context(_objects, "", "nodes");
+        var usual = Context(_objects, "", resource);
         var apply = new RequestContext
         {
-            User = Kubelet("n1"),
+            User = user is null ? Kubelet("n1") : User(user),
             Verb = "patch",
             IsApply = true,
             Resource = usual.Resource,
@@ -106,6 +110,18 @@ public sealed class StolenNodeTests
         var node = new ApiObject(Json(Node("{}")));
         return CheckAsync(_restriction, new() { Context = apply, Operation = AdmissionOperation.Update, Object = node, OldObject = node },
             refusal);
+    }
+
+    [Theory]
+    [InlineData(0, 2000, null)]
+    [InlineData(0, 9000, "larger than 8192 bytes")]
+    [InlineData(9000, 9000, null)]
+    public Task A_node_cannot_fill_the_status_of_a_claim(int before, int after, string? refusal)
+    {
+        static string Claim(int length) => $$"""
+            {"metadata":{"name":"c"},"status":{"conditions":[{"type":"a","status":"True","message":"{{new string('x', length)}}"}]} }
+            """;
+        return UpdateAsync("n1", "persistentvolumeclaims", Claim(after), Claim(before), refusal);
     }
 
     [Theory]

@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -19,6 +21,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
 {
     public const string PluginName = "NodeRestriction";
     private const string LeaseNamespace = "kube-node-lease";
+    private const int ClaimStatusBytes = 8 * 1024;
 
     public string Name => PluginName;
 
@@ -28,6 +31,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
     public async ValueTask ValidateAsync(AdmissionAttributes a, CancellationToken cancellationToken)
     {
         if (QuotaUsage.IsEvent(a.Resource.Type.GroupResource) && NodeIdentity.ActsForNode(a.User, a.Namespace)) CheckEvent(a);
+        if (NodeIdentity.IsNode(a.User) || a.User.Name == LocalVolumes.Provisioner) CheckApply(a);
         if (a.User.Name == LocalVolumes.Provisioner) await LocalVolumes.CheckAsync(a, cancellationToken);
         if (NodeIdentity.NameOf(a.User) is not { } node) return;
         if (node.Length == 0) throw a.Forbidden($"could not determine node from user \"{a.User.Name}\"");
@@ -54,6 +58,14 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         }
         // A finalizer would keep a deleted pod, and with it the node's access to its Secrets.
         if (AddsFinalizer(a)) throw a.Forbidden($"node \"{node}\" cannot add finalizers");
+    }
+
+    // Applies can add any number of field managers, until an object is too large for its owner to write. They could also give a Node's
+    // taints and labels to an administrator's field manager, whose next apply would remove them.
+    private static void CheckApply(AdmissionAttributes a)
+    {
+        if (a.Context.IsApply && (a.Resource.Group, a.Resource.Resource, a.Subresource) is not ("", "nodes", "status"))
+            throw a.Forbidden("a node can only use server-side apply for the status of its Node");
     }
 
     // Nodes can write Events in every namespace, and a finalizer would block the deletion of the namespace.
@@ -107,6 +119,11 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         if (a.Subresource != "status" || a.Operation != AdmissionOperation.Update) throw a.Forbidden("may only update PVC status");
         if (!JsonEquality.Same(Rest(a.Object!), Rest(a.OldObject!)))
             throw a.Forbidden($"node \"{node}\" is not allowed to update fields other than status.quantity and status.conditions");
+        // The size limit of a namespace does not apply to this write, but would keep the claim's owner from changing it afterwards.
+        if (StatusSize(a.Object!) > Math.Max(ClaimStatusBytes, StatusSize(a.OldObject!)))
+            throw a.Forbidden($"node \"{node}\" cannot make the status of a claim larger than {ClaimStatusBytes} bytes");
+
+        static int StatusSize(ApiObject obj) => obj.Document["status"] is JsonObject status ? ObjectCodec.ToBytes(status).Length : 0;
 
         static PersistentVolumeClaim Rest(ApiObject obj)
         {

@@ -32,9 +32,6 @@ internal static class OwnNode
             return;
         }
 
-        // The node could give its taints and labels to an administrator's field manager, whose next apply would remove them.
-        if (a.Context.IsApply && a.Subresource.Length == 0)
-            throw a.Forbidden($"node \"{node}\" can only use server-side apply for its status");
         if (now.Spec?.ConfigSource is not null && Differ(now, old, s => new NodeSpec { ConfigSource = s?.ConfigSource }))
             throw a.Forbidden($"node \"{node}\" is not allowed to update configSource to a new non-nil configSource");
         if (Differ(now, old, s => new NodeSpec { Taints = s?.Taints }))
