@@ -2,6 +2,7 @@ using System.Buffers;
 using Microsoft.AspNetCore.Http;
 using MiniKube.ControlPlane.ApiServer.Http;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
+using MiniKube.ControlPlane.ApiServer.Http.Protobuf;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Selectors;
@@ -15,6 +16,9 @@ public sealed class RequestCosts(CacheSet caches)
     private const int ObjectsPerSeat = 100;
     private const int BytesPerSeat = 16 * 1024;
     private const int MostSeats = 10;
+
+    /// <summary>More values than it takes to get <see cref="MostSeats"/>.</summary>
+    private const int MostValues = 15_000;
 
     /// <summary>The time that a seat is in use to send one event to ten watches.</summary>
     private static readonly TimeSpan EventWork = TimeSpan.FromMilliseconds(5);
@@ -36,7 +40,7 @@ public sealed class RequestCosts(CacheSet caches)
         if (query is null || name.Length > 0 || (c.Verb == "watch" && !query.ListsFirst))
         {
             StoredObject? stored = name.Length == 0 ? null : caches.For(c.Resource).Peek(c.Namespace, name);
-            return SeatsOfObject(Math.Max(SizeWithDefaults(c.Resource, request.ContentType, body), stored?.WeightedSize ?? 0));
+            return SeatsOfObject(Math.Max(SizeWithDefaults(c, request.ContentType, body), stored?.WeightedSize ?? 0));
         }
         int count = caches.For(c.Resource).Count;
         // With a selector, all objects may have to be searched to fill one page.
@@ -52,16 +56,25 @@ public sealed class RequestCosts(CacheSet caches)
             ? ""
             : FieldSelector.RequiredValue(query.FieldSelector, "metadata.name") ?? "";
 
-    private static int SizeWithDefaults(ResourceDescriptor resource, string? contentType, ReadOnlySpan<byte> body)
+    private static int SizeWithDefaults(RequestContext c, string? contentType, ReadOnlySpan<byte> body)
     {
+        ResourceDescriptor resource = c.Resource;
         long values = Math.Max(ObjectWeight.ValuesIn(body), body.CountAny(LineEnds));
         // One line can open many block lists. Most applies are JSON, which has none.
         if (body is not [(byte)'{', ..] && IsYaml(contentType))
             values = Math.Max(values, body.Count("- "u8) + body.Count("-\t"u8));
+        if (ProtobufBody.HasPrefix(body))
+            values = Math.Max(values, ValuesInProtobuf(c, body));
         if (values > 0 && resource.IsCustom)
             values = (values * resource.Schema.DefaultGrowth) + resource.Schema.DefaultValues;
         return ObjectWeight.SizeOf(body.Length, values);
     }
+
+    /// <summary>Other bodies may be of another kind. They are small, so it is enough to assume two bytes for each value.</summary>
+    private static int ValuesInProtobuf(RequestContext c, ReadOnlySpan<byte> body) =>
+        c is { Verb: "create" or "update", Subresource: "" or "status" }
+            ? ProtobufValues.InBody(body, c.Resource.Schema, MostValues)
+            : body.Length / 2;
 
     /// <summary>However small a request is, it may parse and copy the whole object, which then takes fifty times its size.</summary>
     internal static int SeatsOfObject(int bytes) => Math.Min(1 + (bytes / BytesPerSeat), MostSeats);

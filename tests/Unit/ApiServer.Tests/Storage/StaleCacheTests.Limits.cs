@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
@@ -63,6 +64,24 @@ public sealed partial class StaleCacheTests
         byte[] body = System.Text.Encoding.UTF8.GetBytes(string.Concat(Enumerable.Repeat("- - - - - - - - - - a\n", 500)));
 
         Assert.Equal(4, new RequestCosts(_storage.Caches).SeatsOf(http.Request, c, body));
+    }
+
+    [Theory]
+    [InlineData("", "1200", 4)] // empty containers
+    [InlineData("", "FF7F", 4)] // malformed
+    [InlineData("1000", "1200", 4)] // after a wrong wire type
+    [InlineData("72934E22904E", "4141", 4)] // packed supplementalGroups
+    [InlineData("1A904E", "4141", 1)] // one string
+    public void The_values_of_protobuf_are_counted(string start, string repeated, int seats)
+    {
+        RequestContext c = Requests.Context(new InMemoryObjects(), "", "pods");
+        byte[] spec = Convert.FromHexString(start + string.Concat(Enumerable.Repeat(repeated, 5000)));
+        byte[] body = [.. "k8s\0"u8, .. SecondField(SecondField(spec))];
+
+        Assert.Equal(seats, new RequestCosts(_storage.Caches).SeatsOf(new DefaultHttpContext().Request, c, body));
+
+        static byte[] SecondField(byte[] content) =>
+            [0x12, .. new Google.Protobuf.WellKnownTypes.BytesValue { Value = ByteString.CopyFrom(content) }.ToByteArray().AsSpan(1)];
     }
 
     [Fact]

@@ -239,7 +239,7 @@ public sealed class ProtobufReader
         return DateTimeOffset.FromUnixTimeSeconds(seconds).AddTicks(nanos / 100).UtcDateTime.ToString(format, CultureInfo.InvariantCulture);
     }
 
-    private static SchemaField? ByNumber(SchemaNode schema, int number, int inside)
+    internal static SchemaField? ByNumber(SchemaNode schema, int number, int inside)
     {
         foreach (SchemaField field in schema.Fields)
             if (field.Number == number && field.Inside == inside)
