@@ -23,6 +23,9 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
     /// <summary>Whether the definitions and the APIServices have been read since the server started.</summary>
     public Func<bool> IsComplete { get; set; } = static () => true;
 
+    /// <summary>Called for each resource that has been removed or replaced. Must not block.</summary>
+    public Action<ResourceDescriptor> OnRemoved { get; set; } = static _ => { };
+
     /// <summary>The error for requests that would find less than exists while <see cref="IsComplete"/> is false.</summary>
     internal static StatusException Incomplete() =>
         new(ApiErrors.ServiceUnavailable(NotInstalled).Status with { Details = new() { RetryAfterSeconds = 1 } });
@@ -57,5 +60,7 @@ public sealed class ServedResources(CacheSet caches, IReadOnlyList<ResourceDescr
             _current = next;
             caches.Retire(removed);
         }
+        foreach (ResourceDescriptor resource in removed)
+            OnRemoved(resource);
     }
 }

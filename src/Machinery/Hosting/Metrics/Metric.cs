@@ -20,6 +20,10 @@ public abstract class Metric(string name, string help, string type)
         WriteSeries(text);
     }
 
+    internal virtual void RemoveMatching((string Label, string Value)[] wanted)
+    {
+    }
+
     protected abstract void WriteSeries(StringBuilder text);
 
     /// <summary>Sorts an atomic copy, because LINQ's own copy fails if a series is added or removed meanwhile.</summary>
@@ -54,6 +58,15 @@ public abstract class LabelledMetric<TSeries>(string name, string help, string t
 
     /// <summary>Forgets a series whose subject is gone.</summary>
     public void Remove(params ReadOnlySpan<string> values) => _series.TryRemove(Key(values), out _);
+
+    internal override void RemoveMatching((string Label, string Value)[] wanted)
+    {
+        string[] parts = [.. wanted.Select(w => $",{w.Label}=\"{Escape(w.Value)}\",")];
+        foreach (var key in _series.Keys)
+        {
+            if (Array.TrueForAll(parts, part => $",{key},".Contains(part, StringComparison.Ordinal))) _series.TryRemove(key, out _);
+        }
+    }
 
     protected abstract TSeries Create();
 

@@ -42,6 +42,15 @@ public sealed class MetricRegistry
     public void Observe(string name, string help, string label, string value, Func<double> read) =>
         Add(name, () => new ObservedMetric(name, help, TypeOf(name))).Add($"{label}=\"{value}\"", read);
 
+    /// <summary>Removes the series that have all of these label values from every counter, gauge and histogram.</summary>
+    public void RemoveSeries(params (string Label, string Value)[] labels)
+    {
+        lock (_gate)
+        {
+            foreach (var metric in _metrics.Values) metric.RemoveMatching(labels);
+        }
+    }
+
     public string Render()
     {
         Metric[] metrics;

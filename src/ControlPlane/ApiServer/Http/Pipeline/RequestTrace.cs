@@ -8,6 +8,9 @@ namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 /// <summary>The data of one request for the log and the metrics.</summary>
 public sealed class RequestTrace(long start, Gauge streams)
 {
+    /// <summary>Kept, so that a series that has been removed meanwhile does not return with a negative value.</summary>
+    private MetricValue? _streams;
+
     public long Start { get; } = start;
 
     /// <summary>Whether this is a request that may last for hours.</summary>
@@ -29,16 +32,11 @@ public sealed class RequestTrace(long start, Gauge streams)
     {
         Verb = verb;
         Info = info;
-        CountStream(1);
+        _streams = IsStream ? streams.With(verb.ToUpperInvariant(), info.ResourceName) : null;
+        _streams?.Add(1);
     }
 
-    public void End() => CountStream(-1);
-
-    private void CountStream(int change)
-    {
-        if (IsStream)
-            streams.With(Verb.ToUpperInvariant(), Info.ResourceName).Add(change);
-    }
+    public void End() => _streams?.Add(-1);
 }
 
 /// <summary>Counts and logs requests under Kubernetes' metric names.</summary>

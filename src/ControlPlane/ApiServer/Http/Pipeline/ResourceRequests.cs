@@ -37,7 +37,7 @@ public sealed class ResourceRequests(
             return;
         }
         ResourceDescriptor? known = resources.Current.Find(info.Group, info.Version, info.ResourceName);
-        // Each name that is counted is a series of metrics for as long as the server runs, so names that a client has made up are not.
+        // Each name that is counted is a series of metrics, so names that a client has made up are not.
         if (known is not null && (info.Subresource.Length == 0 || known.Subresource(info.Subresource) is not null))
             trace.Describe(verb, info);
         Projection? projection = known is { Projections.Count: > 0 } ? FindProjection(http.Request, info, verb, known) : null;
