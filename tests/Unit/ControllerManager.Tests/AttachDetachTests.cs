@@ -98,6 +98,32 @@ public sealed class AttachDetachTests
         Assert.Single(Attachments(world));
     }
 
+    [Theory]
+    [InlineData("default", 1)]
+    [InlineData("other", 0)]
+    public async Task OnlyTheNamespaceOfItsClaimKeepsADiskWithoutItsPersistentVolumeAttached(string ns, int kept)
+    {
+        await using var before = new ControllerWorld();
+        await AddVolumeAsync(before);
+        await before.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await before.CreateAsync(User("first", "node-1"));
+        await before.UntilCachedAsync<VolumeAttachment>(_ => true);
+        await using var world = new ControllerWorld();
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-1" } });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "node-2" } });
+        var named = new ObjectMeta { Namespace = ns, Name = "data" };
+        await world.CreateAsync(new PersistentVolumeClaim { Metadata = named, Spec = new() { VolumeName = "data" } });
+        await world.CreateAsync(User("first", "node-1") with { Metadata = named });
+        await world.UntilCachedAsync<Node>(n => n.Name == "node-2");
+        await world.UntilCachedAsync<PersistentVolumeClaim>(_ => true);
+        await world.UntilCachedAsync<Pod>(_ => true);
+
+        await world.CreateAsync(before.All<VolumeAttachment>()[0]);
+        await UntilReconciledAsync(world);
+
+        Assert.Equal(kept, Attachments(world).Count());
+    }
+
     [Fact]
     public async Task AVolumeIsDetachedOnlyIfTheNodeHasNotChangedSinceItWasRead()
     {

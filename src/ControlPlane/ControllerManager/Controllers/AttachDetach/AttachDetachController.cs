@@ -19,6 +19,7 @@ public sealed class AttachDetachController : KeyedController
 {
     private const string ByNode = "node";
     private const string ByVolume = "volume";
+    private const string ClaimNamespace = "mk.dev/claim-namespace";
 
     /// <summary>After this time, the volume of a node that is not ready is detached although it may still be mounted.</summary>
     private static readonly TimeSpan UnmountTimeout = TimeSpan.FromMinutes(6);
@@ -84,10 +85,12 @@ public sealed class AttachDetachController : KeyedController
             v => _attachments.ByIndex(ByVolume, v.Name).Any(a => a.Spec?.NodeName != key));
     }
 
-    /// <summary>Whether a pod still needs the attachment although its PersistentVolume is missing, as while that is replaced.</summary>
+    /// <summary>Whether a pod still needs the attachment although its PersistentVolume is missing, as while that is replaced.
+    /// Any claim can name the volume, so only the namespace for which it was attached counts, if that is known.</summary>
     private bool IsLostButClaimed(VolumeAttachment attachment, string node) =>
         AttachmentPlan.VolumeOf(attachment) is { Length: > 0 } volume && _volumes.Get(volume) is null
         && _pods.OnNode(node).Any(pod => !pod.IsTerminal
+            && attachment.Annotations.GetValueOrDefault(ClaimNamespace, pod.Namespace) == pod.Namespace
             && PodClaim.Of(pod).Any(c => _claims.Get(pod.Namespace, c.Name)?.Spec?.VolumeName == volume));
 
     /// <summary>The volumes of a pod that must be attached.</summary>
@@ -112,20 +115,9 @@ public sealed class AttachDetachController : KeyedController
             if (all.Items.Any(a => a.Spec?.NodeName != node && AttachmentPlan.IsSameDisk(a, volume))) return false;
         }
 
-        var csi = volume.Spec!.Csi!;
-        var attachment = new VolumeAttachment
-        {
-            Metadata = new ObjectMeta { Name = VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, node) },
-            Spec = new VolumeAttachmentSpec
-            {
-                Attacher = csi.Driver,
-                NodeName = node,
-                Source = new VolumeAttachmentSource { PersistentVolumeName = volume.Name },
-            },
-        };
         try
         {
-            await client.CreateAsync(attachment, cancellationToken);
+            await client.CreateAsync(NewAttachment(volume, node), cancellationToken);
         }
         catch (StatusException e) when (e.IsAlreadyExists)
         {
@@ -133,6 +125,25 @@ public sealed class AttachDetachController : KeyedController
         }
 
         return true;
+    }
+
+    private static VolumeAttachment NewAttachment(PersistentVolume volume, string node)
+    {
+        var csi = volume.Spec!.Csi!;
+        return new VolumeAttachment
+        {
+            Metadata = new ObjectMeta
+            {
+                Name = VolumeAttachments.NameOf(csi.VolumeHandle, csi.Driver, node),
+                Annotations = new Dictionary<string, string> { [ClaimNamespace] = volume.Spec.ClaimRef?.Namespace ?? "" },
+            },
+            Spec = new VolumeAttachmentSpec
+            {
+                Attacher = csi.Driver,
+                NodeName = node,
+                Source = new VolumeAttachmentSource { PersistentVolumeName = volume.Name },
+            },
+        };
     }
 
     private async Task DetachAsync(VolumeAttachment attachment, CancellationToken cancellationToken)
