@@ -179,6 +179,24 @@ public sealed class StaleEndpointsTests
         Assert.Contains(world.All<Endpoints>(), e => e.Name == "replaced");
     }
 
+    /// <summary>As after a restore of the store to a time before the Service was created.</summary>
+    [Fact]
+    public async Task EndpointsOfAUserAreKeptIfTheirServiceIsOnlyMissingFromAList()
+    {
+        await using var world = new ControllerWorld();
+        await world.CreateAsync(new Endpoints { Metadata = Named("db") });
+        var service = await world.CreateAsync(new Service { Metadata = Named("db"), Spec = new ServiceSpec() });
+        await UntilReconciledAsync(world, "before");
+        await world.LagAsync("services");
+
+        await world.DeleteAsync(service);
+        world.Api.LoseEvents();
+        await UntilReconciledAsync(world, "listed");
+        await UntilReconciledAsync(world, "after");
+
+        Assert.Contains(world.All<Endpoints>(), e => e.Name == "db");
+    }
+
     /// <summary>Waits for the Endpoints of another Service, which is queued after all earlier work.</summary>
     private static async Task UntilReconciledAsync(ControllerWorld world, string marker)
     {

@@ -13,6 +13,7 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _dispatch = new();
     private readonly List<Handler> _handlers = [];
+    private readonly List<Handler> _deleteEventHandlers = [];
     private readonly Reflector<T> _reflector;
     private readonly ILogger _log;
     private readonly string _kind;
@@ -49,6 +50,13 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
     public void AddRelistHandler(Action relisted)
     {
         lock (_dispatch) _relisted += relisted;
+    }
+
+    /// <summary>The handler is called before the others, and only for a deletion that a watch reports, with the version of the deletion.
+    /// An object that is missing from a list may never have been deleted, if the store has been restored.</summary>
+    public void AddDeleteEventHandler(Action<T> deleted)
+    {
+        lock (_dispatch) _deleteEventHandlers.Add(new Handler(null, null, deleted));
     }
 
     public Task WaitForSyncAsync(CancellationToken cancellationToken) => _synced.Task.WaitAsync(cancellationToken);
@@ -104,7 +112,13 @@ public sealed class SharedInformer<T> : IInformer, IReflectorSink<T>
 
     private void Remove(string key, T? last = null)
     {
-        if (_cache.Remove(key) is { } known) Notify(last ?? known, null);
+        if (_cache.Remove(key) is not { } known) return;
+        if (last is not null)
+        {
+            foreach (var handler in _deleteEventHandlers) Notify(handler, last, null);
+        }
+
+        Notify(last ?? known, null);
     }
 
     private void Notify(T? before, T? after)

@@ -28,7 +28,7 @@ public sealed class EndpointsController : KeyedController
         var pods = Watch<Pod>();
         endpoints.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _endpoints, _pods) = (services.Lister, endpoints.Lister, pods.Lister);
-        services.AddHandler(deleted: s => _deletions[s.Key] = VersionOf(s));
+        services.AddDeleteEventHandler(s => _deletions[s.Key] = VersionOf(s));
         EnqueueOnChange(services);
         endpoints.AddHandler(EndpointsWritten, (_, now) => EndpointsWritten(now), e => Queue.Add(e.Key));
         Resync(endpoints, e => Queue.Add(e.Key));
