@@ -54,7 +54,7 @@ public sealed class FamilyRules(string clusterCidr, bool usesNftables, ICommandR
         return changed;
     }
 
-    /// <summary>Whether somebody else has emptied a table. The next write then starts from what the kernel holds.</summary>
+    /// <summary>Whether somebody else has changed the rules. The next write then starts from what the kernel holds.</summary>
     public async Task<bool> LostRulesAsync(CancellationToken cancellationToken) =>
         await _iptables.LostRulesAsync(cancellationToken) | await _nftables.LostRulesAsync(cancellationToken);
 }

@@ -28,7 +28,7 @@ internal static partial class ProxyLog
     [LoggerMessage(Level = LogLevel.Warning, Message = "Cannot read the pods of this node, so namespace limits omit new ones: {Problem}")]
     public static partial void LocalPodsNotRead(this ILogger log, string problem);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The tables were emptied by somebody else; writing all rules again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Somebody else has changed the rules; restoring them")]
     public static partial void RulesLost(this ILogger log);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Route to pods {Destination} via {Gateway}")]

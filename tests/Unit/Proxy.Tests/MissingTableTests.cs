@@ -25,6 +25,6 @@ public sealed class MissingTableTests
 
         public Task RestoreAsync(string script, CancellationToken cancellationToken) => Task.FromResult(Written += script);
 
-        public Task<bool> ChainExistsAsync(string table, string chain, CancellationToken cancellationToken) => Task.FromResult(true);
+        public Task<bool> HasRulesAsync(string table, string chain, CancellationToken cancellationToken) => Task.FromResult(true);
     }
 }

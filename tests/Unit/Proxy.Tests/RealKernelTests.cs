@@ -58,6 +58,40 @@ public sealed class RealKernelTests : IAsyncLifetime
         Assert.Contains("SOMEBODY-ELSE", left, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("-t nat -F", 1)]
+    [InlineData("-t filter -F", 1)]
+    [InlineData("-t mangle -F", 1)]
+    [InlineData("-t raw -F", 1)]
+    [InlineData("-t nat -D PREROUTING 1", IptablesSync.ChecksPerFullCheck)]
+    [InlineData("-t nat -D KUBE-SERVICES 1", IptablesSync.ChecksPerFullCheck)]
+    public async Task RulesThatSomebodyRemovesAreRestored(string command, int checks)
+    {
+        var (rules, sync) = (Everything("10.244.1.2"), new IptablesSync(new ProcessIptables(_node)));
+        await sync.ApplyAsync(rules, default);
+        var before = await ListAsync();
+        await _node.RequireAsync("iptables", command.Split(' '), null, default);
+
+        for (var i = 1; i < checks; i++) await sync.LostRulesAsync(default);
+        Assert.True(await sync.LostRulesAsync(default));
+        await sync.ApplyAsync(rules, default);
+
+        Assert.Equal(before, await ListAsync());
+
+        Task<string> ListAsync() => _node.RequireAsync("iptables", [.. command.Split(' ')[..2], "-S"], null, default);
+    }
+
+    [Fact]
+    public async Task ChangesToTheRulesOfOthersAreNotALoss()
+    {
+        var sync = new IptablesSync(new ProcessIptables(_node));
+        await _node.RequireAsync("iptables", ["-A", "INPUT", "-j", "ACCEPT"], null, default);
+        await sync.ApplyAsync(Everything("10.244.1.2"), default);
+        await _node.RequireAsync("iptables", ["-D", "INPUT", "-j", "ACCEPT"], null, default);
+        for (var i = 0; i < IptablesSync.ChecksPerFullCheck; i++) Assert.False(await sync.LostRulesAsync(default));
+        Assert.Single(Everything("10.244.1.2").Nat[RuleSet.Canary]!);
+    }
+
     [Fact]
     public async Task PoliciesPassThroughTheKernelAndBack()
     {

@@ -13,8 +13,8 @@ public interface IIptables
     /// <exception cref="CommandException">A line was refused; the block it is in changed nothing.</exception>
     Task RestoreAsync(string script, CancellationToken cancellationToken);
 
-    /// <summary>Whether the chain exists, without reading the table.</summary>
-    Task<bool> ChainExistsAsync(string table, string chain, CancellationToken cancellationToken);
+    /// <summary>Whether the chain exists and has a rule, without reading the table.</summary>
+    Task<bool> HasRulesAsync(string table, string chain, CancellationToken cancellationToken);
 }
 
 /// <summary>Runs the installed iptables programs (either variant, nft or legacy), waiting for other users' lock.</summary>
@@ -31,9 +31,9 @@ public sealed class ProcessIptables(ICommandRunner commands, IpFamily? family = 
     public Task RestoreAsync(string script, CancellationToken cancellationToken) =>
         commands.RequireAsync(_program + "-restore", ["-w", "5", "--noflush"], script, cancellationToken);
 
-    public async Task<bool> ChainExistsAsync(string table, string chain, CancellationToken cancellationToken)
+    public async Task<bool> HasRulesAsync(string table, string chain, CancellationToken cancellationToken)
     {
         var result = await commands.RunAsync(_program, ["-w", "5", "-t", table, "-S", chain, "1"], null, cancellationToken);
-        return result.ExitCode == 0;
+        return result.Output.Contains($"-A {chain} ", StringComparison.Ordinal);
     }
 }

@@ -8,8 +8,13 @@ namespace MiniKube.Node.Proxy.Iptables;
 /// <param name="tables">The tables to write; null for all.</param>
 public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tables = null)
 {
+    /// <summary>Reading a large table takes seconds, so most checks look only at the canary.</summary>
+    public const int ChecksPerFullCheck = 10;
+
     private readonly IReadOnlyList<string> _tables = tables ?? ["filter", "nat", "mangle", "raw"];
     private readonly Dictionary<string, SavedTable> _held = new(StringComparer.Ordinal);
+    private RuleSet? _applied;
+    private int _checks;
 
     /// <summary>Chains in the tables now, as far as known.</summary>
     public int HeldChains => _held.Values.Sum(t => t.Owned.Count);
@@ -19,6 +24,7 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     public async Task<int> ApplyAsync(RuleSet wanted, CancellationToken cancellationToken)
     {
         var changed = 0;
+        _applied = null;
         foreach (var table in _tables)
         {
             var held = await HeldAsync(table, cancellationToken);
@@ -29,17 +35,21 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
             _held[table] = Holding(table, wanted, held);
             changed += script.ChangedChains;
         }
+        _applied = wanted;
         return changed;
     }
 
-    /// <summary>Forgets what was written if somebody else emptied a table, and says whether that was so.</summary>
+    /// <summary>Forgets what was written if somebody else has changed our rules, and says whether that was so.</summary>
     public async Task<bool> LostRulesAsync(CancellationToken cancellationToken)
     {
+        var isFullCheck = ++_checks % ChecksPerFullCheck == 0;
         foreach (var table in _tables)
         {
-            if (!_held.TryGetValue(table, out var held) || !held.Owned.ContainsKey(RuleSet.Canary)
-                || await iptables.ChainExistsAsync(table, RuleSet.Canary, cancellationToken))
-                continue;
+            if (!_held.TryGetValue(table, out var held) || !held.Owned.ContainsKey(RuleSet.Canary)) continue;
+            var isIntact = isFullCheck && _applied is { } applied
+                ? await MatchesAsync(table, applied, cancellationToken)
+                : await iptables.HasRulesAsync(table, RuleSet.Canary, cancellationToken);
+            if (isIntact) continue;
             _held.Clear();
             return true;
         }
@@ -51,6 +61,12 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
     {
         _held.Clear();
         await ApplyAsync(RuleSet.Empty, cancellationToken);
+    }
+
+    private async Task<bool> MatchesAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
+    {
+        var saved = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken));
+        return RestoreScript.For(table, wanted.Table(table), wanted.Jumps, saved).Text.Length == 0;
     }
 
     private async Task<SavedTable> HeldAsync(string table, CancellationToken cancellationToken)

@@ -56,20 +56,19 @@ public sealed record Jump(string Table, string Chain, string Rule, bool Append =
 /// <summary>The chains and jumps of this program that the node's tables should hold, next to those of others.</summary>
 public sealed class RuleSet
 {
-    /// <summary>A chain in every table. When it is gone, somebody has emptied the table.</summary>
+    /// <summary>A chain with one rule in every table. When the rule is gone, somebody has flushed the table.</summary>
     public const string Canary = "KUBE-PROXY-CANARY";
 
-    /// <summary>Creates a rule set that contains only the canary chains.</summary>
-    public RuleSet(IpFamily family)
+    /// <summary>Creates a rule set that contains only the canary chains, or nothing.</summary>
+    public RuleSet(IpFamily family, bool withCanaries = true)
     {
         Family = family;
-        foreach (var table in (TableRules[])[Nat, Filter, Mangle, Raw]) table.Declare(Canary);
+        if (!withCanaries) return;
+        foreach (var table in (TableRules[])[Nat, Filter, Mangle, Raw]) table.Add(Canary, new Rule { Target = "RETURN" });
     }
 
-    private RuleSet() => Family = IpFamily.V4;
-
     /// <summary>A rule set without chains. Applying it removes all rules of the proxy.</summary>
-    public static RuleSet Empty => new();
+    public static RuleSet Empty => new(IpFamily.V4, withCanaries: false);
 
     public IpFamily Family { get; }
 

@@ -24,7 +24,7 @@ public sealed class ServiceRules(string clusterCidr, RuleSet rules, int healthCh
 
         RuleSet Of(ServicePortState port)
         {
-            var own = new RuleSet(all.Family);
+            var own = new RuleSet(all.Family, withCanaries: false);
             new ServiceRules(clusterCidr, own, healthCheckPort).Add(port);
             return own;
         }
