@@ -37,6 +37,31 @@ public sealed class LogRotationTests
         Assert.True(File.Exists(log));
     }
 
+    [Theory]
+    [InlineData("..")]
+    [InlineData("../..")]
+    [InlineData("../../..")]
+    public async Task A_log_whose_folder_has_been_deleted_is_opened_again(string folder)
+    {
+        await using var world = new WorkerWorld();
+        var (rotation, log) = await StartAsync(world);
+        Directory.Delete(Path.GetFullPath(folder, log), recursive: true);
+        await rotation.RunOnceAsync(default);
+        Assert.True(File.Exists(log));
+    }
+
+    [Fact]
+    public async Task No_log_folder_is_created_behind_a_link()
+    {
+        await using var world = new WorkerWorld();
+        var (rotation, log) = await StartAsync(world);
+        var (ofPod, elsewhere) = (Path.GetFullPath("../..", log), Directory.CreateDirectory(Path.GetFullPath("../../../../other", log)));
+        Directory.Delete(ofPod, recursive: true);
+        Directory.CreateSymbolicLink(ofPod, elsewhere.FullName);
+        await Assert.ThrowsAsync<IOException>(() => rotation.RunOnceAsync(default));
+        Assert.Empty(elsewhere.GetFileSystemInfos());
+    }
+
     private static async Task<(LogRotation Rotation, string Log)> StartAsync(WorkerWorld world)
     {
         world.Start(Pod(Container("main")));

@@ -20,8 +20,8 @@ public sealed class LogRotation(IContainerRuntime runtime, long maxBytes, int ma
             if (string.IsNullOrEmpty(path) || (new FileInfo(path) is { Exists: true } file && file.Length < maxBytes)) continue;
             try
             {
-                using var folder = ContainerFile.OpenFolder(path);
-                // If the log has been deleted, the runtime goes on writing to a file that nobody can read or measure.
+                using var folder = ContainerFile.OpenFolder(path, create: true);
+                // If the log or its folder has been deleted, the runtime goes on writing to a file that nobody can read or measure.
                 if (!File.Exists(path)) await runtime.ReopenContainerLogAsync(container.Id, cancellationToken);
                 else await RotateAsync(container.Id, folder, Path.GetFileName(path), cancellationToken);
             }

@@ -5,14 +5,18 @@ namespace MiniKube.Node.Kubelet.Files;
 /// is followed.</summary>
 public static class ContainerFile
 {
+    private const UnixFileMode FolderMode = (UnixFileMode)0b111_101_101;
+
     /// <summary>The folder that the file lies in.</summary>
+    /// <param name="create">Whether missing folders are created.</param>
     /// <exception cref="IOException">It does not exist, or a link is in the way.</exception>
-    public static Inode OpenFolder(string path)
+    public static Inode OpenFolder(string path, bool create = false)
     {
         var folder = Path.GetDirectoryName(path)!;
         var root = Path.GetDirectoryName(Path.GetDirectoryName(folder)) ?? "/";
+        if (create) Directory.CreateDirectory(root);
         using var trusted = Inode.At(root);
-        return InnerPath.Open(trusted, Path.GetRelativePath(root, folder), followLinks: false);
+        return InnerPath.Open(trusted, Path.GetRelativePath(root, folder), create ? FolderMode : null, followLinks: false);
     }
 
     /// <exception cref="IOException">It does not exist, is not a regular file, or the path has a link.</exception>
