@@ -169,13 +169,16 @@ public sealed class ProxyLoop
         if (!await table.ApplyAsync(plan, cancellationToken)) _queue.AddAfter(Routes, RouteRetry);
     }
 
-    /// <summary>Somebody may flush tables or routes behind our back (a firewall's reload): look for it now and then.</summary>
+    /// <summary>Somebody may flush tables, routes or addresses behind our back (a firewall's reload): look for it now and then.</summary>
     private async Task CheckAsync(CancellationToken cancellationToken)
     {
         _queue.AddAfter(Check, _options.IptablesSyncPeriod);
         _queue.Add(Routes);
-        if (!(await Task.WhenAll(_families.Select(f => f.LostRulesAsync(cancellationToken)))).Contains(true)) return;
-        _log.RulesLost();
-        _queue.Add(Rules);
+        if ((await Task.WhenAll(_families.Select(f => f.LostRulesAsync(cancellationToken)))).Contains(true))
+        {
+            _log.RulesLost();
+            _queue.Add(Rules);
+        }
+        await _addresses.RestoreAsync(cancellationToken);
     }
 }

@@ -5,6 +5,7 @@ using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Networking;
 using MiniKube.Node.Proxy.Commands;
 using MiniKube.Node.Proxy.Iptables;
+using MiniKube.Node.Proxy.LoadBalancers;
 using MiniKube.Node.Proxy.PodNetwork;
 using MiniKube.Node.Proxy.Policies;
 using MiniKube.Node.Proxy.Services;
@@ -144,6 +145,16 @@ public sealed class RealKernelTests : IAsyncLifetime
         Assert.Equal(wanted, await table.ListAsync(CancellationToken.None));
         await Assert.ThrowsAsync<CommandException>(() => table.ApplyAsync(new RoutePlan([], [refused, .. wanted]), CancellationToken.None));
         Assert.Empty(await table.ListAsync(CancellationToken.None));
+    }
+
+    [Fact]
+    public async Task AnAddressThatSomebodyRemovesIsRestored()
+    {
+        var addresses = new LoopbackAddresses(_node);
+        await addresses.ApplyAsync(["192.0.2.7"], default);
+        await _node.RequireAsync("ip", ["address", "del", "192.0.2.7/32", "dev", "lo"], null, default);
+        await addresses.RestoreAsync(default);
+        Assert.Equal(["192.0.2.7"], await addresses.ListAsync(default));
     }
 
     /// <summary>One Service of each sort, so that every form of rule passes through the kernel and back.</summary>

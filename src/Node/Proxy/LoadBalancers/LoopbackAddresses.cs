@@ -9,11 +9,13 @@ public sealed class LoopbackAddresses(ICommandRunner commands)
 {
     private const string Label = "lo:mk";
     private IReadOnlyList<string>? _held;
+    private IReadOnlyList<string> _wanted = [];
 
     /// <summary>Adds and removes addresses. Costs nothing if there is nothing to do.</summary>
     /// <exception cref="CommandException">An address was refused.</exception>
     public async Task ApplyAsync(IReadOnlyList<string> wanted, CancellationToken cancellationToken)
     {
+        _wanted = wanted;
         var held = _held ?? await ListAsync(cancellationToken);
         _held = null;
         // Somebody may have added it by hand.
@@ -21,6 +23,15 @@ public sealed class LoopbackAddresses(ICommandRunner commands)
             await IpAsync(["replace", address + "/32", "dev", "lo", "label", Label], cancellationToken);
         foreach (var address in held.Except(wanted)) await IpAsync(["del", address + "/32", "dev", "lo"], cancellationToken);
         _held = wanted;
+    }
+
+    /// <summary>Adds the addresses again that somebody else has removed.</summary>
+    /// <exception cref="CommandException">An address was refused.</exception>
+    public async Task RestoreAsync(CancellationToken cancellationToken)
+    {
+        if (_wanted.Count == 0) return;
+        _held = null;
+        await ApplyAsync(_wanted, cancellationToken);
     }
 
     public async Task<IReadOnlyList<string>> ListAsync(CancellationToken cancellationToken)
