@@ -66,6 +66,28 @@ public sealed class ProjectedLimitTests
         FolderRemoval.Remove(paths.Root);
     }
 
+    [Fact]
+    public async Task A_file_that_is_deleted_on_the_node_is_written_again()
+    {
+        await using var world = new WorkerWorld();
+        world.Start(Pod(Container("main") with { VolumeMounts = [new VolumeMount { Name = "v", MountPath = "/v" }] })
+            .With(s => s with { Volumes = [new Volume { Name = "v", ConfigMap = new() { Name = "cfg" } }] }));
+        await world.SeeAsync(s => s.Phase == "Running");
+        var file = Path.Combine(world.Runtime.LastContainer!.Mounts.Single(m => m.ContainerPath == "/v").HostPath, "..data", "k");
+        File.Delete(file);
+
+        world.Time.Advance(300);
+        // The first look may belong to an earlier round, and the third shows that the second round has ended.
+        for (var round = 0; round < 3; round++)
+        {
+            var look = world.Runtime.Listed;
+            world.Worker.Wake();
+            await look.WaitAsync(TimeSpan.FromSeconds(20));
+        }
+
+        Assert.Equal("v", await File.ReadAllTextAsync(file));
+    }
+
     /// <summary>Returns a ConfigMap once, and then refuses it or reports it as deleted.</summary>
     private sealed class RefusingSources(bool isDeleted) : IReferencedObjects, ITokenSource
     {

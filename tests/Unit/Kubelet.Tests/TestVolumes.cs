@@ -7,12 +7,15 @@ internal static class TestVolumes
 {
     public static VolumeManager Manager(KubeletPaths paths, params IVolumeType[] types) => Manager(paths, new StoredObjects(), types);
 
+    public static VolumeManager Manager(KubeletPaths paths, StoredObjects objects, params IVolumeType[] types) =>
+        Manager(paths, objects, TimeProvider.System, types);
+
     /// <summary>Begins with what an earlier manager of the same folder has recorded, as a restarted kubelet does.</summary>
-    public static VolumeManager Manager(KubeletPaths paths, StoredObjects objects, params IVolumeType[] types)
+    public static VolumeManager Manager(KubeletPaths paths, StoredObjects objects, TimeProvider time, params IVolumeType[] types)
     {
         var records = new VolumeRecords(paths, NullLogger.Instance);
         if (Directory.Exists(paths.VolumeRecords)) records.Load();
-        return new VolumeManager(types, new ClaimResolver(objects, () => null), records, paths, TimeProvider.System);
+        return new VolumeManager(types, new ClaimResolver(objects, () => null), records, paths, time);
     }
 }
 

@@ -267,7 +267,7 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
         {
             Runtime = Runtime,
             State = new RuntimeStateReader(Runtime, _ => false),
-            Volumes = TestVolumes.Manager(paths, plugin, new EmptyDirType(paths)),
+            Volumes = TestVolumes.Manager(paths, new StoredObjects(), Time, plugin, new EmptyDirType(paths)),
             Starter = new ContainerStarter(Runtime, Images, new ImageCheck(ImageFiles, paths), new EnvironmentBuilder(this), this, Configs,
                 new EnvironmentCheckpoint(paths), starts, hooks, probes, this, paths, node, ids,
                 new SubPathMonitor(paths, TimeProvider.System, NullLogger.Instance), disks, killer),

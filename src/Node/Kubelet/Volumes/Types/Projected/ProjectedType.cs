@@ -16,6 +16,9 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
     /// <summary>Shorter than the two minutes that the shortest-lived token has left when it is due for renewal.</summary>
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>No event reports that somebody has deleted or edited the files on the node.</summary>
+    private static readonly TimeSpan RepairInterval = TimeSpan.FromMinutes(5);
+
     public PodBudget Budget { get; init; } = new(Subject, guaranteed: 2 * 1024 * 1024, MaxPodBytes, perNamespace: 2 * MaxPodBytes);
 
     public string Name => "kubernetes.io/projected";
@@ -42,7 +45,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         var projection = Projection(context.Source.Volume)!;
         try
         {
-            var content = new Content();
+            var content = new Content { RefreshAt = context.Now + RepairInterval };
             foreach (var source in projection.Sources ?? [])
                 await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
             if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem) throw new VolumeException(problem);
@@ -76,7 +79,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
         public Dictionary<string, VolumeFile> Files { get; } = new(StringComparer.Ordinal);
 
-        public DateTimeOffset? RefreshAt { get; set; }
+        public DateTimeOffset RefreshAt { get; set; }
 
         /// <summary>The size of all added files, including those that were replaced later.</summary>
         public long Bytes { get; private set; }
@@ -125,7 +128,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         {
             var (file, refresh) = await sources.TokenAsync(pod, wanted, mode, cancellationToken);
             content.Add([KeyValuePair.Create(wanted.Path, file)]);
-            if (content.RefreshAt is null || refresh < content.RefreshAt) content.RefreshAt = refresh;
+            if (refresh < content.RefreshAt) content.RefreshAt = refresh;
         }
         if (source.ClusterTrustBundle is not null) throw new VolumeException("ClusterTrustBundle projection is not supported on this node");
         if (source.PodCertificate is not null) throw new VolumeException("PodCertificate projection is not supported on this node");
