@@ -26,7 +26,10 @@ public sealed class StatusException : Exception
     /// <summary>How long the server asks the client to wait before it tries again, or null.</summary>
     public TimeSpan? RetryAfter => Status.Details?.RetryAfterSeconds is > 0 and var s ? TimeSpan.FromSeconds(s) : null;
 
-    public bool IsNotFound => Is(StatusReason.NotFound, HttpStatusCode.NotFound);
+    /// <summary>False for the refusal of an admission webhook, which can have any code: the object exists, and was not changed. Only
+    /// the message identifies such a refusal, here and in Kubernetes.</summary>
+    public bool IsNotFound =>
+        Is(StatusReason.NotFound, HttpStatusCode.NotFound) && !Message.StartsWith("admission webhook \"", StringComparison.Ordinal);
 
     public bool IsAlreadyExists => Reason == StatusReason.AlreadyExists;
 

@@ -49,6 +49,17 @@ public sealed class WebhookTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("")]
+    [InlineData("NotFound")]
+    public async Task A_refusal_with_404_keeps_its_code_but_does_not_mean_that_the_object_is_gone(string reason)
+    {
+        _answer = (_, _) => Requests.Json($$"""{"allowed":false,"status":{"code":404,"reason":"{{reason}}"} }""");
+        Register("validating", "a");
+        var refusal = await Assert.ThrowsAsync<StatusException>(() => ValidateAsync(Write()));
+        Assert.Equal((404, reason, false), (refusal.Code, refusal.Reason, refusal.IsNotFound));
+    }
+
+    [Theory]
     [InlineData("""{"status":{"message":"LONG","reason":"LONG","details":{"name":"LONG"},"unknown":"LONG"}}""")]
     [InlineData("""{"allowed":true,"patch":"W10=","patchType":"LONG"}""")]
     public async Task An_error_does_not_quote_a_long_response(string response)

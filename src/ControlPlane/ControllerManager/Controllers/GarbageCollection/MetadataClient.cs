@@ -39,7 +39,7 @@ internal sealed class MetadataClient(KubeClient client)
         {
             await client.Metadata(target.Resource).DeleteAsync(target.Namespace, target.Name, options, cancellationToken);
         }
-        catch (StatusException e) when (e.Code == 404)
+        catch (StatusException e) when (e.IsNotFound)
         {
             // Already gone.
         }
@@ -64,7 +64,7 @@ internal sealed class MetadataClient(KubeClient client)
             await client.Metadata(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
                 new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
-        catch (StatusException e) when (e.Code == 404)
+        catch (StatusException e) when (e.IsNotFound)
         {
             // Already gone.
         }
