@@ -12,6 +12,9 @@ public sealed class OtherVersionTests : IAsyncLifetime
     private const string App = "/apis/example.com/v1/namespaces/default/apps/a";
     private const string AppV2 = "/apis/example.com/v2/namespaces/default/apps/a";
     private const string Spec = """{"replicas":1,"image":"i"}""";
+    private const string AbsentWebhook = """
+        {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}}}}
+        """;
 
     private EtcdProcess _etcd = null!;
     private RunningApiServer _server = null!;
@@ -71,9 +74,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
     [InlineData("Fail", 403)]
     public async Task A_parameter_that_cannot_be_converted_is_subject_to_the_failure_policy(string failurePolicy, int code)
     {
-        await DefineAndCreateAsync(conversion: """
-            {"strategy":"Webhook","webhook":{"conversionReviewVersions":["v1"],"clientConfig":{"service":{"namespace":"a","name":"b"}}}}
-            """);
+        await DefineAndCreateAsync(conversion: AbsentWebhook);
         await LabelByPolicyAsync("v1",
             $$""" "failurePolicy":"{{failurePolicy}}","paramKind":{"apiVersion":"example.com/v2","kind":"App"}, """,
             """ ,"paramRef":{"name":"a","parameterNotFoundAction":"Deny"} """);
@@ -81,6 +82,23 @@ public sealed class OtherVersionTests : IAsyncLifetime
         Answer patched = await _server.SendAsync(HttpMethod.Patch, App, JsonNode.Parse("""{"spec":{"image":"j"}}"""), Merge);
 
         Assert.Equal(code, patched.Code);
+    }
+
+    [Fact]
+    public async Task Metadata_can_be_listed_and_watched_without_the_webhook()
+    {
+        const string Apps = "/apis/example.com/v2/apps";
+        const string Metadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
+        const string MetadataList = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1";
+        await DefineAndCreateAsync(conversion: AbsentWebhook);
+
+        Answer list = await _server.SendAsync(HttpMethod.Get, $"{Apps}?skipConversion=true", accept: MetadataList);
+        JsonObject watched = (await _server.WatchAsync($"{Apps}?skipConversion=true&watch=true", Metadata).FirstAsync()).Object;
+
+        Assert.Equal("a", (string?)list.Body["items"]?[0]!["metadata"]!["name"]);
+        Assert.Equal("a", (string?)watched["metadata"]!["name"]);
+        Assert.Equal(500, (await _server.SendAsync(HttpMethod.Get, Apps, accept: MetadataList)).Code);
+        Assert.Equal(500, (await _server.GetAsync($"{Apps}?skipConversion=true")).Code);
     }
 
     private static string Scale(int replicas) =>

@@ -119,9 +119,11 @@ public sealed class RunningApiServer : IAsyncDisposable
     };
 
     /// <summary>The events of a watch, until it ends.</summary>
-    public async IAsyncEnumerable<(string Type, JsonObject Object)> WatchAsync(string path)
+    public async IAsyncEnumerable<(string Type, JsonObject Object)> WatchAsync(string path, string? accept = null)
     {
-        using HttpResponseMessage response = await _http.GetAsync(path, HttpCompletionOption.ResponseHeadersRead);
+        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Version = _http.DefaultRequestVersion };
+        if (accept is not null) request.Headers.Accept.ParseAdd(accept);
+        using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync());
         while (await lines.ReadLineAsync() is { } line)
         {

@@ -25,6 +25,15 @@ public sealed class OrphaningTests
             : null);
     }
 
+    [Fact]
+    public async Task A_dependent_is_seen_before_it_has_been_converted() => await OrphanAsync(request =>
+    {
+        var url = request.RequestUri!;
+        if (url.Segments[^1] != "secrets" || url.Query.Contains("skipConversion=true", StringComparison.Ordinal)) return null;
+        var notYet = url.Query.Contains("watch", StringComparison.Ordinal) ? "" : """{"items":[]}""";
+        return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(notYet) };
+    });
+
     /// <param name="answer">Gets the requests for Secrets. Null passes one on.</param>
     private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer)
     {

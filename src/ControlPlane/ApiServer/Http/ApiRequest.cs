@@ -43,6 +43,11 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
         AcceptHeader.Negotiate(Http.Request.Headers.Accept, WantsPretty, forms, HasProtobuf)
             ?? throw ApiErrors.NotAcceptable(AcceptHeader.Served(HasProtobuf));
 
+    /// <summary>Whether a list or watch of metadata asks for it as it is stored. A conversion webhook can change only labels and
+    /// annotations, so clients that ignore these need not depend on it.</summary>
+    public bool SkipsConversion(ResponseFormat format) =>
+        format.Form == ObjectForm.PartialMetadata && ListQuery.Flag(Http.Request.Query, "skipConversion");
+
     /// <summary>Custom resources have no field numbers.</summary>
     private bool HasProtobuf => !Resource.Schema.IsStructural;
 

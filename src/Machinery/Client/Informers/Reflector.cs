@@ -31,11 +31,15 @@ public sealed record ReflectorScope(string? Namespace = null, string? FieldSelec
     /// <inheritdoc cref="ListOptions.Projection"/>
     public string? Projection { get; init; }
 
+    /// <inheritdoc cref="ListOptions.SkipConversion"/>
+    public bool SkipConversion { get; init; }
+
     /// <summary>Whether the first list must be current. Otherwise it can come from the cache of a server that is cut off from the store.
     /// </summary>
     public bool StartsCurrent { get; init; }
 
-    internal ListOptions Options => new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection };
+    internal ListOptions Options =>
+        new() { FieldSelector = FieldSelector, LabelSelector = LabelSelector, Projection = Projection, SkipConversion = SkipConversion };
 }
 
 /// <summary>Lists a resource once, then watches it. A broken watch resumes from the last version seen. The resource is listed again only

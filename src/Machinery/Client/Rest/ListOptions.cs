@@ -10,6 +10,9 @@ public sealed record ListOptions
     /// <summary>Asks for a part of the fields, such as <c>network</c> for pods. Kubernetes' own API server sends all.</summary>
     public string? Projection { get; init; }
 
+    /// <summary>Asks for metadata as it is stored, without waiting for a conversion webhook. Kubernetes ignores it.</summary>
+    public bool SkipConversion { get; init; }
+
     public string? ResourceVersion { get; init; }
 
     /// <summary><c>Exact</c> or <c>NotOlderThan</c>; only for lists.</summary>

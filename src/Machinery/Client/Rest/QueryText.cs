@@ -11,6 +11,7 @@ internal static class QueryText
         ("labelSelector", options?.LabelSelector),
         ("fieldSelector", options?.FieldSelector),
         ("projection", options?.Projection),
+        ("skipConversion", options?.SkipConversion == true ? "true" : null),
         ("resourceVersion", options?.ResourceVersion),
         ("resourceVersionMatch", options?.ResourceVersionMatch),
         ("limit", Number(options?.Limit)),

@@ -15,7 +15,7 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
     public async Task HandleAsync(ApiRequest request, ListQuery query)
     {
         ResponseFormat format = request.Format(forms: true);
-        ListPage page = await PageAsync(request, query);
+        ListPage page = await PageAsync(request, query, request.SkipsConversion(format));
         page.CheckComplete(query);
         if (request.Projection is { } projection)
             page = page with { Items = [.. page.Items.Select(projection.Of)] };
@@ -29,11 +29,13 @@ public sealed class ListVerb(CacheSet caches, Compactor compactor, SlowReaders r
     }
 
     /// <summary>The requested objects, at one revision. The page can end early; see <see cref="ListPage.CheckComplete"/>.</summary>
-    public async ValueTask<ListPage> PageAsync(ApiRequest request, ListQuery query)
+    public async ValueTask<ListPage> PageAsync(ApiRequest request, ListQuery query, bool skipsConversion = false)
     {
         Selection.Check(query);
         ObjectFilter filter = Selection.Filter(request, query);
         ListPage page = await FindAsync(request, query, filter);
+        if (skipsConversion && !filter.NeedsConversion)
+            return page;
         IReadOnlyList<StoredObject> served = await request.Resource.ToServedPrefixAsync(page.Items, request.Aborted);
         if (served.Count < page.Items.Count)
             page = page with { Continue = new ContinueToken(page.Revision, filter.After(served[^1])).Encode(), Remaining = null };

@@ -25,6 +25,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
 
     public string Connection => request.Http.Connection.Id;
 
+    public bool SkipsConversion { get; } = request.SkipsConversion(format);
+
     public bool IsOpen => !request.Aborted.IsCancellationRequested;
 
     /// <summary>The revision up to which the client has received all events.</summary>
@@ -67,7 +69,8 @@ internal sealed class WatchStream(ApiRequest request, ResponseFormat format, Obj
                 return;
             item = selected;
         }
-        StoredObject served = await request.Resource.ToServedAsync(item.Object!, request.Aborted);
+        await item.Object!.LoadAsync().WaitAsync(request.Aborted);
+        StoredObject served = SkipsConversion ? item.Object : await request.Resource.ToServedAsync(item.Object, request.Aborted);
         served = request.Projection?.Of(served) ?? served;
         bool isCopied = _protobuf is not null || format.Form != ObjectForm.Full;
         if (isCopied && served.Json.Length > BodySender.PieceBytes && request.Share is { } share)

@@ -87,7 +87,7 @@ public sealed class WatchVerb(CacheSet caches, TimeProvider time, ServerLifetime
             long bytes = first.Sum(CacheWatcher.SizeOf);
             using IDisposable? tracked = readers.Track(request, () => bytes + watcher.HeldBytes);
             // Convert in batches up to the memory limit. The remaining objects are converted as they are sent.
-            if (request.Resource.StoredAs?.Converter is not null)
+            if (request.Resource.StoredAs?.Converter is not null && !output.SkipsConversion)
                 await request.Resource.ToServedPrefixAsync([.. first.Select(i => i.Object).OfType<StoredObject>()], stop);
             foreach (WatchItem item in first)
                 await output.WriteAsync(item);

@@ -12,6 +12,9 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
 internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
+
+    /// <summary>A dependent that a conversion webhook holds back would be deleted instead of orphaned.</summary>
+    private static readonly ReflectorScope Scope = new() { SkipConversion = true };
     private readonly GroupLimits? _limits;
     private readonly Action<PartialObject> _seen;
     private readonly Action<string> _gone;
@@ -103,7 +106,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(_stop.Token);
             _pause = attempt.Cancel;
-            await new Reflector<PartialObject>(objects, new ReflectorScope(), this, time, _log).RunAsync(attempt.Token);
+            await new Reflector<PartialObject>(objects, Scope, this, time, _log).RunAsync(attempt.Token);
             await Task.Delay(Pause, time, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
