@@ -47,6 +47,21 @@ public static class VersionConversion
             : await ConvertOnceAsync(resource, converter, obj, cancellationToken);
     }
 
+    /// <summary>The same without a remembered conversion. The webhook may have been repaired since, and a write would store its mistake.
+    /// </summary>
+    /// <param name="sharesGrown">Whether to use a large result that other requests have in memory.</param>
+    public static ValueTask<StoredObject> ToServedAfreshAsync(this ResourceDescriptor resource, StoredObject obj, bool sharesGrown,
+        CancellationToken cancellationToken)
+    {
+        if (resource.StoredAs?.Converter is not null)
+        {
+            Converted.Remove(obj);
+            if (!sharesGrown)
+                Grown.Remove(obj);
+        }
+        return resource.ToServedAsync(obj, cancellationToken);
+    }
+
     /// <exception cref="StatusException">413: the converted objects exceed <see cref="ConvertedList.MaxGrownBytes"/>.</exception>
     public static async ValueTask<IReadOnlyList<StoredObject>> ToServedAsync(this ResourceDescriptor resource,
         IReadOnlyList<StoredObject> objects, CancellationToken cancellationToken)

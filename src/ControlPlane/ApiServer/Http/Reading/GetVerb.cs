@@ -26,7 +26,7 @@ public sealed class GetVerb(CacheSet caches)
         string? stale = await FreshenAsync(request, cache, version);
         var (ns, name) = (request.Context.Namespace, request.Context.Name);
         if (cache.Snapshot().Find(ns, name) is { } found)
-            return await request.Resource.ToServedAsync(found, request.Aborted);
+            return await request.Resource.ToServedAfreshAsync(found, sharesGrown: true, request.Aborted);
         // A client that learns that an object does not exist may delete its dependents.
         if (stale is not null)
             throw CacheSet.Unconfirmed(stale);

@@ -40,7 +40,7 @@ public sealed partial class ObjectRegistry(
         DocumentRules.Hold(c, plain.Value.Span);
         StoredObject? cached = resource.IsCustom ? cache.Peek(ns, name) : null;
         ApiObject obj = cached?.ResourceVersion == revision
-            ? (await resource.ToServedAsync(cached, cancellationToken)).ToObject()
+            ? (await resource.ToServedAfreshAsync(cached, sharesGrown: false, cancellationToken)).ToObject()
             : await resource.ToServedAsync(ObjectCodec.Read(resource, plain.Value.Span, revision), cancellationToken);
         obj.NeedsRewrite = (caches.Encryption.Covers(resource) && plain.Key != caches.Encryption.CurrentKey(resource))
             || (resource.StoredAs?.Version is { } version && JsonMember.Text(plain.Value.Span, "apiVersion"u8) != version);
@@ -194,7 +194,7 @@ public sealed partial class ObjectRegistry(
         throw ApiErrors.Timeout("request did not complete within requested timeout: the object keeps changing");
 
         async ValueTask<ApiObject?> CachedAsync() => cache.Snapshot().Find(ns, name) is { } found
-            ? (await c.Resource.ToServedAsync(found, cancellationToken)).ToObject()
+            ? (await c.Resource.ToServedAfreshAsync(found, sharesGrown: false, cancellationToken)).ToObject()
             : null;
     }
 }

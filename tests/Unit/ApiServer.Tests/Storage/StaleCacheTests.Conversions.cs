@@ -1,0 +1,100 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using MiniKube.ApiServer.Tests.Fakes;
+using MiniKube.ControlPlane.ApiServer.Http;
+using MiniKube.ControlPlane.ApiServer.Http.Reading;
+using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.ControlPlane.ApiServer.Storage;
+using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+
+namespace MiniKube.ApiServer.Tests.Storage;
+
+/// <summary>ConfigMaps are also served as v2, and the cache remembers their conversions.</summary>
+public sealed partial class StaleCacheTests
+{
+    [Fact]
+    public async Task A_write_does_not_store_the_mistake_of_a_webhook_that_has_been_repaired()
+    {
+        ResourceDescriptor v2 = await ConvertWronglyOnceAsync();
+        var request = new UpdateRequest
+        {
+            Namespace = "default",
+            Name = "cached",
+            KeepsVersion = true,
+            Change = old =>
+            {
+                old!.Edit()["data"]!["y"] = "new";
+                return ValueTask.FromResult(old);
+            },
+        };
+
+        await _storage.Registry.UpdateAsync(Context(v2, "patch"), request, NoAdmission.Instance, default);
+
+        Assert.Equal("""{"x":"off","y":"new"}""", (await StoredAsync("cached"))["data"]!.ToJsonString());
+    }
+
+    [Fact]
+    public async Task A_get_does_not_repeat_the_mistake_of_a_webhook_that_has_been_repaired()
+    {
+        ResourceDescriptor v2 = await ConvertWronglyOnceAsync();
+        var http = new DefaultHttpContext { Request = { QueryString = new("?resourceVersion=0") } };
+
+        StoredObject found = await new GetVerb(_storage.Caches).FindAsync(new ApiRequest(http, default, Context(v2, "get"), []));
+
+        Assert.Equal("off", Value(found.Parse()));
+    }
+
+    private async Task<ResourceDescriptor> ConvertWronglyOnceAsync()
+    {
+        var converter = new Converter { OnConversion = obj => obj["data"]!["x"] = "wrong" };
+        var (v2, cached) = await ServeAsync(converter);
+        Assert.Equal("wrong", Value((await v2.ToServedAsync(cached, default)).Parse()));
+        converter.OnConversion = _ => { };
+        return v2;
+    }
+
+    private async Task<(ResourceDescriptor V2, StoredObject Cached)> ServeAsync(Converter converter)
+    {
+        ResourceDescriptor v1 = StoredObjects.ConfigMaps;
+        ResourceDescriptor v2 = v1 with
+        {
+            Type = new() { Group = "", Version = "v2", Kind = v1.Kind, Plural = v1.Resource, Namespaced = true, Schema = v1.Schema },
+            StoredAs = new StoredForm("configmaps", obj => obj, obj => obj) { Converter = converter },
+        };
+        _storage.Served.Change([], [v2]);
+        return (v2, (await _storage.Reader.SnapshotAsync(v2, default)).Find("default", "cached")!);
+    }
+
+    private static RequestContext Context(ResourceDescriptor resource, string verb) => new()
+    {
+        User = Requests.User("alice"),
+        Verb = verb,
+        Resource = resource,
+        Namespace = "default",
+        Name = "cached",
+        Time = TimeProvider.System,
+        Objects = new InMemoryObjects(),
+        Writer = null!,
+        Services = new ServiceCollection().BuildServiceProvider(),
+    };
+
+    private sealed class Converter : IVersionConverter
+    {
+        public Action<JsonObject> OnConversion { get; set; } = _ => { };
+
+        public string StoredVersion => "v1";
+
+        public Task<IReadOnlyList<JsonObject>> ConvertAsync(IReadOnlyList<JsonObject> objects, string apiVersion,
+            CancellationToken cancellationToken)
+        {
+            JsonObject[] converted = [.. objects.Select(obj => obj.DeepClone().AsObject())];
+            foreach (JsonObject obj in converted)
+            {
+                obj["apiVersion"] = apiVersion;
+                OnConversion(obj);
+            }
+            return Task.FromResult<IReadOnlyList<JsonObject>>(converted);
+        }
+    }
+}
