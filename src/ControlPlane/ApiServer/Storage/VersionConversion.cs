@@ -248,12 +248,16 @@ public static class VersionConversion
     private static async Task<StoredObject> ConvertOnceAsync(ResourceDescriptor resource, IVersionConverter converter, StoredObject obj,
         CancellationToken cancellationToken)
     {
-        Task<StoredObject> conversion = Converted.GetValue(obj, async source =>
+        // Not started before it is in the table, because nobody would observe the failure of a conversion that has lost a race.
+        var start = new Task<Task<StoredObject>>(async () =>
         {
-            var one = new ConvertedList([source]);
+            var one = new ConvertedList([obj]);
             await ConvertBatchAsync(resource, converter, one, [0], CancellationToken.None);
             return one[0];
         });
+        Task<StoredObject> own = start.Unwrap(), conversion = Converted.GetOrAdd(obj, own);
+        if (conversion == own)
+            start.RunSynchronously(TaskScheduler.Default);
         await ForgetUnlessKeptAsync(obj, conversion).WaitAsync(cancellationToken);
         return await conversion;
     }

@@ -45,6 +45,23 @@ public sealed partial class StaleCacheTests
         Assert.Equal("off", Value(found.Parse()));
     }
 
+    [Fact]
+    public async Task A_read_shares_a_conversion_that_is_just_starting()
+    {
+        var converter = new Converter();
+        var (v2, cached) = await ServeAsync(converter);
+        (int conversions, Task second) = (0, Task.CompletedTask);
+        converter.OnConversion = _ =>
+        {
+            if (++conversions == 1) second = v2.ToServedAsync(cached, default).AsTask();
+        };
+
+        await v2.ToServedAsync(cached, default);
+        await second;
+
+        Assert.Equal(1, conversions);
+    }
+
     private async Task<ResourceDescriptor> ConvertWronglyOnceAsync()
     {
         var converter = new Converter { OnConversion = obj => obj["data"]!["x"] = "wrong" };
