@@ -1,8 +1,10 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace MiniKube.Machinery.Api.Schema;
 
-/// <summary>Removes what a schema does not know from a document in memory, without checking types.</summary>
+/// <summary>Removes what a schema does not know from a document in memory. Types are checked only in the type and metadata
+/// of embedded resources: as in Kubernetes, malformed members are removed there, because no patch of the object could be decoded.</summary>
 public static class Pruner
 {
     /// <summary>How many unknown members were removed. Members that are null but not nullable are removed too, as in a request.</summary>
@@ -24,7 +26,7 @@ public static class Pruner
 
     private static int PruneObject(JsonObject obj, SchemaNode schema)
     {
-        var unknown = 0;
+        var unknown = schema.IsEmbeddedResource ? DropMalformed(obj, schema) : 0;
         obj.RemoveAll((name, value) =>
         {
             if (schema.Find(name) is { } known) return value is null && RefusesNull(known.Node);
@@ -32,5 +34,35 @@ public static class Pruner
             return !schema.PreservesUnknown;
         });
         return unknown + obj.Sum(m => schema.Find(m.Key) is { } field ? Prune(m.Value, field.Node) : 0);
+    }
+
+    private static int DropMalformed(JsonObject embedded, SchemaNode schema)
+    {
+        var dropped = embedded.Count;
+        embedded.RemoveAll(static (name, value) => value is not null && name switch
+        {
+            "apiVersion" or "kind" => value.GetValueKind() != JsonValueKind.String,
+            "metadata" => value is not JsonObject,
+            _ => false,
+        });
+        dropped -= embedded.Count;
+        var meta = schema.Find("metadata")!.Node;
+        if (embedded["metadata"] is not JsonObject metadata || CanDecode(metadata, meta)) return dropped;
+        var members = metadata.Count;
+        metadata.RemoveAll((name, value) => !CanDecode(new JsonObject { [name] = value?.DeepClone() }, meta));
+        return dropped + members - metadata.Count;
+    }
+
+    private static bool CanDecode(JsonObject obj, SchemaNode schema)
+    {
+        try
+        {
+            StrictDecoder.Decode(obj, schema, JsonExtent.Of(obj));
+            return true;
+        }
+        catch (DecodeException)
+        {
+            return false;
+        }
     }
 }

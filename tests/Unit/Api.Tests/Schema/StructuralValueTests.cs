@@ -75,6 +75,19 @@ public sealed class StructuralValueTests
     public void An_invalid_value_stays_only_where_it_was(string schema, string old, string now, bool isAccepted) =>
         Assert.Equal(isAccepted, SchemaValidator.ValidateUpdate(Decode(schema, now), Decode(schema, old), Kind(schema)).Count == 0);
 
+    [Theory]
+    [InlineData("{'kind':'A','metadata':{'name':'a','labels':{'b':'c'}}}", "{'kind':'A','metadata':{'name':'a','labels':{'b':'c'}}}")]
+    [InlineData("{'kind':'A','metadata':{'name':'a','labels':'b/c'}}", "{'kind':'A','metadata':{'name':'a'}}")]
+    [InlineData("{'metadata':{'finalizers':[1],'creationTimestamp':'now'}}", "{'metadata':{}}")]
+    [InlineData("{'apiVersion':1,'kind':[],'metadata':'a','spec':1}", "{'spec':1}")]
+    public void Malformed_metadata_of_an_embedded_resource_is_pruned_so_that_the_object_can_be_patched(string value, string expected)
+    {
+        var schema = Kind("{'type':'object','x-kubernetes-embedded-resource':true,'x-kubernetes-preserve-unknown-fields':true}");
+        var stored = new JsonObject { ["f"] = JsonNode.Parse(value.Replace('\'', '"')) };
+        Pruner.Prune(stored, schema);
+        Assert.Equal(expected.Replace('\'', '"'), StrictDecoder.Decode(stored, schema).Object["f"]!.ToJsonString());
+    }
+
     [Fact]
     public void A_list_preserves_the_unknown_fields_of_its_elements()
     {
