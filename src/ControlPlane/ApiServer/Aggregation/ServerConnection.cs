@@ -13,6 +13,10 @@ namespace MiniKube.ControlPlane.ApiServer.Aggregation;
 /// server must have a certificate for the name of the Service. Connections that are no longer used close by themselves.</summary>
 public sealed class ServerConnection
 {
+    /// <summary>The controllers share an HTTP/2 connection, which .NET closes if the headers and trailers of a response exceed
+    /// 64 KiB.</summary>
+    private const int MaxHeadersKiB = 16;
+
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(5);
 
     private readonly Func<IPAddress, bool> _allows;
@@ -55,6 +59,7 @@ public sealed class ServerConnection
         AllowAutoRedirect = false,
         ActivityHeadersPropagator = null,
         ConnectTimeout = ConnectTimeout,
+        MaxResponseHeadersLength = MaxHeadersKiB,
         PooledConnectionIdleTimeout = TimeSpan.FromMinutes(1),
         PooledConnectionLifetime = TimeSpan.FromMinutes(5), // so that new endpoints get their share
         RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8,

@@ -132,6 +132,29 @@ public sealed class AggregatedRequestsTests : IDisposable
     }
 
     [Fact]
+    public async Task An_invalid_status_code_is_not_passed_on()
+    {
+        using var response = new HttpResponseMessage((HttpStatusCode)99);
+        var transformer = new AggregatedTransformer("", Alice, isStream: false);
+        var refusal = await Assert.ThrowsAsync<StatusException>(
+            () => transformer.TransformResponseAsync(new DefaultHttpContext(), response, default).AsTask());
+        Assert.Equal(502, refusal.Code);
+    }
+
+    [Theory]
+    [InlineData(10_000, 200)]
+    [InlineData(40_000, 503)]
+    public async Task The_size_of_the_response_headers_is_limited(int length, int code)
+    {
+        var answer = await AskAsync(http =>
+        {
+            http.Response.Headers["X-Large"] = new string('x', length);
+            return Task.CompletedTask;
+        });
+        Assert.Equal(code, answer.Code);
+    }
+
+    [Fact]
     public async Task The_server_must_have_a_certificate_for_its_Service()
     {
         var answer = await AskAsync(http => http.Response.WriteAsync("ok"), host: "other.default.svc");

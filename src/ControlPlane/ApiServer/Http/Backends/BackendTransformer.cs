@@ -22,6 +22,9 @@ internal abstract class BackendTransformer : HttpTransformer
     public override async ValueTask<bool> TransformResponseAsync(HttpContext httpContext, HttpResponseMessage? proxyResponse,
         CancellationToken cancellationToken)
     {
+        // An HTTP/2 client would close its connection, with all other requests on it.
+        if (proxyResponse is { StatusCode: < HttpStatusCode.OK and not HttpStatusCode.SwitchingProtocols })
+            throw ApiErrors.BadGateway($"the backend responded with the invalid status code {(int)proxyResponse.StatusCode}");
         bool copies = await base.TransformResponseAsync(httpContext, proxyResponse, cancellationToken);
         if (proxyResponse?.StatusCode is not (HttpStatusCode.NoContent or HttpStatusCode.ResetContent))
             return copies;
