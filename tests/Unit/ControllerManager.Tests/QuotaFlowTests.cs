@@ -1,7 +1,13 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 using MiniKube.Machinery.Api.Quantities;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -26,5 +32,29 @@ public sealed class QuotaFlowTests
         await UntilUsedAsync(0);
 
         Task UntilUsedAsync(int pods) => world.UntilCachedAsync<ResourceQuota>(q => q.Status?.Used?["pods"].Value == pods);
+    }
+
+    [Fact]
+    public async Task A_namespace_whose_writes_hang_does_not_delay_the_quotas_of_others()
+    {
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, webhook),
+            new MetricRegistry(), time, logs);
+        using var stop = new CancellationTokenSource();
+        var hard = new Dictionary<string, Quantity> { ["configmaps"] = new("5") };
+        for (var i = 0; i < 5; i++) await AddAsync("slow", $"q{i}");
+        var running = context.RunAsync([new ControllerEntry("quota", c => new ResourceQuotaController(c))], stop.Token);
+        await webhook.Called;
+
+        await AddAsync("default", "q");
+
+        await api.UntilAsync(() => api.All("resourcequotas").Any(q => q["status"]?["used"] is not null), "the status");
+        await stop.CancelAsync();
+        await running;
+
+        Task AddAsync(string ns, string name) => client.Resource<ResourceQuota>().CreateAsync(
+            new ResourceQuota { Metadata = new() { Namespace = ns, Name = name }, Spec = new() { Hard = hard } }, default);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using MiniKube.Controllers.Tests.World;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -18,5 +19,26 @@ public sealed class StatusManagerTests
         await stop.CancelAsync();
         await run;
         Assert.Equal(2, api.Asked);
+    }
+
+    [Fact]
+    public async Task A_namespace_whose_writes_hang_does_not_delay_the_others()
+    {
+        var api = new InMemoryApi();
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = InMemoryApi.Client("kubelet", webhook);
+        using var stop = new CancellationTokenSource();
+        var statuses = new StatusManager(client, TimeProvider.System, NullLogger.Instance);
+        var (pod, running) = (await client.Resource<Pod>().CreateAsync(Pod(), default), new PodStatus { Phase = "Running" });
+        for (var i = 0; i < 20; i++)
+            statuses.Publish(pod with { Metadata = pod.Metadata! with { Namespace = "slow", Uid = $"{i}" } }, running, deletable: false);
+        var run = statuses.RunAsync(stop.Token);
+        await webhook.Called;
+
+        statuses.Publish(pod, running, deletable: false);
+
+        await api.UntilAsync(() => (string?)api.All("pods")[0]["status"]?["phase"] == "Running", "the status");
+        await stop.CancelAsync();
+        await run;
     }
 }

@@ -10,9 +10,11 @@ namespace MiniKube.Node.Kubelet.Status;
 /// and takes pods out of the API that are being deleted and have ended.</summary>
 public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger log, Action<Pod, PodStatus>? published = null) : IStatusSink
 {
+    /// <summary>As many again are reserved for other namespaces, one for each, because a webhook can keep writers waiting.</summary>
     private const int Writers = 4;
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
-    private readonly WorkQueue<string> _queue = new(time, new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)));
+    private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time,
+        new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), groupOf: key => key.Namespace, sharedWorkers: Writers);
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
     private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable);
@@ -24,7 +26,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
         if (unchanged) return;
         _entries[pod.Uid] = new Entry(pod, status, deletable);
         published?.Invoke(pod, status);
-        _queue.Add(pod.Uid);
+        _queue.Add((pod.Namespace, pod.Uid));
     }
 
     public PodStatus? Latest(string podUid) => _entries.TryGetValue(podUid, out var entry) ? entry.Wanted : null;
@@ -37,7 +39,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 
     /// <summary>Writes until cancelled. Failures are retried with growing pauses.</summary>
     public Task RunAsync(CancellationToken cancellationToken) =>
-        ReconcileLoop.RunAsync(_queue, Writers, WriteAsync, log, cancellationToken);
+        ReconcileLoop.RunAsync(_queue, 2 * Writers, (key, stop) => WriteAsync(key.Uid, stop), log, cancellationToken);
 
     private async Task WriteAsync(string uid, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Monitoring;
@@ -11,12 +12,14 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.ResourceQuotas;
 /// <summary>Counts objects by resource and namespace. A resource is watched from the first time that it is asked for.</summary>
 /// <param name="changed">The count of some resource in this namespace has changed. Called on the loop of a watch.</param>
 /// <param name="resumed">A resource that had too many objects is counted again, so any of its counts may be new.</param>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore without a wait handle holds nothing.")]
 internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Action resumed, TimeProvider time, ILogger log)
 {
     private readonly ApiDiscovery _discovery = new(client);
     private readonly AggregatedGroups _aggregated = new(client);
     private readonly ConcurrentDictionary<string, CountedResource> _resources = new(StringComparer.Ordinal);
     private readonly Channel<string> _unserved = Channel.CreateUnbounded<string>();
+    private readonly SemaphoreSlim _starting = new(1);
 
     /// <summary>Ends the watches on resources that are no longer served, and all watches when the controller is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -31,7 +34,7 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
         }
     }
 
-    /// <summary>Called by one worker.</summary>
+    /// <summary>Safe for concurrent use.</summary>
     /// <param name="resource">As <c>deployments.apps</c>. One that is not served has no objects.</param>
     /// <returns>Null if the objects cannot be listed.</returns>
     /// <exception cref="StatusException">The server refused to say what it serves.</exception>
@@ -44,6 +47,20 @@ internal sealed class ObjectCounts(KubeClient client, Action<string> changed, Ac
     }
 
     private async Task<CountedResource?> FindAsync(string name, CancellationToken cancellationToken)
+    {
+        if (_resources.TryGetValue(name, out var known)) return known;
+        await _starting.WaitAsync(cancellationToken);
+        try
+        {
+            return await StartOnceAsync(name, cancellationToken);
+        }
+        finally
+        {
+            _starting.Release();
+        }
+    }
+
+    private async Task<CountedResource?> StartOnceAsync(string name, CancellationToken cancellationToken)
     {
         if (_resources.TryGetValue(name, out var known)) return known;
         var served = await _discovery.ReadAsync(cancellationToken);

@@ -21,7 +21,7 @@ public sealed class ResourceQuotaController : KeyedController
     private readonly ObjectCounts _counts;
 
     public ResourceQuotaController(ControllerContext context)
-        : base(context, "resourcequota-controller", workers: 1)
+        : base(context, "resourcequota-controller", workers: 2)
     {
         var quotas = Watch<ResourceQuota>();
         _quotas = quotas.Lister;
