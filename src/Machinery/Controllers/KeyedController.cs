@@ -86,7 +86,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
         where TOwner : class, IKubeObject
         where T : class, IKubeObject =>
         new(Client, Events, Watch<TOwner>(), Watch<T>(), selectorOf, finalizer, new Expectations(context.Time),
-            new ReleaseBackoff(context.Time), Queue);
+            new CreationBackoff(context.Time), Queue);
 
     /// <summary>Enqueues every object that is added, changed or deleted, and all of them on a <see cref="Resync{T}"/>.</summary>
     protected void EnqueueOnChange<T>(SharedInformer<T> informer)

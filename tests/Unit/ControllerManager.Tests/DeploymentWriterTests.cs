@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ControllerManager.Controllers.Deployments;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
+using MiniKube.Machinery.Client.Rest;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -14,7 +15,7 @@ public sealed class DeploymentWriterTests
     public async Task A_plan_from_a_stale_Deployment_does_not_overwrite_a_newer_status()
     {
         await using var client = new InMemoryApi().Client("test");
-        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var (deployments, writer) = (client.Resource<Deployment>(), Writer(client));
         var stale = await deployments.CreateAsync(Deployment(3, "v1"), default);
         var set = DeploymentPlan.NewReplicaSet(stale, 3, 1);
         await writer.ApplyAsync(stale, new() { Create = set, Revision = "1", Status = new() { Replicas = 3 } }, default);
@@ -30,7 +31,7 @@ public sealed class DeploymentWriterTests
     public async Task An_old_ReplicaSet_that_cannot_be_deleted_does_not_hold_back_the_status()
     {
         await using var client = new InMemoryApi().Client("test");
-        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var (deployments, writer) = (client.Resource<Deployment>(), Writer(client));
         var deployment = await deployments.CreateAsync(Deployment(3, "v1"), default);
         await client.Resource<ReplicaSet>().CreateAsync(ReplicaSet(0), default);
 
@@ -46,7 +47,7 @@ public sealed class DeploymentWriterTests
     {
         var api = new InMemoryApi();
         await using var client = api.Client("test");
-        var (deployments, writer) = (client.Resource<Deployment>(), new DeploymentWriter(client, new NoEvents()));
+        var (deployments, writer) = (client.Resource<Deployment>(), Writer(client));
         var selector = new LabelSelector { MatchLabels = new Dictionary<string, string>(App) { ["pod-template-hash"] = "abc" } };
         var web = Deployment(3, "v1");
         web = await deployments.CreateAsync(web with { Spec = web.Spec! with { Selector = selector } }, default);
@@ -63,7 +64,7 @@ public sealed class DeploymentWriterTests
     public async Task An_old_ReplicaSet_that_was_scaled_up_again_is_not_deleted()
     {
         await using var client = new InMemoryApi().Client("test");
-        var (sets, writer) = (client.Resource<ReplicaSet>(), new DeploymentWriter(client, new NoEvents()));
+        var (sets, writer) = (client.Resource<ReplicaSet>(), Writer(client));
         var deployment = await client.Resource<Deployment>().CreateAsync(Deployment(3, "v1"), default);
         var stale = await sets.CreateAsync(ReplicaSet(0), default);
         await sets.UpdateAsync(stale with { Spec = stale.Spec! with { Replicas = 3 } }, default);
@@ -72,4 +73,6 @@ public sealed class DeploymentWriterTests
 
         Assert.NotNull(await sets.FindAsync("default", "web", default));
     }
+
+    private static DeploymentWriter Writer(KubeClient client) => new(client, new NoEvents(), new(TimeProvider.System));
 }

@@ -166,7 +166,7 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         var cache = (ObjectCache<Pod>)pods.Lister;
         OwnerIndex.AddTo(pods);
         var owned = new OwnedObjects<Secret, Pod>(_client, _context.EventsFor("test"), _context.Watch<Secret>(), pods, AdoptAndSelect,
-            finalizer: null, new Expectations(TimeProvider.System), new ReleaseBackoff(TimeProvider.System),
+            finalizer: null, new Expectations(TimeProvider.System), new CreationBackoff(TimeProvider.System),
             new WorkQueue<string>(TimeProvider.System));
         cache.Set(await _client.Resource<Pod>().CreateAsync(
             new Pod { Metadata = new ObjectMeta { Namespace = "default", Name = "orphan", Labels = labels } }, default));
@@ -195,7 +195,7 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
     private OwnedObjects<Secret, Pod> PodsOfSecrets(
         Expectations expectations, LabelSelector? selector = null, WorkQueue<string>? queue = null) =>
         new(_client, _context.EventsFor("test"), _context.Watch<Secret>(), _context.Watch<Pod>(), _ => selector, finalizer: null,
-            expectations, new ReleaseBackoff(TimeProvider.System), queue ?? new WorkQueue<string>(TimeProvider.System));
+            expectations, new CreationBackoff(TimeProvider.System), queue ?? new WorkQueue<string>(TimeProvider.System));
 
     private Task UntilAPodIsCachedAsync()
     {

@@ -21,21 +21,21 @@ public sealed class OwnedObjects<TOwner, T>
     private readonly Func<TOwner, LabelSelector?> _selectorOf;
     private readonly ClaimWriter<TOwner, T> _claims;
     private readonly Expectations _expectations;
-    private readonly ReleaseBackoff _releases;
+    private readonly CreationBackoff _backoff;
     private readonly WorkQueue<string> _queue;
     private readonly string _kind;
 
     internal OwnedObjects(
         KubeClient client, IEventRecorder events, SharedInformer<TOwner> owners, SharedInformer<T> objects,
         Func<TOwner, LabelSelector?> selectorOf, string? finalizer,
-        Expectations expectations, ReleaseBackoff releases, WorkQueue<string> queue)
+        Expectations expectations, CreationBackoff backoff, WorkQueue<string> queue)
     {
         (_client, _events, _owners, _objects) = (client.Resource<T>(), events, owners.Lister, objects.Lister);
-        (_selectorOf, _expectations, _releases, _queue) = (selectorOf, expectations, releases, queue);
+        (_selectorOf, _expectations, _backoff, _queue) = (selectorOf, expectations, backoff, queue);
         _claims = new ClaimWriter<TOwner, T>(client, finalizer);
         _kind = _client.Type.Kind.ToLowerInvariant();
         owners.AddHandler(deleted: o => _expectations.Forget(o.Uid));
-        owners.AddHandler(deleted: _releases.Forget);
+        owners.AddHandler(deleted: _backoff.Forget);
         objects.AddHandler(o => Changed(null, o), Changed, Deleted);
     }
 
@@ -58,7 +58,7 @@ public sealed class OwnedObjects<TOwner, T>
         if (!upToDate) _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
         var candidates = _objects.ClaimableBy(owner).Where(o => o.ControllerRef is not null || mayAdopt?.Invoke(o) != false);
         var plan = ClaimPlan<T>.For(owner, Selector.From(_selectorOf(owner)), candidates);
-        foreach (var released in plan.Release) _releases.Released(owner, released);
+        foreach (var released in plan.Release) _backoff.Released(owner, released);
         return (await _claims.ApplyAsync(owner, plan, cancellationToken), upToDate);
     }
 
@@ -71,8 +71,11 @@ public sealed class OwnedObjects<TOwner, T>
 
     /// <summary>Creates objects in batches of 1, 2, 4 and so on, and stops after a batch in which one failed, so that a quota or an invalid
     /// template does not cost a request for each of them.</summary>
+    /// <param name="check">Gets the object that was sent and the one that was stored. Returns why the controller will not recognize the
+    /// latter, which delays further creations, or null.</param>
     /// <returns>The first failure, or null.</returns>
-    public async Task<Exception?> CreateAsync(TOwner owner, IReadOnlyList<T> objects, CancellationToken cancellationToken)
+    public async Task<Exception?> CreateAsync(TOwner owner, IReadOnlyList<T> objects, CancellationToken cancellationToken,
+        Func<T, T, string?>? check = null)
     {
         if (objects.Count == 0) return null;
         _expectations.ExpectCreations(owner.Uid, objects.Count);
@@ -81,7 +84,7 @@ public sealed class OwnedObjects<TOwner, T>
         for (var (next, batch) = (0, 1); next < objects.Count && failure is null; next += batch, batch *= 2)
         {
             var indexes = Enumerable.Range(next, Math.Min(batch, objects.Count - next));
-            var results = await Task.WhenAll(indexes.Select(i => TryCreateAsync(owner, objects[i], cancellationToken)));
+            var results = await Task.WhenAll(indexes.Select(i => TryCreateAsync(owner, objects[i], check, cancellationToken)));
             created += results.Count(r => r is null);
             failure = results.FirstOrDefault(r => r is not null);
         }
@@ -100,14 +103,15 @@ public sealed class OwnedObjects<TOwner, T>
         return results.FirstOrDefault(r => r is not null);
     }
 
-    private async Task<Exception?> TryCreateAsync(TOwner owner, T o, CancellationToken cancellationToken)
+    private async Task<Exception?> TryCreateAsync(TOwner owner, T o, Func<T, T, string?>? check, CancellationToken cancellationToken)
     {
         try
         {
             OwnerSelector.RequireMatch(_selectorOf(owner), o);
-            _releases.RequireElapsed(owner);
+            _backoff.RequireElapsed(owner);
             var created = await _client.CreateAsync(o, cancellationToken);
-            _releases.Created(owner, created);
+            _backoff.Created(owner, created);
+            if (check?.Invoke(o, created) is { } problem) _backoff.Failed(owner, problem);
             _events.Event(owner, "Normal", "SuccessfulCreate", $"Created {_kind}: {created.Name}");
             return null;
         }

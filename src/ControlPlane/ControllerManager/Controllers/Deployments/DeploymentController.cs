@@ -23,7 +23,9 @@ public sealed class DeploymentController : KeyedController
         var pods = Watch<Pod>();
         (_deployments, _pods) = (deployments.Lister, pods.Lister);
         _sets = WatchOwned<Deployment, ReplicaSet>(d => d.Spec?.Selector);
-        _writer = new DeploymentWriter(Client, Events);
+        var backoff = new CreationBackoff(context.Time);
+        deployments.AddHandler(deleted: backoff.Forget);
+        _writer = new DeploymentWriter(Client, Events, backoff);
         EnqueueOnChange(deployments);
         pods.AddHandler(deleted: PodDeleted);
     }

@@ -7,6 +7,7 @@ using MiniKube.Machinery.Api.Types.Discovery;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Controllers.Pods;
 
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.EndpointSlices;
@@ -19,6 +20,7 @@ public sealed class EndpointSliceController : KeyedController
     private readonly ILister<EndpointSlice> _slices;
     private readonly ILister<Pod> _pods;
     private readonly ILister<Node> _nodes;
+    private readonly CreationBackoff _backoff;
     private readonly int _maxPerSlice;
 
     public EndpointSliceController(ControllerContext context, int maxPerSlice)
@@ -28,11 +30,13 @@ public sealed class EndpointSliceController : KeyedController
         var slices = Watch<EndpointSlice>();
         var nodes = Watch<Node>();
         var pods = Watch<Pod>().IndexByNode();
-        slices.AddIndex(ByService,
-            s => s.Labels.GetValueOrDefault(EndpointSlicePlan.ManagedByLabel) == EndpointSlicePlan.ManagedBy ? [KeyOfService(s)] : []);
+        slices.AddIndex(ByService, s => IsManaged(s) ? [KeyOfService(s)] : []);
         slices.AddIndex(StaleEndpoints.ByPod, StaleEndpoints.PodUids);
         (_services, _slices, _pods, _nodes) = (services.Lister, slices.Lister, pods.Lister, nodes.Lister);
         _maxPerSlice = maxPerSlice;
+        // The delay is short, because the Service gets no new endpoints meanwhile.
+        _backoff = new CreationBackoff(context.Time, longest: TimeSpan.FromMinutes(1));
+        services.AddHandler(deleted: _backoff.Forget);
         EnqueueOnChange(services);
         slices.AddHandler(Enqueue, (old, now) => { Enqueue(old); Enqueue(now); }, Enqueue);
         pods.AddHandler(EnqueueServices, PodUpdated, EnqueueServices);
@@ -60,7 +64,7 @@ public sealed class EndpointSliceController : KeyedController
         }
 
         await StaleEndpoints.RemoveIfRefusedAsync(
-            WriteAsync(client, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken),
+            WriteWithBackoffAsync(service, plan, cancellationToken), () => RemoveStaleAsync(key, cancellationToken),
             why => Events.Event(service, "Warning", "FailedToUpdateEndpointSlices",
                 $"Error updating Endpoint Slices for Service {key}: {why}"));
     }
@@ -77,6 +81,20 @@ public sealed class EndpointSliceController : KeyedController
     private Task RemoveStaleAsync(string key, CancellationToken cancellationToken) => ForEachAsync(
         _slices.ByIndex(ByService, key).Select(new StaleEndpoints(_pods).RemoveFrom).OfType<EndpointSlice>(),
         slice => Client.Resource<EndpointSlice>().UpdateAsync(slice, cancellationToken));
+
+    private async Task WriteWithBackoffAsync(Service service, EndpointSlicePlan plan, CancellationToken cancellationToken)
+    {
+        var client = Client.Resource<EndpointSlice>();
+        if (plan.Create.Count > 0) _backoff.RequireElapsed(service);
+        foreach (var slice in plan.Create)
+        {
+            var stored = await client.CreateAsync(slice, cancellationToken);
+            if (!stored.IsControlledBy(service) || !IsManaged(stored) || KeyOfService(stored) != service.Key)
+                _backoff.Failed(service, "admission changes the owner or the labels of new slices");
+        }
+
+        await WriteAsync(client, plan with { Create = [] }, cancellationToken);
+    }
 
     internal static async Task WriteAsync(ResourceClient<EndpointSlice> client, EndpointSlicePlan plan, CancellationToken cancellationToken)
     {
@@ -96,6 +114,9 @@ public sealed class EndpointSliceController : KeyedController
             // Already gone.
         }
     }
+
+    private static bool IsManaged(EndpointSlice slice) =>
+        slice.Labels.GetValueOrDefault(EndpointSlicePlan.ManagedByLabel) == EndpointSlicePlan.ManagedBy;
 
     private string? ZoneOf(string node) => ZoneOf(_nodes.Get(null, node));
 

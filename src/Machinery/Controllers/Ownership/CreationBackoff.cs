@@ -6,16 +6,17 @@ using MiniKube.Machinery.Client.WorkQueues;
 
 namespace MiniKube.Machinery.Controllers.Ownership;
 
-/// <summary>Slows down an owner that also releases the replacements of released objects, because admission or binding gives them labels
-/// that its selector excludes. Released objects keep running, so the delay grows far longer than after failures. Safe for concurrent
-/// use.</summary>
-internal sealed class ReleaseBackoff(TimeProvider time)
+/// <summary>Slows down an owner that keeps creating objects because admission or binding changes them so that they do not count as its
+/// own. Safe for concurrent use.</summary>
+/// <param name="longest">The longest delay. The default is a day, far longer than after failures, because such objects accumulate.</param>
+public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
 {
-    private static readonly RetryBackoff Delays = new(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1));
+    private const string LabelsChanged = "`selector` does not match the labels of newly created objects";
 
     /// <summary>An object that is created this long after the end of a delay is not a replacement.</summary>
     private static readonly TimeSpan ResetAfter = TimeSpan.FromMinutes(10);
 
+    private readonly RetryBackoff _delays = new(TimeSpan.FromSeconds(1), longest ?? TimeSpan.FromDays(1));
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Round> _byOwner = new(StringComparer.Ordinal);
 
@@ -27,10 +28,20 @@ internal sealed class ReleaseBackoff(TimeProvider time)
         {
             if (o is Pod pod && HasStarted(pod))
                 _byOwner.Remove(owner.Uid);
-            else if (!_byOwner.TryGetValue(owner.Uid, out var round))
-                _byOwner[owner.Uid] = new Round(0, time.GetSteadyNow(), owner.Metadata?.Generation);
-            else if (round.Replacements.Contains(o.Uid))
-                _byOwner[owner.Uid] = new Round(round.Number + 1, time.GetSteadyNow() + Delays.After(round.Number), round.Generation);
+            else if (!_byOwner.TryGetValue(owner.Uid, out var round) || round.Replacements.Contains(o.Uid))
+                Failed(owner, LabelsChanged);
+        }
+    }
+
+    /// <summary>Records that an object has to be created again. The first failure causes no delay.</summary>
+    /// <param name="problem">Becomes the message of <see cref="RequireElapsed"/>.</param>
+    public void Failed(IKubeObject owner, string problem)
+    {
+        lock (_gate)
+        {
+            _byOwner[owner.Uid] = _byOwner.TryGetValue(owner.Uid, out var round)
+                ? new Round(round.Number + 1, time.GetSteadyNow() + _delays.After(round.Number), round.Generation, problem)
+                : new Round(0, time.GetSteadyNow(), owner.Metadata?.Generation, problem);
         }
     }
 
@@ -43,8 +54,7 @@ internal sealed class ReleaseBackoff(TimeProvider time)
             if (!_byOwner.TryGetValue(owner.Uid, out var round)) return;
             var now = time.GetSteadyNow();
             if (round.Generation != owner.Metadata?.Generation || now > round.Until + ResetAfter) _byOwner.Remove(owner.Uid);
-            else if (now < round.Until)
-                throw ApiErrors.BadRequest("back-off: `selector` does not match the labels of newly created objects");
+            else if (now < round.Until) throw ApiErrors.BadRequest($"back-off: {round.Problem}");
         }
     }
 
@@ -62,7 +72,7 @@ internal sealed class ReleaseBackoff(TimeProvider time)
         || (pod.Status?.InitContainerStatuses ?? []).Concat(pod.Status?.ContainerStatuses ?? [])
             .Any(c => c is { State.Running: not null } or { State.Terminated: not null } or { LastState.Terminated: not null });
 
-    private sealed record Round(int Number, DateTimeOffset Until, long? Generation)
+    private sealed record Round(int Number, DateTimeOffset Until, long? Generation, string Problem)
     {
         public HashSet<string> Replacements { get; } = [];
     }

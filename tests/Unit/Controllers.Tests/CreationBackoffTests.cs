@@ -8,13 +8,13 @@ using MiniKube.Machinery.Controllers.Ownership;
 
 namespace MiniKube.Controllers.Tests;
 
-public sealed class ReleaseBackoffTests
+public sealed class CreationBackoffTests
 {
     private static readonly ReplicaSet Owner = new() { Metadata = new() { Uid = "set", Generation = 1 } };
     private readonly FakeTimeProvider _time = new();
-    private readonly ReleaseBackoff _backoff;
+    private readonly CreationBackoff _backoff;
 
-    public ReleaseBackoffTests() => _backoff = new ReleaseBackoff(_time);
+    public CreationBackoffTests() => _backoff = new CreationBackoff(_time);
 
     [Fact]
     public void The_delay_doubles_once_for_all_replacements_that_are_released()
