@@ -56,8 +56,9 @@ public sealed partial class DisruptionController : KeyedController
             var expected = DisruptionPlan.NeedsScale(budget) ? await ExpectedAsync(budget, pods, cancellationToken) : pods.Count;
             status = DisruptionPlan.Status(budget, pods, expected, Now);
         }
-        catch (Exception e) when (e is StatusException or HttpRequestException or IOException or TimeoutException)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            // Whatever has failed, the old status must not go on allowing evictions.
             Events.Event(budget, "Warning", "CalculateExpectedPodCountFailed",
                 $"Failed to calculate the number of expected pods: {e.Message}");
             status = DisruptionPlan.Failed(budget, pods, e.Message, Now);
@@ -104,6 +105,7 @@ public sealed partial class DisruptionController : KeyedController
         try
         {
             var scale = await _scales.GetAsync(budget.Namespace, target, cancellationToken);
+            if (scale.Spec?.Replicas < 0) throw ApiErrors.BadRequest($"{owner.Kind} \"{owner.Name}\" has a negative number of replicas");
             if (scale.Metadata?.Uid == owner.Uid) return (owner.Uid, scale.Spec?.Replicas ?? 0);
         }
         catch (StatusException e) when (e.IsNotFound)

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Core;
@@ -45,7 +46,7 @@ public static class DisruptionPlan
     public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, string problem,
         DateTimeOffset now) => Status(budget, pods, 0, now) with
         {
-            Conditions = [Condition(budget, 0, now) with { Reason = "SyncFailed", Message = problem }],
+            Conditions = [Condition(budget, 0, now) with { Reason = "SyncFailed", Message = LongText.Shorten(problem) }],
         };
 
     private static Condition Condition(PodDisruptionBudget budget, int allowed, DateTimeOffset now)

@@ -1,0 +1,69 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
+using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Api.Types.Policy;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
+using static MiniKube.ControllerManager.Tests.Scenario;
+
+namespace MiniKube.ControllerManager.Tests;
+
+/// <summary>The <c>scale</c> of an aggregated API server can contain anything.</summary>
+public sealed class BrokenScaleTests
+{
+    private static readonly PodDisruptionBudget Budget = new()
+    {
+        Metadata = new() { Namespace = "default", Name = "web", Generation = 1 },
+        Spec = new() { Selector = new() { MatchLabels = App }, MaxUnavailable = 1 },
+    };
+
+    [Theory]
+    [InlineData("{")]
+    [InlineData("""{"metadata":{"uid":"owner"},"spec":{"replicas":-1}}""")]
+    public async Task A_budget_allows_no_disruption(string scale)
+    {
+        var status = await StatusAsync(Budget, c => new DisruptionController(c), scale);
+        Assert.Equal("SyncFailed", (string?)status["conditions"]![0]!["reason"]);
+    }
+
+    [Fact]
+    public void The_message_of_a_budget_fits_into_its_condition() =>
+        Assert.InRange(DisruptionPlan.Failed(Budget, [], new string('x', 100_000), Now).Conditions![0].Message.Length, 1, 10_000);
+
+    /// <summary>The first status that the controller writes for the object.</summary>
+    private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string scale)
+        where T : class, IKubeObject
+    {
+        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        using var server = new Scales(api, scale);
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
+            new MetricRegistry(), time, logs);
+        var pod = WholePod("p");
+        var owner = new OwnerReference { ApiVersion = "apps/v1", Kind = "StatefulSet", Name = "web", Uid = "owner", Controller = true };
+        await client.Resource<Pod>().CreateAsync(pod with { Metadata = pod.Metadata! with { OwnerReferences = [owner] } }, default);
+        await client.Resource<T>().CreateAsync(o, default);
+        using var stop = new CancellationTokenSource();
+        var running = context.RunAsync([new ControllerEntry("test", create)], stop.Token);
+        await api.UntilAsync(() => Status()?["conditions"] is not null, "the status");
+        await stop.CancelAsync();
+        await running;
+        return Status()!;
+
+        JsonNode? Status() => api.All(client.Resource<T>().Type.Plural)[0]["status"];
+    }
+
+    private sealed class Scales(InMemoryApi api, string scale) : DelegatingHandler(api)
+    {
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            request.RequestUri!.AbsolutePath.EndsWith("/scale", StringComparison.Ordinal)
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(scale) })
+                : base.SendAsync(request, cancellationToken);
+    }
+}
