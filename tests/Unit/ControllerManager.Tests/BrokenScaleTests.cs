@@ -36,6 +36,13 @@ public sealed class BrokenScaleTests
     public void The_message_of_a_budget_fits_into_its_condition() =>
         Assert.InRange(DisruptionPlan.Failed(Budget, [], new string('x', 100_000), Now).Conditions![0].Message.Length, 1, 10_000);
 
+    [Fact]
+    public void Another_error_message_does_not_change_the_status_of_a_budget()
+    {
+        var first = DisruptionPlan.Failed(Budget, [], "request 1 failed", Now);
+        Assert.True(Statuses.Same(first, DisruptionPlan.Failed(Budget with { Status = first }, [], "request 2 failed", Now)));
+    }
+
     /// <summary>The first status that the controller writes for the object.</summary>
     private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string scale)
         where T : class, IKubeObject

@@ -42,12 +42,15 @@ public static class DisruptionPlan
     public static bool NeedsScale(PodDisruptionBudget budget) =>
         budget.Spec is { MaxUnavailable: not null } or { MinAvailable.Text: not null };
 
-    /// <summary>No disruption is allowed while that number is unknown.</summary>
+    /// <summary>No disruption is allowed while that number is unknown. The first message is kept: each write causes another attempt, and
+    /// a server may send a different message every time.</summary>
     public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, string problem,
-        DateTimeOffset now) => Status(budget, pods, 0, now) with
-        {
-            Conditions = [Condition(budget, 0, now) with { Reason = "SyncFailed", Message = LongText.Shorten(problem) }],
-        };
+        DateTimeOffset now)
+    {
+        var message = budget.Status?.Conditions?.FirstOrDefault(c => c.Reason == "SyncFailed")?.Message ?? LongText.Shorten(problem);
+        var condition = Condition(budget, 0, now) with { Reason = "SyncFailed", Message = message };
+        return Status(budget, pods, 0, now) with { Conditions = [condition] };
+    }
 
     private static Condition Condition(PodDisruptionBudget budget, int allowed, DateTimeOffset now)
     {
