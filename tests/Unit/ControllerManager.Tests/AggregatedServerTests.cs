@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text;
+using System.Text.Json;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -158,6 +159,21 @@ public sealed class AggregatedServerTests
         await using var client = InMemoryApi.Client("test", new Server(List(["""{"metadata":{"name":"a"}}"""]), "", refusal));
         Assert.False((await new NamespaceContentDeleter(client).DeleteAsync("shop", default)).IsGone);
     }
+
+    [Fact]
+    public async Task An_item_without_a_name_is_not_requested()
+    {
+        await using var client = InMemoryApi.Client("test", new Server("{}", ""));
+        Assert.Null(await new MetadataClient(client).FindAsync(Things, "default", "", default));
+    }
+
+    [Fact]
+    public void An_object_is_not_collected_because_its_owner_has_no_name() =>
+        Assert.Empty(PartialObject.Read(Things, """{"metadata":{"ownerReferences":[{"kind":"Thing","uid":"u"}]}}"""u8).Owners);
+
+    [Fact]
+    public void A_lone_surrogate_in_metadata_is_invalid_JSON() =>
+        Assert.Throws<JsonException>(() => PartialObject.Read(Things, """{"metadata":{"name":"\ud800"}}"""u8));
 
     private static string List(IEnumerable<string> items) => $$"""{"items":[{{string.Join(',', items)}}]}""";
 

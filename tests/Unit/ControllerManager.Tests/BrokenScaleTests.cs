@@ -4,7 +4,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Disruption;
+using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.Machinery.Api.Meta;
+using MiniKube.Machinery.Api.Types.Autoscaling;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Policy;
 using MiniKube.Machinery.Client.Informers;
@@ -41,6 +43,20 @@ public sealed class BrokenScaleTests
     {
         var first = DisruptionPlan.Failed(Budget, [], "request 1 failed", Now);
         Assert.True(Statuses.Same(first, DisruptionPlan.Failed(Budget with { Status = first }, [], "request 2 failed", Now)));
+    }
+
+    [Theory]
+    [InlineData("{", "FailedGetScale")]
+    [InlineData("""{"spec":{"replicas":1},"status":{"selector":"a in ("}}""", "InvalidSelector")]
+    public async Task An_autoscaler_reports_the_problem(string scale, string reason)
+    {
+        var autoscaler = new HorizontalPodAutoscaler
+        {
+            Metadata = Budget.Metadata,
+            Spec = new() { MaxReplicas = 2, ScaleTargetRef = new() { ApiVersion = "apps/v1", Kind = "StatefulSet", Name = "web" } },
+        };
+        var status = await StatusAsync(autoscaler, c => new PodAutoscalerController(c, new()), scale);
+        Assert.Contains(status["conditions"]!.AsArray(), c => (string?)c!["reason"] == reason);
     }
 
     /// <summary>The first status that the controller writes for the object.</summary>

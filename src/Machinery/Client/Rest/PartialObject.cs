@@ -61,13 +61,23 @@ public sealed record PartialObject : IKubeObject
 
     /// <summary>Reads an object in JSON, whole or partial. Malformed metadata is ignored, because the object exists nevertheless. If one of
     /// its owners is malformed, the object has none, so that it is not garbage collected.</summary>
-    /// <exception cref="JsonException">The text is not an object.</exception>
+    /// <exception cref="JsonException">The text is not an object, or not valid Unicode.</exception>
     public static PartialObject Read(ResourceType resource, ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json, ApiJson.Reading);
         using var document = JsonDocument.ParseValue(ref reader);
-        var metadata = Member(document.RootElement, "metadata", JsonValueKind.Object);
-        return new PartialObject(resource, new ObjectMeta
+        try
+        {
+            return new PartialObject(resource, MetadataIn(Member(document.RootElement, "metadata", JsonValueKind.Object)));
+        }
+        catch (InvalidOperationException e)
+        {
+            throw new JsonException($"invalid metadata: {e.Message}", e);
+        }
+    }
+
+    private static ObjectMeta MetadataIn(JsonElement? metadata) =>
+        new()
         {
             Namespace = SharedValues.Of(Text(metadata, "namespace")),
             Name = SharedValues.Of(Text(metadata, "name")),
@@ -78,8 +88,7 @@ public sealed record PartialObject : IKubeObject
                 .Where(f => f.ValueKind == JsonValueKind.String)
                 .Select(f => f.GetString()!)]),
             DeletionTimestamp = TimeIn(Text(metadata, "deletionTimestamp")),
-        });
-    }
+        };
 
     private static Time? TimeIn(string text)
     {
@@ -92,7 +101,8 @@ public sealed record PartialObject : IKubeObject
         try
         {
             var owners = Elements(list).Where(o => o.ValueKind != JsonValueKind.Null).Select(ApiJson.FromElement<OwnerReference>);
-            return SharedValues.List([.. owners.Select(o => o with { UnknownFields = null })]);
+            IReadOnlyList<OwnerReference> all = SharedValues.List([.. owners.Select(o => o with { UnknownFields = null })]);
+            return all.Any(o => string.IsNullOrEmpty(o.Name)) ? [] : all;
         }
         catch (JsonException)
         {

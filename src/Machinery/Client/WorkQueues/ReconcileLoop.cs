@@ -1,3 +1,4 @@
+using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using MiniKube.Machinery.Api.Errors;
 
@@ -59,9 +60,10 @@ public static class ReconcileLoop
     private static void Report<TKey>(ILogger log, Exception error, TKey key)
         where TKey : notnull
     {
-        // Conflicts and connection errors are normal. Anything else is a bug, so its stack trace is logged.
+        // Conflicts, connection errors and malformed responses are expected. Anything else is a bug, so its stack trace is logged.
         if (error is StatusException { IsConflict: true }) ClientLog.ReconcileRaced(log, key.ToString() ?? "", error.Message);
-        else if (error is StatusException or HttpRequestException) ClientLog.ReconcileRefused(log, key.ToString() ?? "", error.Message);
+        else if (error is StatusException or HttpRequestException or JsonException)
+            ClientLog.ReconcileRefused(log, key.ToString() ?? "", error.Message);
         else ClientLog.ReconcileFailed(log, error, key.ToString() ?? "");
     }
 }

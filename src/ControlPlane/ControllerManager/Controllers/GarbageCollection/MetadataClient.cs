@@ -17,6 +17,7 @@ internal sealed class MetadataClient(KubeClient client)
     /// nevertheless.</exception>
     public async Task<PartialObject?> FindAsync(ResourceType resource, string ns, string name, CancellationToken cancellationToken)
     {
+        if (name.Length == 0) return null; // an aggregated API server has listed an item without a name
         try
         {
             return await client.Metadata(resource).GetAsync(ns, name, cancellationToken);

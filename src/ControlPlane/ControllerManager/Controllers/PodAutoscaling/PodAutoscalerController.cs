@@ -73,7 +73,7 @@ public sealed class PodAutoscalerController : KeyedController
         {
             scale = await _scales.GetAsync(round.Autoscaler.Namespace, round.Spec.ScaleTargetRef!, cancellationToken);
         }
-        catch (StatusException e)
+        catch (Exception e) when (e is StatusException or JsonException)
         {
             _selectors.TryRemove(key, out _);
             Warn(round, "FailedGetScale", e.Message);
@@ -103,14 +103,13 @@ public sealed class PodAutoscalerController : KeyedController
         HorizontalPodAutoscalerStatus status, CancellationToken cancellationToken)
     {
         var current = scale.Spec?.Replicas ?? 0;
-        if (string.IsNullOrEmpty(scale.Status?.Selector))
+        if (SelectorOf(round, scale, out var invalid) is not { } selector)
         {
-            Warn(round, "SelectorRequired", "selector is required");
-            return status.With(AutoscalerStatus.ScalingActive, false,
-                new Reason("InvalidSelector", "the HPA target's scale is missing a selector"), Now);
+            _selectors.TryRemove(key, out _);
+            return status.With(AutoscalerStatus.ScalingActive, false, new Reason("InvalidSelector", invalid), Now);
         }
-        var selector = _selectors[key] = Selector.Parse(scale.Status.Selector);
-        var target = new ScaledTarget(round.Autoscaler.Namespace, current, scale.Status.Replicas, scale.Status.Selector,
+        _selectors[key] = selector;
+        var target = new ScaledTarget(round.Autoscaler.Namespace, current, scale.Status!.Replicas, scale.Status.Selector!,
             [.. _pods.InNamespace(round.Autoscaler.Namespace).Where(p => MeasuredPods.IsReplica(p, selector))]);
         if (Ambiguity(round.Autoscaler, target) is { } problem)
         {
@@ -129,6 +128,23 @@ public sealed class PodAutoscalerController : KeyedController
         if (limited.Replicas == current) return status with { DesiredReplicas = current };
         return await RescaleAsync(key, round, scale, status, limited.Replicas,
             limited.Replicas > current ? $"{wanted.Name} above target" : "All metrics below target", cancellationToken);
+    }
+
+    /// <summary>Null, with a warning event, if the scale has no valid selector.</summary>
+    private Selector? SelectorOf(Round round, Scale scale, out string problem)
+    {
+        problem = "the HPA target's scale is missing a selector";
+        try
+        {
+            if (scale.Status?.Selector is { Length: > 0 } text) return Selector.Parse(text);
+            Warn(round, "SelectorRequired", "selector is required");
+        }
+        catch (FormatException e)
+        {
+            problem = $"couldn't convert selector into a corresponding internal selector object: {LongText.Shorten(e.Message)}";
+            Warn(round, "InvalidSelector", problem);
+        }
+        return null;
     }
 
     /// <summary>Autoscalers of the same pods would undo each other's work, so none of them follows its metrics.</summary>
