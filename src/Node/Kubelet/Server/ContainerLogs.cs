@@ -22,6 +22,10 @@ public sealed class ContainerLogs(ContainerLookup lookup, IContainerRuntime runt
         {
             throw new RequestException(422, e.Message);
         }
+        catch (TimeoutException)
+        {
+            http.Abort(); // the log must not look complete
+        }
         catch (IOException)
         {
             throw new RequestException(500, "the log of the container cannot be read");

@@ -13,47 +13,75 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
 
     /// <summary>Each check is a call to the runtime, and there may be thousands of readers.</summary>
     private static readonly TimeSpan RunningPause = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a client can go on reading a file that has been removed.</summary>
+    private static readonly TimeSpan RemovalGrace = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RemovalPause = TimeSpan.FromSeconds(5);
     private const int BufferSize = 32 * 1024;
     private const int MaxLine = 256 * 1024;
 
     /// <param name="path">The log file of the container's current run.</param>
     /// <param name="running">Whether the container still runs; asked at the end of the file.</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
+    /// <exception cref="TimeoutException">The file was removed, and the client did not read the rest in time.</exception>
     public async Task CopyAsync(string ns, string path, LogOptions options, Func<CancellationToken, Task<bool>> running, Stream output,
         CancellationToken cancellationToken)
     {
         var filter = new LogFilter(options);
-        var file = ContainerFile.OpenRead(path);
-        try
+        for (var tail = options.TailLines; ; tail = null)
         {
-            if (options.TailLines is { } lines) file.Position = await FindTailAsync(ns, file, lines, cancellationToken);
-            var last = false;
-            long? asked = null;
-            while (!filter.Full)
+            await using var file = ContainerFile.OpenRead(path);
+            using var done = new CancellationTokenSource();
+            var closing = CloseWhenRemovedAsync(file, done.Token);
+            try
             {
-                if (await InTurnAsync(ns, () => filter.Read(file), cancellationToken) is { } text)
-                {
-                    await output.WriteAsync(text.WrittenMemory, cancellationToken);
-                    continue;
-                }
-                await output.FlushAsync(cancellationToken);
-                if (!options.Follow || last) break;
-                if (Replaced(file, path))
-                {
-                    await file.DisposeAsync();
-                    file = ContainerFile.OpenRead(path);
-                    continue;
-                }
-                // After the end of the container one more look catches what it wrote last.
-                if (asked is null || time.GetElapsedTime(asked.Value) >= RunningPause)
-                    (last, asked) = (!await running(cancellationToken), time.GetTimestamp());
-                if (!last) await Task.Delay(FollowPause, time, cancellationToken);
+                if (tail is { } lines) file.Position = await FindTailAsync(ns, file, lines, cancellationToken);
+                if (!await CopyFileAsync(ns, path, file, filter, running, output, cancellationToken)) return;
+            }
+            catch (ObjectDisposedException e) when (!file.CanRead)
+            {
+                if (!options.Follow || !File.Exists(path)) throw new TimeoutException("the log has been removed", e);
+                filter.DropPartialLine();
+            }
+            finally
+            {
+                await done.CancelAsync();
+                await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
-        finally
+    }
+
+    /// <returns>Whether the log continues in a new file.</returns>
+    private async Task<bool> CopyFileAsync(string ns, string path, FileStream file, LogFilter filter,
+        Func<CancellationToken, Task<bool>> running, Stream output, CancellationToken cancellationToken)
+    {
+        var last = false;
+        long? asked = null;
+        while (!filter.Full)
         {
-            await file.DisposeAsync();
+            if (await InTurnAsync(ns, () => filter.Read(file), cancellationToken) is { } text)
+            {
+                await output.WriteAsync(text.WrittenMemory, cancellationToken);
+                continue;
+            }
+            await output.FlushAsync(cancellationToken);
+            if (!filter.Follows || last) break;
+            if (Replaced(file, path)) return true;
+            // After the end of the container one more look catches what it wrote last.
+            if (asked is null || time.GetElapsedTime(asked.Value) >= RunningPause)
+                (last, asked) = (!await running(cancellationToken), time.GetTimestamp());
+            if (!last) await Task.Delay(FollowPause, time, cancellationToken);
         }
+        return false;
+    }
+
+    // A removed file takes disk space for as long as it is open. No quota counts that space, and no eviction frees it.
+    private async Task CloseWhenRemovedAsync(FileStream file, CancellationToken cancellationToken)
+    {
+        var handle = file.SafeFileHandle;
+        while (FolderCalls.Identify(handle).Names > 0) await Task.Delay(RemovalPause, time, cancellationToken);
+        await Task.Delay(RemovalGrace, time, cancellationToken);
+        await file.DisposeAsync();
     }
 
     private async Task<T> InTurnAsync<T>(string ns, Func<T> work, CancellationToken cancellationToken)
@@ -100,6 +128,10 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
         private long _linesLeft = options is { Follow: false, TailLines: { } lines } ? lines : long.MaxValue;
 
         public bool Full => _left <= 0 || _linesLeft <= 0;
+
+        public bool Follows => options.Follow;
+
+        public void DropPartialLine() => _pending.ResetWrittenCount();
 
         /// <returns>The output for the next part of the file, which may be empty; null at the end of the file.</returns>
         public ArrayBufferWriter<byte>? Read(FileStream file)
