@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -83,6 +84,33 @@ public sealed class SessionBridgeTests : IAsyncLifetime
         await session;
 
         Assert.DoesNotContain("\"Width\":1", received, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_invalid_terminal_size_leaves_no_unobserved_exception()
+    {
+        var unobserved = new ConcurrentQueue<string>();
+        void Note(object? sender, UnobservedTaskExceptionEventArgs e) => unobserved.Enqueue(e.Exception.ToString());
+        TaskScheduler.UnobservedTaskException += Note;
+        try
+        {
+            await Task.Run(SendInvalidSizeAsync);
+            await Task.Yield(); // the stack of the session must be gone
+            GC.Collect();
+            GC.WaitForPendingFinalizers();
+        }
+        finally
+        {
+            TaskScheduler.UnobservedTaskException -= Note;
+        }
+        Assert.DoesNotContain(unobserved, e => e.Contains(nameof(TerminalSizes), StringComparison.Ordinal));
+    }
+
+    private async Task SendInvalidSizeAsync()
+    {
+        _client.First = (ChannelSocket.Resize, """{"Width":"x"}"""u8.ToArray());
+        await new SessionBridge(_client, _spdy, Request with { Tty = true }, SessionKind.Exec, () => _runtime.Close(timeout: 0))
+            .RunAsync(default);
     }
 
     /// <summary>Sends input until the session is closed.</summary>

@@ -38,7 +38,11 @@ public sealed class SessionBridge(IClientChannels client, SpdyClient spdy, Sessi
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
         var input = FeedAsync(hangUp.Token, ended.Token);
         var output = DrainAsync(hangUp.Token);
-        if (await Task.WhenAny(input, output) == input) input = AbandonAsync(hangUp, ended.Token);
+        if (await Task.WhenAny(input, output) == input)
+        {
+            await input.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // invalid input counts as a hang-up
+            input = AbandonAsync(hangUp, ended.Token);
+        }
         try
         {
             await output;
