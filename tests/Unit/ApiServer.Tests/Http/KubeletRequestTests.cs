@@ -80,6 +80,7 @@ public sealed class KubeletRequestTests : IAsyncLifetime
     [Theory]
     [InlineData(400, 400)]
     [InlineData(401, 500)]
+    [InlineData(403, 500)]
     [InlineData(302, 500)]
     [InlineData(404, 404)]
     public async Task Another_status_becomes_an_error_whatever_its_body_says(int status, int code)
@@ -93,6 +94,22 @@ public sealed class KubeletRequestTests : IAsyncLifetime
         string error = await _client.GetStringAsync("log");
         Assert.StartsWith($"{code} ", error, StringComparison.Ordinal);
         Assert.EndsWith(Body, error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unsupported_protocol_is_an_error_of_the_client()
+    {
+        const string Refusal = "unable to negotiate protocol: the server supports portforward.k8s.io";
+        _respond = http =>
+        {
+            http.Response.StatusCode = StatusCodes.Status403Forbidden;
+            return http.Response.WriteAsync(Refusal);
+        };
+        using var request = new HttpRequestMessage(HttpMethod.Post, "portforward");
+        request.Headers.Add("Connection", "Upgrade");
+        request.Headers.Add("Upgrade", "SPDY/3.1");
+        using HttpResponseMessage response = await _client.SendAsync(request);
+        Assert.Equal($"403 {Refusal}", await response.Content.ReadAsStringAsync());
     }
 
     [Fact]

@@ -62,9 +62,11 @@ internal abstract class KubeletRequest(string node, string url, HttpStatusCode e
         return code switch
         {
             StatusCodes.Status400BadRequest => ApiErrors.BadRequest(text),
-            StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden =>
+            // Kubelets also answer 403 if they support none of the client's SPDY protocols.
+            StatusCodes.Status401Unauthorized or StatusCodes.Status403Forbidden
+                when !text.StartsWith("unable to negotiate protocol", StringComparison.Ordinal) =>
                 ApiErrors.InternalError($"the kubelet rejected the API server's credentials: {text}"),
-            StatusCodes.Status404NotFound or StatusCodes.Status429TooManyRequests =>
+            StatusCodes.Status403Forbidden or StatusCodes.Status404NotFound or StatusCodes.Status429TooManyRequests =>
                 new StatusException(ApiErrors.FromResponse(code, []).Status with { Message = text }),
             _ => ApiErrors.InternalError(text),
         };
