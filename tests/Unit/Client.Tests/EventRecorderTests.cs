@@ -40,6 +40,21 @@ public sealed class EventRecorderTests
         Assert.DoesNotContain("edited", api.Requests.Last().Body); // what a user has added is not kept in memory
     }
 
+    [Theory]
+    [InlineData('a')]
+    [InlineData('-')]
+    [InlineData('.')]
+    public void An_object_with_a_long_name_gets_events_with_valid_names(char atTheCut)
+    {
+        var name = new string('a', 234) + atTheCut + new string('a', 18);
+        var pod = Subject with { Metadata = Subject.Metadata! with { Name = name } };
+
+        var written = Correlate(new EventCorrelator("c", null, new FakeTimeProvider()), "message", pod)!.Event;
+
+        Assert.Matches(@"^a{234,235}\.[0-9a-f]{17}$", written.Name);
+        Assert.Equal(name, written.InvolvedObject!.Name);
+    }
+
     [Fact]
     public void Many_messages_of_one_sort_become_one_event()
     {

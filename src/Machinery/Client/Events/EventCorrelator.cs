@@ -25,6 +25,7 @@ internal sealed record EventPlan(string Key, CoreEvent Event, bool IsRepeat)
 internal sealed class EventCorrelator(string component, string? host, TimeProvider time)
 {
     private const int MaxKnown = 4096;
+    private const int MaxName = 253;
     private const int MaxSimilar = 10;
     private const int Burst = 25;
     private static readonly TimeSpan SimilarWindow = TimeSpan.FromMinutes(10);
@@ -82,8 +83,13 @@ internal sealed class EventCorrelator(string component, string? host, TimeProvid
         ReportingInstance = host ?? "",
     };
 
-    private static string NameFor(string about, DateTimeOffset at) =>
-        $"{about}.{((at - DateTimeOffset.UnixEpoch).Ticks * 100).ToString("x", CultureInfo.InvariantCulture)}{Random.Shared.Next(16):x}";
+    private static string NameFor(string about, DateTimeOffset at)
+    {
+        var suffix = string.Create(CultureInfo.InvariantCulture,
+            $".{(at - DateTimeOffset.UnixEpoch).Ticks * 100:x}{Random.Shared.Next(16):x}");
+        var room = MaxName - suffix.Length;
+        return (about.Length > room ? about[..room].TrimEnd('.', '-') : about) + suffix;
+    }
 
     /// <summary>Records the message. True if the event is to be combined with similar ones: from the tenth different message with the same
     /// reason within ten minutes.</summary>
