@@ -81,6 +81,9 @@ public class NodeAuthorizerTests
     [InlineData("n1", "update", "", "nodes", "", "", "n1", true)]
     [InlineData("n2", "update", "", "nodes", "", "", "n1", false)]
     [InlineData("n2", "update", "", "pods", "status", "default", "p", false)]
+    [InlineData("n1", "delete", "", "pods", "", "default", "p", true)]
+    [InlineData("n1", "delete", "", "pods", "", "default", "gone", true)]
+    [InlineData("n2", "delete", "", "pods", "", "default", "p", false)]
     [InlineData("n1", "delete", "", "nodes", "", "", "n1", false)]
     [InlineData("n1", "list", "apps", "deployments", "", "default", "", false)]
     public async Task A_node_is_kept_to_its_own(string node, string verb, string group, string resource, string sub, string ns,

@@ -32,7 +32,7 @@ public sealed class NodeAuthorizer(IObjectReader objects) : IAuthorizer
             ("", "serviceaccounts") => await RelatedAsync(a, node, ["create"], "token", cancellationToken),
             ("", "pods") when a.Verb is "get" or "list" or "watch" => await PodsAsync(a, node, cancellationToken),
             // The errors of a write can reveal the object, so a node must not get as far as validation with that of another.
-            ("", "pods" or "nodes") when a.Verb is "patch" or "update" && await IsOfAnotherAsync(a, node, cancellationToken) =>
+            ("", "pods" or "nodes") when a.Verb is "patch" or "update" or "delete" && await IsOfAnotherAsync(a, node, cancellationToken) =>
                 Related(false, node),
             ("", "nodes") when a.Verb is "get" or "list" or "watch" => OwnNode(a, node),
             ("storage.k8s.io", "volumeattachments") => await AttachmentAsync(a, node, cancellationToken),
