@@ -24,7 +24,7 @@ internal static class ObjectChange
     public static void Present(AdmissionAttributes a)
     {
         if (a.Object is not { } obj) return;
-        DocumentRules.SetPendingOwners(obj);
+        DocumentRules.SetPendingOwners(a.Context, obj);
         if (a is not { Operation: AdmissionOperation.Create, Reinvocation: not null, Withheld: null }) return;
         a.Withheld = new ApiObject(new JsonObject()).Metadata;
         foreach (var member in SetOnCreation)

@@ -42,7 +42,8 @@ public sealed partial class CustomObjectTests
     public void Managed_fields_that_a_patch_cannot_read_are_dropped(int depth, bool areKept)
     {
         var obj = Thing("\"spec\":{}");
-        DocumentRules.SetManagedFields(obj, new JsonArray(JsonNode.Parse(Nested(depth))));
+        var context = Requests.Context(new InMemoryObjects(), "", "configmaps");
+        DocumentRules.SetManagedFields(context, obj, new JsonArray(JsonNode.Parse(Nested(depth))));
         Assert.Equal(areKept, obj.Metadata.Has("managedFields"));
     }
 

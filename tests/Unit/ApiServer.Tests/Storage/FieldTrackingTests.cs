@@ -1,8 +1,11 @@
+using System.Text.Json.Nodes;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Apply;
+using MiniKube.Machinery.Api.Errors;
 
 namespace MiniKube.ApiServer.Tests.Storage;
 
@@ -50,6 +53,24 @@ public sealed class FieldTrackingTests
         live = FieldManager.Apply(live, Requests.Json("""{"metadata":{"name":"n1"}}"""), ofOwner, force: false);
 
         Assert.Equal(stays, live["metadata"]!["labels"]?["a"] is not null);
+    }
+
+    [Theory]
+    [InlineData("nodes", "system:node:n1", "system:nodes", true)]
+    [InlineData("persistentvolumeclaims", "system:serviceaccount:kube-system:mk-local-provisioner", "system:serviceaccounts", true)]
+    [InlineData("nodes", "admin", "system:masters", false)]
+    public void A_node_cannot_pad_an_object_until_its_managed_fields_are_dropped(string resource, string user, string group, bool refused)
+    {
+        var context = Requests.Context(new InMemoryObjects(), "", resource, "patch", user: Requests.User(user, group));
+        var (old, padded) = (OwnedBy("stored"), OwnedBy("stored"));
+        padded.Edit()["metadata"]!["annotations"] =
+            new JsonObject(Enumerable.Range(0, ApiLimits.ObjectValues / 2).Select(i => KeyValuePair.Create($"{i:x}", (JsonNode?)"")));
+
+        DocumentRules.SetManagedFields(context, padded, new FieldTracking(context.Time).Owners(context, padded, old));
+        var error = (StatusException?)Record.Exception(() => WriterLimits.Check(context, padded, old));
+
+        Assert.Equal(refused ? 413 : null, error?.Code);
+        Assert.Equal(refused, padded.Metadata.Has("managedFields"));
     }
 
     private static ApiObject OwnedBy(string manager) => new(Requests.Json($$"""

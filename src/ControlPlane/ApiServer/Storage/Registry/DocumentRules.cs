@@ -95,11 +95,12 @@ public static class DocumentRules
     }
 
     /// <summary>Sets the managedFields, which are deeper than the fields that they describe. If nobody could patch the object with them,
-    /// they are dropped, as Kubernetes does for an object that is too large.</summary>
-    public static void SetManagedFields(ApiObject obj, JsonArray entries)
+    /// they are dropped, as Kubernetes does for an object that is too large. Those of a node's write are kept, and count toward its
+    /// <see cref="WriterLimits"/>.</summary>
+    public static void SetManagedFields(RequestContext c, ApiObject obj, JsonArray entries)
     {
         FieldManager.Store(obj.Edit(), entries);
-        if (!obj.Extent.IsDecodable)
+        if (!obj.Extent.IsDecodable && FieldTracking.MayResetOwners(c))
             FieldManager.Store(obj.Edit(), []);
     }
 
@@ -111,10 +112,10 @@ public static class DocumentRules
     }
 
     /// <summary>Sets the managedFields to <see cref="ApiObject.PendingOwners"/>, unless that has been done.</summary>
-    public static void SetPendingOwners(ApiObject obj)
+    public static void SetPendingOwners(RequestContext c, ApiObject obj)
     {
         if (obj.PendingOwners is { } entries)
-            SetManagedFields(obj, entries);
+            SetManagedFields(c, obj, entries);
         obj.PendingOwners = null;
     }
 

@@ -16,6 +16,10 @@ public sealed class FieldTracking(TimeProvider time)
     private static readonly FieldSet SpecAndStatus = SpecOnly.Union(StatusOnly);
     private static readonly FieldSet SpecAndMetadata = FieldSet.FromJson(JsonNode.Parse("""{"f:metadata":{},"f:spec":{}}"""));
 
+    /// <summary>Whether the writer may replace managedFields, or cause them to be dropped. A stolen node could otherwise fill an object up
+    /// to its size limit, or choose which fields another manager's next apply removes.</summary>
+    public static bool MayResetOwners(RequestContext c) => !NodeIdentity.IsNode(c.User) && c.User.Name != LocalVolumes.Provisioner;
+
     /// <summary>The managedFields of an object that a write other than apply has made.</summary>
     /// <param name="old">Null on create.</param>
     public JsonArray Owners(RequestContext c, ApiObject obj, ApiObject? old) =>
@@ -29,8 +33,7 @@ public sealed class FieldTracking(TimeProvider time)
         Manager = FieldManagerNames.From(c.FieldManager, c.UserAgent),
         ApiVersion = c.Resource.GroupVersion,
         Subresource = c.Subresource,
-        // A stolen node could fill an object up to its size limit, or make another manager's next apply remove fields.
-        IgnoresSentOwners = NodeIdentity.IsNode(c.User) || c.User.Name == LocalVolumes.Provisioner,
+        IgnoresSentOwners = !MayResetOwners(c),
         Now = time.GetUtcNow(),
         ResetFields = c.Subresource switch
         {

@@ -37,7 +37,7 @@ public sealed partial class ObjectRegistry
             await c.NextStepAsync();
             await admission.ValidateAsync(c, AdmissionOperation.Create, obj, null, cancellationToken);
             obj.Normalize(c.Resource.Schema);
-            DocumentRules.SetPendingOwners(obj);
+            DocumentRules.SetPendingOwners(c, obj);
             CheckSize(c, obj, null);
             written = null; // unknown until the store responds
             await WriteNewAsync(c, obj, generated, cancellationToken);

@@ -49,9 +49,9 @@ public sealed partial class ObjectRegistry
             await c.NextStepAsync();
             await admission.ValidateAsync(c, AdmissionOperation.Update, obj, old, cancellationToken);
             obj.Normalize(c.Resource.Schema);
-            DocumentRules.SetPendingOwners(obj);
+            DocumentRules.SetPendingOwners(c, obj);
             if (tracks && !ownsAsSent) // the writer of another subresource owns only what the strategy has kept of its change
-                DocumentRules.SetManagedFields(obj, Fields.Owners(c, obj, old));
+                DocumentRules.SetManagedFields(c, obj, Fields.Owners(c, obj, old));
             else if ((request.ManagesFields || mutated) && FieldManager.DiffersOnlyInTimes(old.Document, obj.Document))
                 obj = old.Copy();
             CheckSize(c, obj, old);

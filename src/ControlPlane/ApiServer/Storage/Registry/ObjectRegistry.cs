@@ -106,10 +106,11 @@ public sealed partial class ObjectRegistry(
                 await ConvertBackAsync(c, obj, bytes, result.Revision, cancellationToken);
             return result.Written;
         }
-        catch (RpcException e) when (StoreErrors.IsTooLarge(e) && !c.IsApply && obj.Document["metadata"]?["managedFields"] is not null)
+        catch (RpcException e) when (StoreErrors.IsTooLarge(e) && !c.IsApply && FieldTracking.MayResetOwners(c)
+            && obj.Document["metadata"]?["managedFields"] is not null)
         {
             // As in Kubernetes, the server's own bookkeeping must not make an object too large.
-            DocumentRules.SetManagedFields(obj, []);
+            DocumentRules.SetManagedFields(c, obj, []);
             return await PutAsync(c, obj, expected, cancellationToken);
         }
         catch (RpcException e)

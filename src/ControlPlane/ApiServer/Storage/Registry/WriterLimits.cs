@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Api;
@@ -19,8 +18,8 @@ internal sealed class WriterLimits(string subject, int bytes, int values, int it
         // A pod that cannot grow could not be evicted, and would keep showing an address that another pod has.
         (c => c is { Resource: { Group: "", Resource: "pods" }, Subresource: not ("status" or "binding") },
             new("a pod", ApiLimits.PodBytes, ApiLimits.ObjectValues / 2)),
-        // Others cordon a node, and add taints and conditions.
-        (c => NodeIdentity.IsNode(c.User),
+        // Others cordon a node, and add taints and conditions. Without that room, their writes would drop the managedFields.
+        (c => !FieldTracking.MayResetOwners(c),
             new("an object that a node writes", ApiLimits.NodeWriteBytes, ApiLimits.ObjectValues * 3 / 4, ApiLimits.NodeWriteItems)),
     ];
 
