@@ -107,6 +107,20 @@ public sealed class ClientHabitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnUpdateCannotChangeTheTimestamps()
+    {
+        await PostAsync(ConfigMaps, """{"metadata":{"name":"a","finalizers":["example.com/keep"]}}""");
+        await _server.SendAsync(HttpMethod.Delete, $"{ConfigMaps}/a");
+        Answer stored = await _server.GetAsync($"{ConfigMaps}/a");
+
+        Answer patched = await PatchAsync($"{ConfigMaps}/a", """
+            {"metadata":{"creationTimestamp":"2020-01-01T00:00:00Z","deletionTimestamp":"2020-01-01T00:00:00Z"}}
+            """);
+
+        Assert.Equal((200, stored.Version), (patched.Code, patched.Version));
+    }
+
+    [Fact]
     public async Task AnEmptyDryRunDoesNotWrite() =>
         Assert.Equal(422, (await PostAsync($"{ConfigMaps}?dryRun=", """{"metadata":{"name":"a"}}""")).Code);
 

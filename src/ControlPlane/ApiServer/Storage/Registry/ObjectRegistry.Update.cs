@@ -127,9 +127,10 @@ public sealed partial class ObjectRegistry
     {
         now.CopyFrom(was, "resourceVersion");
         now.CopyFrom(was, "generation");
+        now.CopyFrom(was, "creationTimestamp");
+        now.CopyFrom(was, "deletionTimestamp");
         now.Remove("selfLink");
-        foreach (string member in (ReadOnlySpan<string>)["uid", "creationTimestamp", "deletionTimestamp", "deletionGracePeriodSeconds",
-            "generateName", "namespace"])
+        foreach (string member in (ReadOnlySpan<string>)["uid", "deletionGracePeriodSeconds", "generateName", "namespace"])
             if (!now.Has(member) || !was.Has(member))
                 now.CopyFrom(was, member);
     }
