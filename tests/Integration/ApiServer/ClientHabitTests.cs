@@ -121,6 +121,16 @@ public sealed class ClientHabitTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnExportedObjectCanBeCreatedByAnApply()
+    {
+        Answer applied = await _server.SendAsync(HttpMethod.Patch, $"{ConfigMaps}/a?fieldManager=m", JsonNode.Parse("""
+            {"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"a","resourceVersion":"5"}}
+            """), "application/apply-patch+yaml");
+
+        Assert.Equal(201, applied.Code);
+    }
+
+    [Fact]
     public async Task AnEmptyDryRunDoesNotWrite() =>
         Assert.Equal(422, (await PostAsync($"{ConfigMaps}?dryRun=", """{"metadata":{"name":"a"}}""")).Code);
 

@@ -84,6 +84,7 @@ public sealed partial class ObjectRegistry
             throw ApiErrors.Conflict(DocumentRules.Name(c.Resource), request.Name,
                 $"Precondition failed: UID in precondition: {metadata.Uid}, UID in object meta: ");
         metadata.Name = request.Name;
+        metadata.Remove("resourceVersion"); // Kubernetes refuses it only in a POST
         try
         {
             return Attempt<UpdateResult>.Written(
