@@ -88,6 +88,33 @@ public sealed class ProjectedLimitTests
         Assert.Equal("v", await File.ReadAllTextAsync(file));
     }
 
+    [Fact]
+    public async Task A_volume_keeps_its_token_after_the_service_account_is_deleted()
+    {
+        var (paths, tokens) = (new KubeletPaths(Directory.CreateTempSubdirectory().FullName, ""), new SingleToken());
+        var volumes = TestVolumes.Manager(paths, new ProjectedType(paths, new(null!, tokens), new AtomicWriter(TimeProvider.System)));
+        var token = new VolumeProjection { ServiceAccountToken = new() { Path = "t" } };
+        var pod = Pod().Mounting(new Volume { Name = "v", Projected = new() { Sources = [token] } });
+        await volumes.SetUpAsync(pod, Facts, default);
+
+        var volume = (await volumes.SetUpAsync(pod, Facts, default)).ByName["v"];
+
+        Assert.Equal("failed to fetch token", volume.Warning);
+        Assert.Equal("token", await File.ReadAllTextAsync(Path.Combine(volume.HostPath, "t")));
+        FolderRemoval.Remove(paths.Root);
+    }
+
+    /// <summary>Issues one token, and refuses all further requests.</summary>
+    private sealed class SingleToken : ITokenSource
+    {
+        private int _requests;
+
+        public Task<BoundToken> GetAsync(Pod pod, string? audience, long expirationSeconds, CancellationToken cancellationToken) =>
+            ++_requests == 1
+                ? Task.FromResult(new BoundToken("token", default, default))
+                : throw new VolumeException("failed to fetch token");
+    }
+
     /// <summary>Returns a ConfigMap once, and then refuses it or reports it as deleted.</summary>
     private sealed class RefusingSources(bool isDeleted) : IReferencedObjects, ITokenSource
     {

@@ -58,8 +58,15 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             // The volume keeps its previous content, but its tokens must not expire.
             foreach (var token in (projection.Sources ?? []).Select(s => s.ServiceAccountToken).OfType<ServiceAccountTokenProjection>())
             {
-                var (file, _) = await sources.TokenAsync(context.Pod, token, projection.DefaultMode, cancellationToken);
-                AtomicWriter.Replace(mounted.HostPath, token.Path, file, context.FsGroup);
+                try
+                {
+                    var (file, _) = await sources.TokenAsync(context.Pod, token, projection.DefaultMode, cancellationToken);
+                    AtomicWriter.Replace(mounted.HostPath, token.Path, file, context.FsGroup);
+                }
+                catch (VolumeException)
+                {
+                    // The service account may have been deleted. Containers must still be able to restart, with the old token.
+                }
             }
             return mounted with { RefreshAt = context.Now + RetryInterval, Warning = e.Message };
         }
