@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.Client.Tests;
 
 namespace MiniKube.Mk.Tests;
@@ -30,6 +31,21 @@ public sealed class ApplyTests : ApiCommandTests, IDisposable
         Assert.Contains("name: two", yaml.Output, StringComparison.Ordinal);
         Assert.Equal("configmap/one\nconfigmap/two\n", (await RunAsync("apply", "-f", _manifest, "--dry-run=client", "-o", "name")).Output);
         Assert.Empty(Changes());
+    }
+
+    [Theory]
+    [InlineData("apply")]
+    [InlineData("create")]
+    public async Task An_exported_object_is_created_without_its_version(string verb)
+    {
+        const string Exported = """{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one", "resourceVersion": "5"}}""";
+        await File.WriteAllTextAsync(_manifest, Exported);
+        ServeConfigMaps(http =>
+            http.Request.Method == "GET" ? FakeApi.StatusAsync(http, 404, "NotFound", "not found") : FakeApi.JsonAsync(http, Exported));
+
+        Assert.Equal(0, (await RunAsync(verb, "-f", _manifest)).ExitCode);
+
+        Assert.Null(JsonNode.Parse(Assert.Single(Changes()).Body)!["metadata"]!["resourceVersion"]);
     }
 
     /// <summary>With <c>--force</c>, objects that cannot be changed are deleted.</summary>

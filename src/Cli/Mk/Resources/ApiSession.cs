@@ -44,6 +44,14 @@ public sealed class ApiSession(KubeClient client, string ns, bool named = false)
         where T : class =>
         ApiJson.FromDocument<T>(await SendAsync(HttpMethod.Post, path, ApiJson.ToDocument(item), null, cancellationToken));
 
+    /// <summary>Creates a manifest's object. The server would refuse the resourceVersion of an exported one, so it is not sent.</summary>
+    public Task<JsonObject> CreateFromManifestAsync(string path, JsonObject manifest, CancellationToken cancellationToken)
+    {
+        var body = manifest.DeepClone();
+        (body["metadata"] as JsonObject)?.Remove("resourceVersion");
+        return SendAsync(HttpMethod.Post, path, body, null, cancellationToken);
+    }
+
     public async Task<JsonObject> SendAsync(HttpMethod method, string path, JsonNode? body, string? contentType,
         CancellationToken cancellationToken, string accept = "application/json")
     {

@@ -68,7 +68,7 @@ public sealed class CreateCommand
             '&');
         var made = _manifests.IsClientDryRun(arguments)
             ? item
-            : await session.SendAsync(HttpMethod.Post, path, item, null, cancellationToken);
+            : await session.CreateFromManifestAsync(path, item, cancellationToken);
         if (_created++ > 0 && arguments.GetValue(_output) == "yaml") await Console.Out.WriteLineAsync("---");
         await Generator.PrintAsync(arguments.GetValue(_output), made, type, _manifests.DryRunSuffix(arguments));
     }

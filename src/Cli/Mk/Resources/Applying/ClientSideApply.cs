@@ -39,7 +39,7 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     {
         var path = $"{address.Type.Path(address.Namespace)}?{Query()}";
         return new AppliedObject("created",
-            SendsNothing ? modified : await session.SendAsync(HttpMethod.Post, path, modified, null, cancellationToken));
+            SendsNothing ? modified : await session.CreateFromManifestAsync(path, modified, cancellationToken));
     }
 
     private async Task<AppliedObject> PatchAsync(JsonObject modified, JsonObject current, ObjectAddress address,
