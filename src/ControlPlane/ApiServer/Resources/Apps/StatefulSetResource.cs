@@ -163,9 +163,9 @@ public sealed class StatefulSetStrategy : DefaultingStrategy<StatefulSet>
     private static StatefulSetUpdateStrategy Default(StatefulSetUpdateStrategy strategy)
     {
         if (string.IsNullOrEmpty(strategy.Type))
-            strategy = strategy with { Type = "RollingUpdate" };
-        return strategy.Type == "RollingUpdate" && strategy.RollingUpdate?.Partition is null
-            ? strategy with { RollingUpdate = (strategy.RollingUpdate ?? new RollingUpdateStatefulSetStrategy()) with { Partition = 0 } }
+            strategy = strategy with { Type = "RollingUpdate", RollingUpdate = strategy.RollingUpdate ?? new() };
+        return strategy is { Type: "RollingUpdate", RollingUpdate: { Partition: null } rolling }
+            ? strategy with { RollingUpdate = rolling with { Partition = 0 } }
             : strategy;
     }
 }
