@@ -51,11 +51,18 @@ public sealed class DaemonSetController : KeyedController
             set.Status?.CollisionCount, inUse);
         await _revisionWriter.ApplyAsync(set, set.Spec.Selector, revisions, cancellationToken);
         var hash = revisions.Current.Labels[DaemonPods.HashLabel];
-        if (upToDate) await ActAsync(key, set, Plan(key, set, pods, hash), cancellationToken);
-        var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);
-        if (!Statuses.Same(set.Status, status))
-            await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         EnqueueAt(key, NextAvailable(set, pods));
+        try
+        {
+            if (upToDate) await ActAsync(key, set, Plan(key, set, pods, hash), cancellationToken);
+        }
+        finally
+        {
+            // The status must follow the existing pods even while a quota or a policy refuses the next one.
+            var status = DaemonSetPlan.Status(set, _nodes.List(), pods, hash, Now);
+            if (!Statuses.Same(set.Status, status))
+                await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
+        }
     }
 
     /// <summary>The terminated pods of all nodes share one back-off. While they wait, new nodes and updates are not delayed.</summary>
