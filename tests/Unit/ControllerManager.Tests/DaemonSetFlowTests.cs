@@ -24,6 +24,24 @@ public sealed class DaemonSetFlowTests
         await world.Api.UntilAsync(() => world.All<DaemonSet>()[0].Status?.DesiredNumberScheduled == 1, "the status");
     }
 
+    [Fact]
+    public async Task A_revision_without_its_hash_label_is_still_used()
+    {
+        await using var world = NewWorld();
+        world.Api.OnWrite = (_, _) => { };
+        await CreateNodeAndSetAsync(world);
+        await world.Api.UntilAsync(() => world.Pods.Count == 1, "the first pod");
+        var first = world.All<Pod>()[0];
+        var cached = world.UntilCachedAsync<ControllerRevision>(r => !r.Labels.ContainsKey(DaemonPods.HashLabel));
+        await world.PatchAsync(world.All<ControllerRevision>()[0], """{"metadata":{"labels":{"controller-revision-hash":null}}}""");
+        await cached;
+
+        await world.CreateAsync(new Node { Metadata = new() { Name = "b" } });
+
+        await world.Api.UntilAsync(() => world.Pods.Count == 2, "a pod on the new node");
+        Assert.All(world.All<Pod>(), p => Assert.Equal(first.Labels[DaemonPods.HashLabel], p.Labels[DaemonPods.HashLabel]));
+    }
+
     private static ControllerWorld NewWorld() => new(new() { Process = new() { Controllers = ["daemonset-controller"] } });
 
     private static async Task CreateNodeAndSetAsync(ControllerWorld world)

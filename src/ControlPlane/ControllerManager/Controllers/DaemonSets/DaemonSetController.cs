@@ -44,13 +44,11 @@ public sealed class DaemonSetController : KeyedController
         var (pods, upToDate) = await _pods.ClaimAsync(set, cancellationToken);
         var (known, _) = await _revisions.ClaimAsync(set, cancellationToken, mayAdopt: r => r.Labels.ContainsKey(DaemonPods.HashLabel));
         var hashesInUse = pods.Select(p => p.Labels.GetValueOrDefault(DaemonPods.HashLabel)).ToHashSet(StringComparer.Ordinal);
-        var inUse = known.Where(r => hashesInUse.Contains(r.Labels.GetValueOrDefault(DaemonPods.HashLabel)))
-            .Select(r => r.Name)
-            .ToHashSet(StringComparer.Ordinal);
+        var inUse = known.Where(r => hashesInUse.Contains(HashOf(r))).Select(r => r.Name).ToHashSet(StringComparer.Ordinal);
         var revisions = RevisionPlan.For(set, "DaemonSet", template, DaemonPods.HashLabel, known, set.Spec.RevisionHistoryLimit ?? 10,
             set.Status?.CollisionCount, inUse);
         await _revisionWriter.ApplyAsync(set, set.Spec.Selector, revisions, cancellationToken);
-        var hash = revisions.Current.Labels[DaemonPods.HashLabel];
+        var hash = HashOf(revisions.Current);
         EnqueueAt(key, NextAvailable(set, pods));
         try
         {
@@ -64,6 +62,10 @@ public sealed class DaemonSetController : KeyedController
                 await Client.Resource<DaemonSet>().UpdateStatusAsync(set with { Status = status }, cancellationToken);
         }
     }
+
+    /// <summary>A user can remove the label, but the name ends with the same hash.</summary>
+    private static string HashOf(ControllerRevision revision) =>
+        revision.Labels.GetValueOrDefault(DaemonPods.HashLabel) ?? revision.Name.Split('-')[^1];
 
     /// <summary>The terminated pods of all nodes share one back-off. While they wait, new nodes and updates are not delayed.</summary>
     private DaemonSetPlan Plan(string key, DaemonSet set, IReadOnlyCollection<Pod> pods, string hash)
