@@ -11,6 +11,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.StatefulSets;
 public static class StatefulPods
 {
     public const string RevisionLabel = "controller-revision-hash";
+    public const string NameLabel = "statefulset.kubernetes.io/pod-name";
 
     /// <summary>The ordinal in the name of a pod, or null if the name does not belong to the set. No two names have the same ordinal:
     /// <c>web-01</c> has none.</summary>
@@ -35,7 +36,7 @@ public static class StatefulPods
         var pod = PodFromTemplate.Create(template, set);
         var labels = new Dictionary<string, string>(pod.Labels, StringComparer.Ordinal)
         {
-            ["statefulset.kubernetes.io/pod-name"] = name,
+            [NameLabel] = name,
             ["apps.kubernetes.io/pod-index"] = ordinal.ToString(CultureInfo.InvariantCulture),
             [RevisionLabel] = revision,
         };

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ControllerManager.Controllers.Revisions;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -5,6 +6,7 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 
@@ -61,6 +63,7 @@ public sealed class StatefulSetController : KeyedController
             var (delete, retryAt) = _backoff.Admit(key, plan.Delete, SteadyNow);
             EnqueueAfter(key, retryAt - SteadyNow);
             foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
+            foreach (var pod in pods) await RestoreNameLabelAsync(pod, cancellationToken);
         }
         finally
         {
@@ -153,6 +156,22 @@ public sealed class StatefulSetController : KeyedController
             Events.Event(set, "Warning", "FailedCreate",
                 $"create Claim {claim.Name} for Pod {pod.Name} in StatefulSet {set.Name} failed error: {e.Message}");
             throw;
+        }
+    }
+
+    /// <summary>A Service for a single pod selects it by this label.</summary>
+    private async Task RestoreNameLabelAsync(Pod pod, CancellationToken cancellationToken)
+    {
+        if (pod.IsBeingDeleted || pod.Labels.GetValueOrDefault(StatefulPods.NameLabel) == pod.Name) return;
+        var labels = new JsonObject { [StatefulPods.NameLabel] = pod.Name };
+        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = pod.Uid, ["labels"] = labels } };
+        try
+        {
+            await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.Merge, patch, null, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict || e.IsInvalid)
+        {
+            // It was deleted, or replaced by a new pod.
         }
     }
 
