@@ -72,6 +72,25 @@ public sealed class NodeTests
     }
 
     [Fact]
+    public async Task Files_from_the_API_are_on_a_tmpfs_that_containers_can_read()
+    {
+        await using var node = await RunningNode.StartAsync("""
+              restartPolicy: Never
+              securityContext: {runAsUser: 1234}
+              volumes: [{name: v, downwardAPI: {items: [{path: ns, fieldRef: {fieldPath: metadata.namespace}}]}}]
+              containers:
+              - name: main
+                image: "busybox:1.35"
+                imagePullPolicy: Never
+                command: [sh, -c, "cat /v/ns /f; stat -f -c ' %T' /v"]
+                volumeMounts: [{name: v, mountPath: /v}, {name: v, mountPath: /f, subPath: ns}]
+
+            """);
+        await node.SeeAsync(s => s.Phase == "Succeeded");
+        Assert.Equal("defaultdefault tmpfs\n", await node.LogAsync("main"));
+    }
+
+    [Fact]
     public async Task A_sub_path_cannot_add_folders_to_an_image()
     {
         await using var node = await RunningNode.StartAsync("""

@@ -13,6 +13,7 @@ internal static partial class Posix
     private const int DoNotFollow = 8;
     private const ulong BindMount = 4096;
     private const ulong ReadOnlyMount = 1;
+    private const ulong Remount = 32;
 
     /// <summary>Sets owner and group; −1 leaves one as it is.</summary>
     public static void ChangeOwner(string path, long uid, long gid) =>
@@ -23,6 +24,9 @@ internal static partial class Posix
         Mount("tmpfs", CheckPath(path), "tmpfs", 0,
             $"{(sizeBytes > 0 ? $"size={sizeBytes}," : "")}mode={Convert.ToString((int)mode, 8)},gid={group}"),
         "mount", path);
+
+    public static void ResizeMemory(string path, long sizeBytes) =>
+        Check(Mount("tmpfs", CheckPath(path), null, Remount, $"size={sizeBytes}"), "remount", path);
 
     /// <summary>Covers a folder with an empty one in which nothing can be created.</summary>
     public static void MountEmpty(string path) => Check(Mount("tmpfs", CheckPath(path), "tmpfs", ReadOnlyMount, "mode=700"), "mount", path);

@@ -9,20 +9,22 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
     private readonly Dictionary<string, Account> _pods = new(StringComparer.Ordinal);
 
     /// <summary>Raises the size of one item of a pod. It never shrinks, because its previous version may remain on the node.</summary>
+    /// <param name="used">What all items of the pod are measured to use now. It counts if it exceeds the sum of their sizes.</param>
     /// <returns>Null on success, or the reason why the request was rejected.</returns>
-    public string? Reserve(Pod pod, string item, long bytes)
+    public string? Reserve(Pod pod, string item, long bytes, long used = 0)
     {
         lock (_gate)
         {
-            var own = _pods.GetValueOrDefault(pod.Uid) ?? new Account(pod.Namespace, 0, []);
-            if (bytes <= own.Items.GetValueOrDefault(item)) return null;
-            var total = own.Total - own.Items.GetValueOrDefault(item) + bytes;
+            var own = _pods.GetValueOrDefault(pod.Uid) ?? new Account(pod.Namespace, 0, 0, []);
+            var growth = Math.Max(0, bytes - own.Items.GetValueOrDefault(item));
+            if (growth == 0 && used <= own.Total) return null;
+            var total = Math.Max(own.Total, Math.Max(own.Sum + growth, used));
             if (total > perPod) return $"{what} is larger than {perPod} bytes";
             var usage = _pods.Where(p => p.Key != pod.Uid).Select(p => (p.Value.Namespace, Excess(p.Value.Total)));
             if (total > guaranteed && !NamespaceLimit.Allows(perNamespace, pod.Namespace, usage.Append((pod.Namespace, Excess(total)))))
                 return $"{what} would exceed the namespace's share of this node, which is at most {perNamespace} bytes";
-            own.Items[item] = bytes;
-            _pods[pod.Uid] = own with { Total = total };
+            own.Items[item] = own.Items.GetValueOrDefault(item) + growth;
+            _pods[pod.Uid] = own with { Sum = own.Sum + growth, Total = total };
             return null;
         }
     }
@@ -35,5 +37,5 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
 
     private long Excess(long bytes) => Math.Max(0, bytes - guaranteed);
 
-    private sealed record Account(string Namespace, long Total, Dictionary<string, long> Items);
+    private sealed record Account(string Namespace, long Sum, long Total, Dictionary<string, long> Items);
 }

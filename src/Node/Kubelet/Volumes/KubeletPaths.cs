@@ -18,6 +18,9 @@ public sealed class KubeletPaths(string root, string logRoot)
     /// <summary>A file system in memory for what must not touch the disk.</summary>
     public string Memory => Path.Combine(root, "memory");
 
+    /// <summary>Contains a tmpfs for each pod with files from the API. It exists only if the kubelet can mount them.</summary>
+    public string Projected => Path.Combine(root, "projected");
+
     /// <summary>The last known pods, one file each.</summary>
     public string Checkpoints => Path.Combine(root, "checkpoints");
 
@@ -56,6 +59,10 @@ public sealed class KubeletPaths(string root, string logRoot)
     public string EmptyDir(string uid, string name) => Path.Combine(Writable(uid), "volumes", "kubernetes.io~empty-dir", Step(name));
 
     public string PodInMemory(string uid) => Path.Combine(Memory, Step(uid));
+
+    public string PodProjected(string ns, string uid) => Path.Combine(Projected, Step($"{ns}_{uid}"));
+
+    public string ProjectedVolume(string ns, string uid, string name) => Path.Combine(PodProjected(ns, uid), Step(name));
 
     public string Volume(string uid, string plugin, string name) => Path.Combine(Pod(uid), "volumes", Escape(plugin), Step(name));
 

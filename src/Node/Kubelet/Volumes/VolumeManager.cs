@@ -81,6 +81,7 @@ public sealed class VolumeManager(
         try
         {
             if (!Posix.IsMountPoint(paths.Memory)) Posix.MountMemory(paths.Memory, 0, KubeletPaths.PrivateFolder, 0);
+            KubeletPaths.MakePrivate(paths.Projected);
         }
         catch (IOException)
         {

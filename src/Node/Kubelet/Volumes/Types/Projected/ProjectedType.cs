@@ -6,9 +6,9 @@ namespace MiniKube.Node.Kubelet.Volumes.Types.Projected;
 
 /// <summary>configMap, secret, downwardAPI and projected: files that come from the API and follow it. The first three are projections of a
 /// single source.</summary>
-public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer) : IVolumeType
+public sealed partial class ProjectedType(KubeletPaths paths, ProjectedSources sources, AtomicWriter writer) : IVolumeType
 {
-    /// <summary>An object holds 1 MiB, but a pod can project it thousands of times, and many of these files are in memory.</summary>
+    /// <summary>An object holds 1 MiB, but a pod can project it thousands of times, and these files are in memory.</summary>
     private const long MaxPodBytes = 128 * 1024 * 1024;
 
     private const string Subject = "the content of the pod's volumes";
@@ -27,7 +27,10 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     public async Task<MountedVolume> PublishAsync(VolumeContext context, CancellationToken cancellationToken)
     {
-        var folder = Folder(context.Pod.Uid, context.Source.Volume);
+        var folder = SharedFolder(context.Pod.Uid, context.Source.Volume);
+        // Running containers have mounted the folder that an older kubelet has made.
+        if (Directory.Exists(paths.Projected) && !Directory.Exists(folder))
+            folder = paths.ProjectedVolume(context.Pod.Namespace, context.Pod.Uid, context.Source.Name);
         var mounted = new MountedVolume(folder, ReadOnly: true) { FollowsApi = true };
         try
         {
@@ -48,7 +51,7 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
             var content = new Content { RefreshAt = context.Now + RepairInterval };
             foreach (var source in projection.Sources ?? [])
                 await ProjectAsync(context, source, projection.DefaultMode, content, cancellationToken);
-            if (Budget.Reserve(context.Pod, context.Source.Name, content.Bytes) is { } problem) throw new VolumeException(problem);
+            MakeRoom(context, mounted.HostPath, content.Bytes);
             writer.Write(mounted.HostPath, content.Files, context.FsGroup);
             return mounted with { RefreshAt = content.RefreshAt };
         }
@@ -74,15 +77,15 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
 
     public Task UnpublishAsync(VolumeRecord record, CancellationToken cancellationToken)
     {
-        VolumeFolders.Remove(Folder(record.PodUid, record.Source.Volume));
-        Budget.Release(record.PodUid);
+        VolumeFolders.Remove(SharedFolder(record.PodUid, record.Source.Volume));
+        Release(record.PodUid, record.Name);
         return Task.CompletedTask;
     }
 
     private sealed class Content
     {
         /// <summary>What a file or folder takes, even if it is empty.</summary>
-        private const long EntryBytes = 4096;
+        private static readonly long EntryBytes = Environment.SystemPageSize;
 
         public Dictionary<string, VolumeFile> Files { get; } = new(StringComparer.Ordinal);
 
@@ -141,8 +144,8 @@ public sealed class ProjectedType(KubeletPaths paths, ProjectedSources sources, 
         if (source.PodCertificate is not null) throw new VolumeException("PodCertificate projection is not supported on this node");
     }
 
-    // Secrets and tokens stay in memory; the rest may touch the disk.
-    private string Folder(string podUid, Volume volume)
+    // Where the volume is if the pod has no tmpfs of its own. Secrets and tokens stay in memory; the rest may touch the disk.
+    private string SharedFolder(string podUid, Volume volume)
     {
         if (volume.ConfigMap is not null) return paths.Volume(podUid, "kubernetes.io/configmap", volume.Name);
         if (volume.DownwardAPI is not null) return paths.Volume(podUid, "kubernetes.io/downward-api", volume.Name);
