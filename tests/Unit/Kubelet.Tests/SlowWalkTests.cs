@@ -92,6 +92,8 @@ public sealed class SlowWalkTests : IAsyncLifetime, IPodCgroups
 
     CgroupUsage IPodCgroups.Measure(string path) => new(0, 0, path.EndsWith("slow", StringComparison.Ordinal) ? SlowProcesses() : []);
 
+    NamespaceMemory IPodCgroups.MeasureNamespace(string path) => default;
+
     bool IPodCgroups.Ensure(string path, CgroupLimits limits) => throw new NotSupportedException();
 
     bool IPodCgroups.Remove(string path) => throw new NotSupportedException();

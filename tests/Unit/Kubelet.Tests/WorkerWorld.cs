@@ -8,7 +8,7 @@ using MiniKube.Node.Kubelet.Probes;
 namespace MiniKube.Kubelet.Tests;
 
 /// <summary>One pod worker over a runtime in memory, with a clock that the test moves.</summary>
-internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorder, IReferencedObjects, IServiceSource, IPodCgroups, IProber
+internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorder, IReferencedObjects, IServiceSource, IProber
 {
     private static readonly TimeSpan Guard = TimeSpan.FromSeconds(20);
     private readonly string _folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
@@ -42,21 +42,6 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
 
     /// <summary>Of the latest event with each reason.</summary>
     public ConcurrentDictionary<string, string> FieldPaths { get; } = [];
-
-    public List<string> Cgroups { get; } = [];
-
-    public CgroupLimits? LastLimits { get; private set; }
-
-    /// <summary>The processes and threads in each cgroup.</summary>
-    public Dictionary<string, long> Tasks { get; } = [];
-
-    public long? NamespacePids { get; private set; }
-
-    /// <summary>Lower limits are refused, as in cgroup v1.</summary>
-    public long MemoryInUse { get; set; }
-
-    /// <summary>What every cgroup is measured to use. Lower limits are accepted, as in cgroup v2.</summary>
-    public CgroupUsage Usage { get; set; } = new(0, 0, []);
 
     public bool ObjectsAway { get; set; }
 
@@ -171,28 +156,6 @@ internal sealed class WorkerWorld : IAsyncDisposable, IStatusSink, IEventRecorde
     }
 
     public IReadOnlyCollection<Service> List() => [];
-
-    public bool Ensure(string path, CgroupLimits limits)
-    {
-        lock (_gate)
-        {
-            if (!Cgroups.Contains(path)) Cgroups.Add(path);
-            LastLimits = limits;
-        }
-        return !(limits.MemoryBytes < MemoryInUse);
-    }
-
-    public bool Remove(string path)
-    {
-        lock (_gate) Cgroups.Remove(path);
-        return true;
-    }
-
-    IReadOnlyList<(string Uid, string Path)> IPodCgroups.List(string cgroupRoot) => [];
-
-    void IPodCgroups.LimitNamespaces(string cgroupRoot, long pids) => NamespacePids = pids;
-
-    CgroupUsage IPodCgroups.Measure(string path) => Usage with { Tasks = Tasks.GetValueOrDefault(path) };
 
     public Task<ProbeOutcome> ProbeAsync(ProbeTarget target, Probe probe, TimeSpan timeout, CancellationToken cancellationToken)
     {

@@ -7,6 +7,7 @@ namespace MiniKube.Node.Kubelet.Eviction;
 
 /// <summary>What a pod uses of its node, in bytes. Disks are measured only if the pod has a limit for them or all pods are compared.
 /// </summary>
+/// <param name="Memory">Includes what ended pods of its namespace have left behind, because any pod there may be holding it.</param>
 /// <param name="Containers">The writable layers, logs and termination messages of the containers, by name.</param>
 /// <param name="EmptyDirs">The emptyDir volumes on the disk, by name.</param>
 public sealed record PodUsage(
@@ -42,12 +43,15 @@ public sealed class PodUsageReader(IContainerRuntime runtime, IPodCgroups cgroup
             .ToLookup(s => s.Attributes?.Labels.GetValueOrDefault(RuntimeLabels.PodUid) ?? "", StringComparer.Ordinal);
         var containers = (hasDisks ? await runtime.ListContainersAsync(null, cancellationToken) : [])
             .ToLookup(c => c.Labels.GetValueOrDefault(RuntimeLabels.PodUid, ""), StringComparer.Ordinal);
+        var leftBehind = pods.Select(p => p.Namespace).Distinct()
+            .ToDictionary(ns => ns, ns => cgroups.MeasureNamespace(CgroupPath.ForNamespace(cgroupRoot, ns)).LeftBehind);
         var usages = new List<PodUsage>();
         var walks = new List<(string, string, Func<CancellationToken, PodUsage>)>();
         foreach (var pod in pods)
         {
             var now = cgroups.Measure(CgroupPath.ForPod(cgroupRoot, pod));
-            var memory = Math.Max(now.MemoryBytes, stats[pod.Uid].Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)));
+            var memory = Math.Max(now.MemoryBytes, stats[pod.Uid].Sum(s => (long)(s.Memory?.WorkingSetBytes?.Value ?? 0)))
+                + leftBehind[pod.Namespace];
             var usage = new PodUsage(pod, memory, new Dictionary<string, long>(), new Dictionary<string, long>()) { Tasks = now.Tasks };
             var unmeasured = await UnmeasuredAsync(containers[pod.Uid], stats[pod.Uid], cancellationToken);
             usages.Add(usage);

@@ -27,10 +27,13 @@ public interface IPodCgroups
 
     /// <summary>What the kernel does not tell is zero.</summary>
     CgroupUsage Measure(string path);
+
+    /// <inheritdoc cref="Measure"/>
+    NamespaceMemory MeasureNamespace(string path);
 }
 
 /// <summary>The cgroup file system, version 1 (one tree per controller) or 2 (one tree), whichever is mounted.</summary>
-public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgroups
+public sealed partial class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgroups
 {
     private const int Busy = 16; // EBUSY
 
@@ -59,7 +62,7 @@ public sealed class PodCgroups(string mountPoint = "/sys/fs/cgroup") : IPodCgrou
         }
         if (Unified) WriteUnified(path, limits);
         else WriteLegacy(path, limits);
-        var (memory, file) = Unified ? (mountPoint, "memory.max") : (Controller("memory"), "memory.limit_in_bytes");
+        var (memory, file) = MemoryLimit;
         return limits.MemoryBytes is not { } bytes || Write(memory + path, file, bytes);
     }
 
