@@ -139,7 +139,7 @@ public sealed class KubeletProcess : IAsyncDisposable
     }
 
     private PluginRegistrations Plugins() => new(_parts.Paths, _drivers,
-        new CsiNodeObject(_parts.Client, _parts.Settings.NodeName, () => _agent.Node).WriteAsync, _parts.Time, _parts.Log);
+        new CsiNodeObject(_parts.Client, _parts.Settings.NodeName, () => _agent.ExistingNode).WriteAsync, _parts.Time, _parts.Log);
 
     private PodServices Services()
     {
@@ -208,14 +208,14 @@ public sealed class KubeletProcess : IAsyncDisposable
         _parts.Metrics.Observe("kubelet_running_pods", "Pods this kubelet is concerned with.", () => _pods.List().Count);
     }
 
-    private NodeLease Lease() => new(_parts.Client, _parts.Settings.NodeName, () => _agent.Node, _parts.Time, _parts.Log);
+    private NodeLease Lease() => new(_parts.Client, _parts.Settings.NodeName, () => _agent.ExistingNode, _parts.Time, _parts.Log);
 
     private RuntimeEventLoop RuntimeEvents() =>
         new(new ContainerdEvents(_parts.Channel, _parts.Time), _parts.Runtime, _pods, _parts.Time, _parts.Log);
 
     private Task RunStaticPodsAsync(CancellationToken cancellationToken)
     {
-        var mirrors = new MirrorPods(_manifests, _source, _pods, _parts.Client, () => _agent.Node, _parts.Time, _parts.Log);
+        var mirrors = new MirrorPods(_manifests, _source, _pods, _parts.Client, () => _agent.ExistingNode, _parts.Time, _parts.Log);
         if (_manifests is not { } source) return mirrors.RunAsync(cancellationToken);
         return new LoopGroup(_parts.Time).Add("manifests", source.RunAsync).Add("mirror pods", mirrors.RunAsync)
             .RunAsync(cancellationToken);

@@ -105,11 +105,12 @@ public sealed class RegistrationTests : IAsyncLifetime
         await client.Resource<MiniKube.Machinery.Api.Types.Core.Node>().DeleteAsync(null, "node", null, stop.Token);
         agent.ObserveDeletion();
         for (var before = _api.Writes.Count; _api.Writes.Count < before + 2; await Task.Delay(10, stop.Token)) agent.Wake();
-        var renewing = new NodeLease(client, "node", () => agent.Node, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
+        var renewing = new NodeLease(client, "node", () => agent.ExistingNode, _world.Time, NullLogger.Instance).RunAsync(stop.Token);
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => Task.WhenAll(running, renewing));
 
-        Assert.Null(agent.Node);
+        Assert.Null(agent.ExistingNode);
+        Assert.NotNull(agent.Node); // pods and volumes are not checked against an unknown node
         Assert.Empty(_api.All("nodes"));
         Assert.Empty(_api.All("leases"));
     }

@@ -21,6 +21,7 @@ public sealed class NodeAgent(
         Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
     private readonly Lock _volumesGate = new();
     private volatile KubeNode? _node;
+    private volatile KubeNode? _deleted;
     private IReadOnlyList<NodeCondition> _conditions = [];
     private IReadOnlyList<ContainerImage> _images = [];
     private volatile IReadOnlyList<string> _volumes = [];
@@ -31,8 +32,12 @@ public sealed class NodeAgent(
     private bool? _ready;
     private volatile bool _isShuttingDown;
 
-    /// <summary>The Node object as last seen; null before registration, and after its deletion.</summary>
-    public KubeNode? Node => _node;
+    /// <summary>The Node object as last seen; null before registration. It stays after its deletion, because pods and volumes are
+    /// still checked against it.</summary>
+    public KubeNode? Node => _node ?? _deleted;
+
+    /// <summary>The same, but null after its deletion. For the objects that the Node owns.</summary>
+    public KubeNode? ExistingNode => _node;
 
     /// <summary>Whether runtime and network were ready at the last look.</summary>
     public bool IsReady => _ready == true;
@@ -60,7 +65,9 @@ public sealed class NodeAgent(
     {
         lock (_volumesGate)
         {
-            if (_node is not null) log.NodeDeleted(settings.NodeName);
+            if (_node is null) return;
+            log.NodeDeleted(settings.NodeName);
+            _deleted = _node;
             _node = null;
         }
     }
