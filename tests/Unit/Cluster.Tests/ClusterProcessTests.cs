@@ -129,6 +129,21 @@ public sealed class ClusterProcessTests : IDisposable
         starter.RequireChangeable(new ClusterSpec { Nodes = 2 });
     }
 
+    [Fact]
+    public async Task A_kubelet_without_a_node_is_restarted_even_if_it_starts_before_the_other_components()
+    {
+        await _sleeper.StartAsync(default);
+        var before = _sleeper.ReadRecord()!.Pid;
+        var starter = new ClusterStarter(new LocalCluster(new ClusterSpec(), _paths, TimeProvider.System),
+            new Progress(TextWriter.Null, TimeProvider.System), TimeProvider.System);
+
+        await starter.StartComponentsAsync([], [_sleeper], default);
+
+        var after = _sleeper.ReadRecord()?.Pid;
+        Assert.True(await _sleeper.StopAsync(TimeSpan.FromMinutes(1), default));
+        Assert.NotEqual(before, after);
+    }
+
     private ClusterProcess Process(string log, string name = "sleeper") => new(
         new ProcessSpec
         {

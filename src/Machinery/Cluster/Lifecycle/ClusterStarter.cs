@@ -61,6 +61,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     {
         var processes = cluster.Processes.Where(p => p.Spec.StaticPod is null).ToList();
         var first = processes.FindAll(p => StartsBeforeApi(p.Spec));
+        var earlier = processes.FindAll(p => p.Spec.Kind == ProcessKind.Kubelet && p.IsRunning);
         await StartAsync("processes", first, cancellationToken).ConfigureAwait(false);
         var readiness = new ClusterReadiness(cluster, first, progress, time);
         using var importing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -83,7 +84,9 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             await importing.CancelAsync().ConfigureAwait(false);
         }
 
-        await StartComponentsAsync([.. processes.Except(first)], readiness, cancellationToken).ConfigureAwait(false);
+        var missing = await readiness.UnregisteredNodesAsync(cancellationToken).ConfigureAwait(false);
+        await StartComponentsAsync(processes.Except(first), earlier.FindAll(k => missing.Contains(k.Spec.Node)), cancellationToken)
+            .ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
@@ -91,13 +94,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             await Task.WhenAll(ready.Select(n => RemoveOldImagesAsync(n, images, cancellationToken))).ConfigureAwait(false);
     }
 
-    /// <summary>A kubelet registers only when it starts, so it is restarted if its Node has been deleted.</summary>
-    private async Task StartComponentsAsync(List<ClusterProcess> processes, ClusterReadiness readiness, CancellationToken cancellationToken)
+    /// <param name="unregistered">Kubelets whose Node has been deleted. They register only when they start, so they are restarted.</param>
+    internal async Task StartComponentsAsync(IEnumerable<ClusterProcess> components, List<ClusterProcess> unregistered,
+        CancellationToken cancellationToken)
     {
-        var missing = await readiness.UnregisteredNodesAsync(cancellationToken).ConfigureAwait(false);
-        foreach (var kubelet in processes.Where(p => p.Spec.Kind == ProcessKind.Kubelet && missing.Contains(p.Spec.Node) && p.IsRunning))
-            await kubelet.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
-        await StartAsync("components", processes, cancellationToken).ConfigureAwait(false);
+        foreach (var kubelet in unregistered) await kubelet.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
+        await StartAsync("components", [.. components.Union(unregistered)], cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
