@@ -41,4 +41,21 @@ public sealed class StatusManagerTests
         await stop.CancelAsync();
         await run;
     }
+
+    [Fact]
+    public async Task The_final_status_of_a_removed_pod_is_not_sent()
+    {
+        await using var api = await EmptyApi.StartAsync(409);
+        await using var client = api.Client();
+        await using var world = new WorkerWorld();
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var published = new List<(string? Phase, bool IsPending)>();
+        StatusManager statuses = null!;
+        statuses = new(client, world.Time, NullLogger.Instance, (_, status) => published.Add((status.Phase, !statuses.IsAllWritten)));
+        await using var worker = new PodWorker(world.Services() with { Status = statuses }, new PodTarget(Pod(), Removed: true));
+
+        await worker.RunAsync(stop.Token);
+
+        Assert.Equal(("Failed", false), Assert.Single(published));
+    }
 }

@@ -93,7 +93,7 @@ internal sealed partial class WorkerWorld : IAsyncDisposable, IStatusSink, IEven
         }
     }
 
-    public void Publish(Pod pod, PodStatus status, bool deletable)
+    public void Publish(Pod pod, PodStatus status, bool deletable, bool isRemoved = false)
     {
         Reporting?.Invoke();
         lock (_gate)

@@ -17,14 +17,15 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
         new RetryBackoff(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(10)), groupOf: key => key.Namespace, sharedWorkers: Writers);
 
     /// <param name="Known">The pod as the API server last showed it to us.</param>
-    private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable);
+    private sealed record Entry(Pod Known, PodStatus Wanted, bool Deletable, bool IsSent);
 
-    public void Publish(Pod pod, PodStatus status, bool deletable)
+    public void Publish(Pod pod, PodStatus status, bool deletable, bool isRemoved = false)
     {
+        var isSent = !isRemoved && !StaticPods.StaticManifest.IsStatic(pod);
         var unchanged = _entries.TryGetValue(pod.Uid, out var before) && ReferenceEquals(before.Known, pod) && before.Deletable == deletable
-            && ApiJson.Serialize(before.Wanted).AsSpan().SequenceEqual(ApiJson.Serialize(status));
+            && before.IsSent == isSent && ApiJson.Serialize(before.Wanted).AsSpan().SequenceEqual(ApiJson.Serialize(status));
         if (unchanged) return;
-        _entries[pod.Uid] = new Entry(pod, status, deletable);
+        _entries[pod.Uid] = new Entry(pod, status, deletable, isSent);
         published?.Invoke(pod, status);
         _queue.Add((pod.Namespace, pod.Uid));
     }
@@ -32,8 +33,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
     public PodStatus? Latest(string podUid) => _entries.TryGetValue(podUid, out var entry) ? entry.Wanted : null;
 
     /// <summary>Whether the API server has all statuses.</summary>
-    public bool IsAllWritten =>
-        _entries.Values.All(e => StaticPods.StaticManifest.IsStatic(e.Known) || StatusPatch.Between(e.Known, e.Wanted) is null);
+    public bool IsAllWritten => _entries.Values.All(e => !e.IsSent || StatusPatch.Between(e.Known, e.Wanted) is null);
 
     public void Forget(string podUid) => _entries.TryRemove(podUid, out _);
 
@@ -43,7 +43,7 @@ public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger 
 
     private async Task WriteAsync(string uid, CancellationToken cancellationToken)
     {
-        if (!_entries.TryGetValue(uid, out var entry) || StaticPods.StaticManifest.IsStatic(entry.Known)) return;
+        if (!_entries.TryGetValue(uid, out var entry) || !entry.IsSent) return;
         try
         {
             if (StatusPatch.Between(entry.Known, entry.Wanted) is { } patch)
