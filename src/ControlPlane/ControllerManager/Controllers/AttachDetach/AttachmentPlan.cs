@@ -20,8 +20,8 @@ public sealed record AttachmentPlan(IReadOnlyList<PersistentVolume> Attach, IRea
     public static AttachmentPlan For(Node? node, IReadOnlyList<PersistentVolume> needed, IReadOnlyCollection<VolumeAttachment> attached,
         Func<PersistentVolume, bool> isElsewhere)
     {
-        // An attachment that is being deleted must be gone before there can be a new one of the same name.
-        var missing = needed.Where(v => !attached.Any(a => IsFor(a, v))).ToLookup(v => IsExclusive(v) && isElsewhere(v));
+        // An earlier attachment must be gone first, even one of another disk: the attacher detaches the disk that the volume has now.
+        var missing = needed.Where(v => attached.All(a => VolumeOf(a) != v.Name)).ToLookup(v => IsExclusive(v) && isElsewhere(v));
         var surplus = attached.Where(a => !a.IsBeingDeleted && !needed.Any(v => IsFor(a, v)))
             .ToLookup(a => node is null || (!node.IsOutOfService && IsInUse(a, node)));
         return new AttachmentPlan([.. missing[false]], [.. missing[true]], [.. surplus[false]], [.. surplus[true]]);
