@@ -18,9 +18,10 @@ public sealed class ClusterReadinessTests
     {
         var heartbeat = new Time(new DateTimeOffset(2026, 1, 1, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds));
         var condition = new NodeCondition { Type = "Ready", Status = status, LastHeartbeatTime = heartbeat };
-        var node = new Node { Status = new NodeStatus { Conditions = [condition] } };
+        var node = new Node { Spec = new NodeSpec { PodCIDR = "10.244.1.0/24" }, Status = new NodeStatus { Conditions = [condition] } };
         Assert.Equal(ready, ClusterReadiness.IsReady(node, new ProcessRecord { StartedAt = Started }));
         Assert.False(ClusterReadiness.IsReady(node, null));
+        Assert.False(ClusterReadiness.IsReady(node with { Spec = null }, new ProcessRecord { StartedAt = Started }));
     }
 
     [Fact]

@@ -130,10 +130,11 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
 
     /// <summary>
     /// Whether the kubelet has reported Ready since it was started. The store may still contain the status of an earlier run.
+    /// A node that registers again is Ready before it has its pod CIDR, which the routes need.
     /// </summary>
     /// <param name="kubelet">Null if the node is not part of the cluster.</param>
     internal static bool IsReady(Node node, ProcessRecord? kubelet) =>
-        kubelet is not null
+        kubelet is not null && node.PodCidrs.Count > 0
             && node.Status?.Conditions?.Any(c => c is { Type: "Ready", Status: "True" }
                 && c.LastHeartbeatTime?.Value >= kubelet.StartedAt - TimeResolution) == true;
 
