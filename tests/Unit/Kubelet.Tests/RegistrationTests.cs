@@ -152,7 +152,6 @@ public sealed class RegistrationTests : IAsyncLifetime
         var loop = new PodCidrLoop(_world.Runtime, cni, () => { }, worker.Wake, _world.Time, NullLogger.Instance);
         var running = Task.WhenAll(worker.RunAsync(stop.Token), loop.RunAsync(stop.Token));
         await _world.SeeAsync(s => s is { Phase: "Running", PodIP: "10.244.1.5" });
-        Assert.False(cni.Update(["10.244.1.0/24", "fd00:1::/64"]));
 
         _world.Runtime.SandboxAddress = "10.244.3.2";
         loop.Observe(new() { Spec = new() { PodCIDR = "10.244.3.0/24", PodCIDRs = ["10.244.3.0/24", "fd00:1::/64"] } });
@@ -161,6 +160,22 @@ public sealed class RegistrationTests : IAsyncLifetime
         Assert.Equal(Config("10.244.3.0/24"), await File.ReadAllTextAsync(file));
         await stop.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+    }
+
+    [Theory]
+    [InlineData("99-loopback.conf", true)]
+    [InlineData("10-calico.conflist", false)]
+    public void A_restarted_kubelet_finds_stale_addresses_unless_another_plugin_assigns_them(string other, bool isStale)
+    {
+        var folder = Directory.CreateDirectory(Path.Combine(_world.Services().Paths.Root, "cni")).FullName;
+        var file = Path.Combine(folder, "10-containerd-net.conflist");
+        File.WriteAllText(file, """{"subnet": "10.244.3.0/24"}""");
+        File.WriteAllText(Path.Combine(folder, other), "{}");
+        var cni = new CniConfigFile(file);
+
+        cni.Update(["10.244.3.0/24"]);
+
+        Assert.Equal((isStale, false), (cni.IsStale("10.244.1.5"), cni.IsStale("10.244.3.5")));
     }
 
     private NodeAgent AgentWithDisk(KubeClient client) =>

@@ -8,34 +8,38 @@ namespace MiniKube.Node.Kubelet.Registration;
 /// <param name="path">Null if the kubelet is not responsible for the file.</param>
 public sealed partial class CniConfigFile(string? path)
 {
-    private volatile IPNetwork[] _former = [];
-    private volatile IPNetwork[] _current = [];
+    private volatile IPNetwork[] _subnets = [];
 
-    /// <summary>Whether the address is from a CIDR that has been replaced, so that other nodes do not route it here any more.</summary>
+    /// <summary>Whether the address is outside the subnets of the file, so that other nodes do not route it here.
+    /// False before the first <see cref="Update"/>, and if another network plugin assigns the addresses.</summary>
     public bool IsStale(string address) =>
-        IPAddress.TryParse(address, out var ip) && _former.Any(n => n.Contains(ip)) && !_current.Any(n => n.Contains(ip));
+        _subnets is { Length: > 0 } subnets && IPAddress.TryParse(address, out var ip) && !subnets.Any(n => n.Contains(ip)) && IsInUse();
 
     /// <summary>Replaces each subnet with the CIDR of its family. containerd reloads the file by itself.</summary>
-    /// <returns>Whether the file has changed.</returns>
     /// <exception cref="IOException">The file cannot be read or written.</exception>
-    public bool Update(IEnumerable<string> cidrs)
+    public void Update(IEnumerable<string> cidrs)
     {
-        if (!File.Exists(path)) return false;
+        if (!File.Exists(path)) return;
         IPNetwork[] wanted = [.. cidrs.Select(IPNetwork.Parse)];
-        var former = new List<IPNetwork>();
-        var text = Subnet().Replace(File.ReadAllText(path), match =>
+        var subnets = new List<IPNetwork>();
+        var before = File.ReadAllText(path);
+        var text = Subnet().Replace(before, match =>
         {
             if (!IPNetwork.TryParse(match.Value, out var old)) return match.Value;
-            var now = wanted.FirstOrDefault(n => n.BaseAddress.AddressFamily == old.BaseAddress.AddressFamily, old);
-            if (now != old) former.Add(old);
-            return now.ToString();
+            subnets.Add(wanted.FirstOrDefault(n => n.BaseAddress.AddressFamily == old.BaseAddress.AddressFamily, old));
+            return subnets[^1].ToString();
         });
-        if (former.Count == 0) return false;
-        File.WriteAllText(path + ".new", text);
-        File.Move(path + ".new", path, overwrite: true);
-        (_current, _former) = (wanted, [.. _former, .. former]);
-        return true;
+        if (text != before)
+        {
+            File.WriteAllText(path + ".new", text);
+            File.Move(path + ".new", path, overwrite: true);
+        }
+        _subnets = [.. subnets];
     }
+
+    /// <summary>containerd uses only the first configuration of the folder.</summary>
+    private bool IsInUse() => new FileInfo(path!) is { Exists: true } file && file.Directory!.EnumerateFiles()
+        .All(other => other.Extension is not (".conf" or ".conflist" or ".json") || string.CompareOrdinal(other.Name, file.Name) >= 0);
 
     [GeneratedRegex("""(?<="subnet":\s*")[^"]+""")]
     private static partial Regex Subnet();

@@ -4,8 +4,8 @@ using MiniKube.Node.Kubelet.Runtime;
 namespace MiniKube.Node.Kubelet.Registration;
 
 /// <summary>Hands the node's pod CIDR, once it is assigned, to the runtime, which makes its network configuration from it.</summary>
-/// <param name="replaced">Called when pods may have addresses of a former CIDR.</param>
-public sealed class PodCidrLoop(IContainerRuntime runtime, CniConfigFile cni, Action told, Action replaced, TimeProvider time, ILogger log)
+/// <param name="wakePods">Called when pods may have addresses of a former CIDR.</param>
+public sealed class PodCidrLoop(IContainerRuntime runtime, CniConfigFile cni, Action told, Action wakePods, TimeProvider time, ILogger log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
     private readonly Channel<string> _cidrs =
@@ -33,7 +33,8 @@ public sealed class PodCidrLoop(IContainerRuntime runtime, CniConfigFile cni, Ac
     {
         try
         {
-            if (cni.Update(cidr.Split(','))) replaced();
+            cni.Update(cidr.Split(','));
+            wakePods();
             await runtime.UpdatePodCidrAsync(cidr, cancellationToken);
             log.PodCidr(cidr);
             return true;
