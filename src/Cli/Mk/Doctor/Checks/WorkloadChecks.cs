@@ -22,7 +22,7 @@ internal static class WorkloadChecks
         group pod by FailureOf(pod, facts.Now) into pods
         where pods.Key is not null
         let first = $"{pods.First().Name} -n {pods.First().Namespace}"
-        select new Finding(Severity.Error, $"pods are not running ({pods.Key}): {Names([.. pods])}",
+        select new Finding(Severity.Warning, $"pods are not running ({pods.Key}): {Names([.. pods])}",
             "They do no work and receive no traffic. Their events and logs show the cause.",
             pods.Key == "CrashLoopBackOff" ? $"kubectl logs {first} --all-containers" : $"kubectl describe pod {first}");
 
