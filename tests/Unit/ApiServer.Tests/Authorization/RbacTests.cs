@@ -214,4 +214,18 @@ public class RbacTests
         var after = (await objects.FindAsync(descriptor, "", name, default))!.Parse();
         Assert.True(JsonNode.DeepEquals(before[member], after[member]), after.ToJsonString());
     }
+
+    [Fact]
+    public async Task Another_binding_with_the_name_of_a_standard_one_is_left_alone()
+    {
+        const string Name = "system:cloud-controller-manager";
+        var objects = new InMemoryObjects();
+        var bindings = objects.Resource("rbac.authorization.k8s.io", "clusterrolebindings");
+        objects.With(bindings, $$$"""{"metadata":{"name":"{{{Name}}}"},"roleRef":{"kind":"ClusterRole","name":"cluster-admin"}}""");
+        var before = (await objects.FindAsync(bindings, "", Name, default))!.Parse();
+
+        await new RbacBootstrap(objects, objects).RunAsync(default);
+
+        Assert.Equal(before.ToJsonString(), (await objects.FindAsync(bindings, "", Name, default))!.Parse().ToJsonString());
+    }
 }

@@ -11,8 +11,8 @@ using MiniKube.Machinery.Api.Types.Rbac;
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
 /// <summary>Creates the standard roles and bindings if they are missing, and adds the rules, selectors, subjects, labels and annotations
-/// that an existing one lacks. A binding to another role is replaced. An object annotated <c>autoupdate: "false"</c> is left alone.
-/// </summary>
+/// that an existing one lacks. A binding to another role is replaced if it has the bootstrapping label, and otherwise left alone.
+/// An object annotated <c>autoupdate: "false"</c> is always left alone.</summary>
 public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) : IStartupTask
 {
     private const string ApiGroup = "rbac.authorization.k8s.io";
@@ -47,6 +47,9 @@ public sealed class RbacBootstrap(IObjectReader objects, IObjectWriter writer) :
             return;
         if (current is not null && RoleRefOf(current) != RoleRefOf(wanted)) // roleRef is immutable
         {
+            // Others use these names too, for example Kubernetes' manifest for a cloud controller manager.
+            if (BootstrapLabels.Except(current.Labels).Any())
+                return;
             var options = new DeleteOptions { Preconditions = new Preconditions { Uid = current.Uid } };
             await writer.DeleteAsync(null, descriptor, wanted.Namespace, wanted.Name, options, cancellationToken);
             current = null;
