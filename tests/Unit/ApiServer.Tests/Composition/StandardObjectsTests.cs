@@ -1,47 +1,44 @@
+using System.Security.Cryptography;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authentication;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.FlowControl;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ApiServer.Tests.Composition;
 
-public sealed class StandardObjectsTests
+public sealed class StandardObjectsTests : IDisposable
 {
+    private const string MapName = "extension-apiserver-authentication";
+
     private readonly InMemoryObjects _objects = new();
+    private readonly string _folder = Directory.CreateTempSubdirectory().FullName;
+
+    public void Dispose() => Directory.Delete(_folder, recursive: true);
 
     [Fact]
     public async Task The_published_authority_is_restored_after_an_edit_but_not_after_another_server_has_started()
     {
-        const string Name = "extension-apiserver-authentication";
-        var maps = _objects.Resource("", "configmaps");
-        string folder = Directory.CreateTempSubdirectory().FullName;
-        try
-        {
-            AuthenticationConfigMap first = await StartAsync("first");
-            await StartAsync("second");
-            await first.RunAsync(default);
-            Assert.Equal("second", await PublishedAsync());
+        var (first, firstPem) = await StartAsync("first");
+        var (_, secondPem) = await StartAsync("second");
+        await first.RunAsync(default);
+        Assert.Equal(secondPem, await PublishedAsync());
 
-            await _objects.UpdateAsync(null, maps, "kube-system", Name, map => map.Edit()["data"]!["client-ca-file"] = "edited", default);
-            await first.RunAsync(default);
-            Assert.Equal("first", await PublishedAsync());
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        await _objects.UpdateAsync(null, _objects.Resource("", "configmaps"), "kube-system", MapName,
+            map => map.Edit()["data"]!["client-ca-file"] = "edited", default);
+        await first.RunAsync(default);
+        Assert.Equal(firstPem, await PublishedAsync());
+    }
 
-        async Task<AuthenticationConfigMap> StartAsync(string authority)
-        {
-            string file = Path.Combine(folder, authority);
-            await File.WriteAllTextAsync(file, authority);
-            var task = new AuthenticationConfigMap(new AuthenticationOptions { ClientCaFile = file }, _objects, _objects);
-            await task.RunAsync(default);
-            return task;
-        }
+    [Fact]
+    public async Task A_file_without_a_certificate_is_not_published()
+    {
+        var (task, pem) = await StartAsync("ca");
+        await File.WriteAllTextAsync(Path.Combine(_folder, "ca"), "");
 
-        async Task<string?> PublishedAsync() =>
-            (string?)(await _objects.FindAsync(maps, "kube-system", Name, default))!.Parse()["data"]!["client-ca-file"];
+        await Assert.ThrowsAsync<CryptographicException>(() => task.RunAsync(default));
+
+        Assert.Equal(pem, await PublishedAsync());
     }
 
     [Theory]
@@ -64,5 +61,21 @@ public sealed class StandardObjectsTests
 
         var spec = (await _objects.FindAsync(levels, "", name, default))!.Parse()["spec"]!;
         Assert.Equal(shares, (int)spec[type]!["nominalConcurrencyShares"]!);
+    }
+
+    private async Task<(AuthenticationConfigMap Task, string Pem)> StartAsync(string name)
+    {
+        using var authority = CertificateAuthority.Create(name);
+        var (file, pem) = (Path.Combine(_folder, name), authority.Certificate.ExportCertificatePem() + "\n");
+        await File.WriteAllTextAsync(file, pem);
+        var task = new AuthenticationConfigMap(new AuthenticationOptions { ClientCaFile = file }, _objects, _objects);
+        await task.RunAsync(default);
+        return (task, pem);
+    }
+
+    private async Task<string?> PublishedAsync()
+    {
+        var map = await _objects.FindAsync(_objects.Resource("", "configmaps"), "kube-system", MapName, default);
+        return (string?)map!.Parse()["data"]!["client-ca-file"];
     }
 }

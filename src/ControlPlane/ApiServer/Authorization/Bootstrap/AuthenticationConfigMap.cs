@@ -4,6 +4,7 @@ using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
+using MiniKube.Machinery.Hosting.Tls;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
@@ -34,16 +35,25 @@ public sealed class AuthenticationConfigMap(AuthenticationOptions options, IObje
     private Dictionary<string, string> Data()
     {
         var data = new Dictionary<string, string>(StringComparer.Ordinal);
-        if (options.ClientCaFile.Length > 0) data["client-ca-file"] = File.ReadAllText(options.ClientCaFile);
+        if (options.ClientCaFile.Length > 0) data["client-ca-file"] = ReadBundle(options.ClientCaFile);
         var proxy = options.RequestHeader;
         if (proxy.ClientCaFile.Length == 0) return data;
-        data["requestheader-client-ca-file"] = File.ReadAllText(proxy.ClientCaFile);
+        data["requestheader-client-ca-file"] = ReadBundle(proxy.ClientCaFile);
         data["requestheader-allowed-names"] = Json(proxy.AllowedNames);
         data["requestheader-username-headers"] = Json(proxy.UsernameHeaders);
         data["requestheader-uid-headers"] = Json(proxy.UidHeaders);
         data["requestheader-group-headers"] = Json(proxy.GroupHeaders);
         data["requestheader-extra-headers-prefix"] = Json(proxy.ExtraHeaderPrefixes);
         return data;
+    }
+
+    /// <summary>Throws if the file has no certificate, so that the last valid bundle stays published.</summary>
+    private static string ReadBundle(string path)
+    {
+        var bundle = PemFiles.LoadBundle(path);
+        string pem = bundle.ExportCertificatePems() + "\n";
+        foreach (var certificate in bundle) certificate.Dispose();
+        return pem;
     }
 
     private static string Json(string[] names) => new JsonArray([.. names.Select(n => (JsonNode)n)]).ToJsonString();
