@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Http;
-using MiniKube.Machinery.Api.Errors;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Hosting.Health;
 
 namespace MiniKube.ControlPlane.ApiServer.Composition;
@@ -10,9 +10,11 @@ namespace MiniKube.ControlPlane.ApiServer.Composition;
 public sealed class PostStartHooks
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PostponedRetry = TimeSpan.FromSeconds(10);
 
     private readonly IReadOnlyList<IStartupTask> _hooks;
     private readonly bool[] _done;
+    private readonly List<IStartupTask> _postponed = [];
     private readonly TaskCompletionSource _finished = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -38,9 +40,14 @@ public sealed class PostStartHooks
     {
         for (int i = 0; i < _hooks.Count; i++)
         {
-            while (await TryAsync(_hooks[i], cancellationToken) is { } failure && !CanPostpone(_hooks[i], failure))
+            // Space is freed through the API, so the server has to become ready although the store is full.
+            Exception? failure;
+            while ((failure = await TryAsync(_hooks[i], cancellationToken)) is not null && !StoreErrors.IsOutOfSpace(failure))
                 await Task.Delay(Retry, _time, cancellationToken);
-            ApiLog.HookDone(_log, _hooks[i].Name);
+            if (failure is null)
+                ApiLog.HookDone(_log, _hooks[i].Name);
+            else
+                _postponed.Add(_hooks[i]);
             Volatile.Write(ref _done[i], true);
         }
         _finished.TrySetResult();
@@ -55,17 +62,17 @@ public sealed class PostStartHooks
         await Task.WhenAll(_hooks.Select(hook => RepeatAsync(hook, cancellationToken))).WaitAsync(cancellationToken);
     }
 
-    /// <summary>Space is freed through the API, so the server has to become ready although the store is full.</summary>
-    private static bool CanPostpone(IStartupTask hook, Exception failure) =>
-        hook.Interval is not null && failure is StatusException && failure.Message.Contains("(NOSPACE)", StringComparison.Ordinal);
-
+    /// <summary>A hook without an interval is repeated only if it was postponed, and only until it succeeds.</summary>
     private async Task RepeatAsync(IStartupTask hook, CancellationToken cancellationToken)
     {
-        if (hook.Interval is not { } interval)
+        if (hook.Interval is null && !_postponed.Contains(hook))
             return;
-        using var timer = new PeriodicTimer(interval, _time);
+        using var timer = new PeriodicTimer(hook.Interval ?? PostponedRetry, _time);
         while (await timer.WaitForNextTickAsync(cancellationToken))
-            await TryAsync(hook, cancellationToken);
+        {
+            if (await TryAsync(hook, cancellationToken) is null && hook.Interval is null)
+                return;
+        }
     }
 
     /// <returns>The failure, if any.</returns>

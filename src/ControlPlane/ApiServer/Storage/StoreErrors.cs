@@ -6,6 +6,8 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// <summary>Interprets the store's errors and converts them to API errors.</summary>
 internal static class StoreErrors
 {
+    private const string NoSpace = "(NOSPACE)";
+
     /// <summary>Whether another member, or a later attempt, may succeed.</summary>
     public static bool IsTransient(RpcException e) => e.StatusCode switch
     {
@@ -21,6 +23,9 @@ internal static class StoreErrors
         e.Status.Detail.Contains("required revision has been compacted", StringComparison.Ordinal);
 
     public static bool IsFull(RpcException e) => Says(e, "database space exceeded");
+
+    /// <summary>Whether this is the API error for a full disk or an exhausted quota.</summary>
+    public static bool IsOutOfSpace(Exception e) => e is StatusException && e.Message.Contains(NoSpace, StringComparison.Ordinal);
 
     public static bool IsTooLarge(RpcException e) =>
         Says(e, "request is too large") || Says(e, "message larger than max") || Says(e, "maximum configured message size");
@@ -47,9 +52,9 @@ internal static class StoreErrors
             return ApiErrors.Timeout($"the store did not confirm the write, which may or may not be applied: {Reason(e)}");
         if (IsFull(e))
             return ApiErrors.ServiceUnavailable(
-                "the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded");
+                $"the store refuses writes, its disk quota is used up {NoSpace}: etcdserver: mvcc: database space exceeded");
         if (Says(e, "no space left"))
-            return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full (NOSPACE): {e.Status.Detail}");
+            return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full {NoSpace}: {e.Status.Detail}");
         if (IsTooLarge(e))
             return ApiErrors.RequestEntityTooLarge("etcdserver: request is too large");
         if (IsCompacted(e))

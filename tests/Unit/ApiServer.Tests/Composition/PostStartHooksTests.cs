@@ -1,8 +1,10 @@
+using Grpc.Core;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.ApiServer.Tests.Fakes;
 using MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 using MiniKube.ControlPlane.ApiServer.Composition;
+using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Hosting.Health;
 
@@ -43,24 +45,44 @@ public sealed class PostStartHooksTests
     }
 
     [Theory]
-    [InlineData("the store refuses writes, its disk is full (NOSPACE)", true)]
+    [InlineData("no space left on device", true)]
+    [InlineData("etcdserver: mvcc: database space exceeded", true)]
     [InlineData("the store cannot take the write", false)]
     public void Only_a_full_store_lets_the_server_become_ready_without_its_objects(string failure, bool isReady)
     {
-        PostStartHooks hooks = Hooks(new Hook(_ => throw ApiErrors.ServiceUnavailable(failure)));
+        PostStartHooks hooks = Hooks(new Hook(_ => throw StoreError(failure)));
 
         Assert.Equal(isReady, hooks.RunAsync(default).IsCompletedSuccessfully);
     }
+
+    [Fact]
+    public async Task A_postponed_hook_without_an_interval_is_repeated_until_it_succeeds()
+    {
+        var hook = new Hook(run => run == 1 ? throw StoreError("no space left on device") : Task.CompletedTask) { Interval = null };
+        PostStartHooks hooks = Hooks(hook);
+        Assert.True(hooks.RunAsync(default).IsCompletedSuccessfully);
+        Task repeating = hooks.RepeatAsync(default);
+
+        _time.Advance(TimeSpan.FromMinutes(1));
+        await repeating.WaitAsync(Patience);
+
+        Assert.Equal(2, hook.Runs);
+    }
+
+    private static StatusException StoreError(string detail) =>
+        StoreErrors.ToStatus(new RpcException(new Status(StatusCode.Unavailable, detail)), write: true);
 
     private PostStartHooks Hooks(params IStartupTask[] hooks) => new(hooks, new HealthChecks(), _time, NullLogger.Instance);
 
     /// <param name="run">Gets the number of the run, starting at 1.</param>
     private sealed class Hook(Func<int, Task> run) : IStartupTask
     {
-        private int _runs;
+        public int Runs { get; private set; }
+
+        public TimeSpan? Interval { get; init; } = TimeSpan.FromSeconds(10);
 
         public string Name { get; } = Guid.NewGuid().ToString();
 
-        public Task RunAsync(CancellationToken cancellationToken) => run(++_runs);
+        public Task RunAsync(CancellationToken cancellationToken) => run(++Runs);
     }
 }
