@@ -39,8 +39,6 @@ public static class RequestParts
             readers, time);
         AuthenticationFile authentication = services.GetRequiredService<AuthenticationFile>();
         var open = new OpenPathsAuthorizer(options.Authorization.AlwaysAllowPaths);
-        var retired = new RetiredSeries(storage.Served, metrics, time);
-        storage.Served.OnRemoved = resource => _ = retired.RemoveLaterAsync(resource);
         return new ApiPipeline
         {
             Authenticator = services.GetRequiredService<IAuthenticator>(),

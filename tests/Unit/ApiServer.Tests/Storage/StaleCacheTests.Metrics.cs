@@ -10,7 +10,7 @@ public sealed partial class StaleCacheTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task The_series_of_a_resource_are_removed_with_it(bool isReplaced)
+    public void The_series_of_a_resource_are_removed_with_it(bool isReplaced)
     {
         var (metrics, time) = (new MetricRegistry(includeProcess: false), new FakeTimeProvider());
         var requests = metrics.Counter("requests_total", "Requests.", "group", "version", "resource", "subresource");
@@ -18,14 +18,17 @@ public sealed partial class StaleCacheTests
         requests.With("", "v1", "pods", "configmaps").Increment();
         metrics.Gauge("streams", "Streams.", "verb", "resource").With("WATCH", "configmaps").Set(0);
         ResourceDescriptor resource = _storage.Served.Current.Find("", "v1", "configmaps")!;
-        Task? removal = null;
-        _storage.Served.OnRemoved = r => removal = new RetiredSeries(_storage.Served, metrics, time).RemoveLaterAsync(r);
+        var retired = new RetiredSeries(_storage.Served, metrics, time);
 
         _storage.Served.Change([resource], isReplaced ? [resource with { Warning = "new" }] : []);
+        retired.RemoveDue();
+        Assert.Equal(3, Series());
         time.Advance(RetiredSeries.Delay);
-        await removal!;
+        retired.RemoveDue();
 
-        Assert.Equal(isReplaced ? 3 : 1, metrics.Render().Split('\n').Count(line => line.Contains('{', StringComparison.Ordinal)));
+        Assert.Equal(isReplaced ? 3 : 1, Series());
         Assert.Equal(1, requests.With("", "v1", "pods", "configmaps").Value);
+
+        int Series() => metrics.Render().Split('\n').Count(line => line.Contains('{', StringComparison.Ordinal));
     }
 }

@@ -1,27 +1,55 @@
+using System.Collections.Concurrent;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 
 /// <summary>Removes the metric series of resources that are no longer served.</summary>
-internal sealed class RetiredSeries(ServedResources served, MetricRegistry metrics, TimeProvider time)
+internal sealed class RetiredSeries
 {
     /// <summary>The last requests of a resource end after it has been removed, and their counts should still be collected.</summary>
     public static readonly TimeSpan Delay = TimeSpan.FromMinutes(5);
 
-    public async Task RemoveLaterAsync(ResourceDescriptor removed)
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentQueue<Retired> _retired = new();
+    private readonly ServedResources _served;
+    private readonly MetricRegistry _metrics;
+    private readonly TimeProvider _time;
+
+    public RetiredSeries(ServedResources served, MetricRegistry metrics, TimeProvider time)
     {
-        var (group, version, name) = (removed.Group, removed.Type.Version, removed.Resource);
-        string qualified = removed.QualifiedResource;
-        await Task.Delay(Delay, time);
-        ResourceMap current = served.Current;
+        (_served, _metrics, _time) = (served, metrics, time);
+        served.OnRemoved = r => _retired.Enqueue(new(r.Group, r.Type.Version, r.Resource, r.QualifiedResource, time.GetTimestamp()));
+    }
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(Interval, _time);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+            RemoveDue();
+    }
+
+    internal void RemoveDue()
+    {
+        while (_retired.TryPeek(out Retired? next) && _time.GetElapsedTime(next.Timestamp) >= Delay && _retired.TryDequeue(out _))
+            Remove(next);
+    }
+
+    private void Remove(Retired retired)
+    {
+        var (group, version, name, qualified, _) = retired;
+        ResourceMap current = _served.Current;
         if (current.Find(group, version, name) is not null)
             return;
-        metrics.RemoveSeries(("group", group), ("version", version), ("resource", name));
+        _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name));
         // Streams are counted by name alone, and encryptions by name and group.
         if (!current.All.Any(r => r.Resource == name))
-            metrics.RemoveSeries(("resource", name), ("verb", "WATCH"));
+            _metrics.RemoveSeries(("resource", name), ("verb", "WATCH"));
         if (!current.All.Any(r => r.QualifiedResource == qualified))
-            metrics.RemoveSeries(("resource", qualified));
+            _metrics.RemoveSeries(("resource", qualified));
     }
+
+    /// <summary>Only the names are kept, because a descriptor holds its whole schema.</summary>
+    private sealed record Retired(string Group, string Version, string Name, string QualifiedName, long Timestamp);
 }
