@@ -9,8 +9,8 @@ namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
 /// <summary>Keeps objects as the server wants them. Reads only the cache, and writes only what differs. Not thread-safe.</summary>
 /// <remarks>Servers with different flags or versions want different content, and must not keep overwriting each other. So an update
-/// records a checksum of the content, which no longer matches after an edit. Edits are always reverted, but the content of another server
-/// is replaced only at startup, or when the wanted content changes.</remarks>
+/// records a checksum of the content, which no longer matches after an edit. Such edits are reverted. Content with a matching checksum
+/// counts as another server's, whoever wrote it, and is replaced only at startup, or when the wanted content changes.</remarks>
 internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer)
 {
     private const string ChecksumAnnotation = "mk.dev/content-checksum";
