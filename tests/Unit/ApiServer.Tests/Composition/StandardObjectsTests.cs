@@ -55,12 +55,14 @@ public sealed class StandardObjectsTests : IDisposable
         {
             level.Edit()["metadata"]!["annotations"]!["apf.kubernetes.io/autoupdate-spec"] = autoUpdate;
             level.Edit()["spec"]![type]!["nominalConcurrencyShares"] = 7;
+            level.Metadata.Generation = 2;
         }, default);
 
         await task.RunAsync(default);
 
-        var spec = (await _objects.FindAsync(levels, "", name, default))!.Parse()["spec"]!;
-        Assert.Equal(shares, (int)spec[type]!["nominalConcurrencyShares"]!);
+        var stored = (await _objects.FindAsync(levels, "", name, default))!.Parse();
+        Assert.Equal(shares, (int)stored["spec"]![type]!["nominalConcurrencyShares"]!);
+        Assert.Equal(shares == 7 ? 2 : 3, (int)stored["metadata"]!["generation"]!);
     }
 
     private async Task<(AuthenticationConfigMap Task, string Pem)> StartAsync(string name)

@@ -52,6 +52,8 @@ internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer
                 foreach (string member in content)
                     document[member] = wanted.Document[member]?.DeepClone();
                 (document["metadata"]!["annotations"] ??= new JsonObject())[ChecksumAnnotation] = checksum;
+                if (resource.Strategy.TracksGeneration) // the server's own updates skip the strategy
+                    obj.Metadata.Generation = (obj.Metadata.Generation ?? 0) + 1;
             }
             return obj.Changes != changes;
         }
