@@ -1,10 +1,9 @@
-using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.ApiServer.Authorization;
 using MiniKube.ControlPlane.ApiServer.Authorization.Nodes;
 using MiniKube.ControlPlane.ApiServer.Objects;
 using MiniKube.ControlPlane.ApiServer.Resources.Validation;
-using MiniKube.ControlPlane.ApiServer.Storage;
 using MiniKube.ControlPlane.ApiServer.Storage.Registry;
+using MiniKube.Machinery.Api;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Rules;
@@ -123,7 +122,7 @@ public sealed class NodeRestriction(IAuthorizer authorizer) : IValidatingAdmissi
         if (StatusSize(a.Object!) > Math.Max(ClaimStatusBytes, StatusSize(a.OldObject!)))
             throw a.Forbidden($"node \"{node}\" cannot make the status of a claim larger than {ClaimStatusBytes} bytes");
 
-        static int StatusSize(ApiObject obj) => obj.Document["status"] is JsonObject status ? ObjectCodec.ToBytes(status).Length : 0;
+        static int StatusSize(ApiObject obj) => ApiJson.Serialize(obj.As<PersistentVolumeClaim>().Status).Length;
 
         static PersistentVolumeClaim Rest(ApiObject obj)
         {
