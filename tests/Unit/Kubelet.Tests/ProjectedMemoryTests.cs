@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using static MiniKube.Kubelet.Tests.Samples;
 
 namespace MiniKube.Kubelet.Tests;
@@ -86,6 +87,20 @@ public sealed class ProjectedMemoryTests : IDisposable, IReferencedObjects, ITok
         Assert.True(File.Exists(Path.Combine(old, "key")));
         await _volumes.TearDownAsync("p", default);
         Assert.False(Directory.Exists(old));
+    }
+
+    [Fact]
+    public async Task Data_that_is_mounted_inside_a_volume_is_not_deleted()
+    {
+        var data = Directory.CreateDirectory(Path.Combine(_paths.Root, "data")).FullName;
+        await File.WriteAllTextAsync(Path.Combine(data, "file"), "");
+        var nested = Directory.CreateDirectory(Path.Combine((await UpdateAsync("p")).HostPath, "nested")).FullName;
+        using (var mount = Process.Start("mount", ["--bind", data, nested])) await mount.WaitForExitAsync();
+        Assert.True(File.Exists(Path.Combine(nested, "file")));
+
+        await _volumes.TearDownAsync("p", default);
+
+        Assert.True(File.Exists(Path.Combine(data, "file")));
     }
 
     [Fact]

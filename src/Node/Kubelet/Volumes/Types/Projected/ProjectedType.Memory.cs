@@ -44,7 +44,7 @@ public sealed partial class ProjectedType
     private void Release(string podUid, string volume)
     {
         var tmpfs = FileSystems().FirstOrDefault(f => Owner(f).Uid == podUid);
-        if (tmpfs is not null) FolderRemoval.Remove(Path.Combine(tmpfs, volume));
+        if (tmpfs is not null) VolumeFolders.Remove(Path.Combine(tmpfs, volume));
         lock (_gate)
         {
             if (tmpfs is null || !Directory.Exists(tmpfs)) Budget.Release(podUid);
