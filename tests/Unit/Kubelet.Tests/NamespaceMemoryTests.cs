@@ -34,7 +34,8 @@ public sealed class NamespaceMemoryTests : IDisposable
         await using var world = new WorkerWorld { NamespaceMemory = _ => new(101 * MiB, 101 * MiB) };
         world.Start(Limited("100Mi"));
         await world.HearAsync("Warning FailedCreatePodSandBox: Failed to create pod sandbox: rpc error: code = ResourceExhausted desc = "
-            + "the namespace exceeds the memory limits of its pods on this node, because memory of ended pods is still in use");
+            + "the namespace exceeds the memory limits of its pods on this node, "
+            + "because ended pods have left shared memory or files on a tmpfs");
         Assert.Empty(world.Cgroups);
 
         world.NamespaceMemory = _ => new(100 * MiB, 100 * MiB);
