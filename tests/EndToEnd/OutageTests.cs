@@ -1,3 +1,4 @@
+using System.Net;
 using MiniKube.EndToEnd.Tests.Machine;
 
 namespace MiniKube.EndToEnd.Tests;
@@ -82,6 +83,24 @@ public sealed class OutageTests(LocalClusterFixture cluster)
             var answer = await cluster.ShellAsync($"curl -s -m 5 {LocalClusterFixture.ExampleUrl(3)}");
             return (answer.Output.Contains("Hello", StringComparison.Ordinal), answer.Output + answer.Error);
         });
+    }
+
+    [Fact]
+    public async Task A_deleted_node_returns_with_up_and_its_pods_get_addresses_of_its_new_range()
+    {
+        await cluster.ExampleAsync();
+        var node = $"node-{(await BusyNodeAsync()).Node}";
+        (await cluster.KubectlAsync($"delete node {node}")).MustSucceed();
+        await cluster.HealAsync();
+        var range = IPNetwork.Parse((await cluster.KubectlAsync($"get node {node} -o jsonpath={{.spec.podCIDR}}")).MustSucceed().Output);
+        await Shell.UntilAsync($"addresses in {range}", async () =>
+        {
+            var pods = await cluster.KubectlAsync(
+                $"get pods -A --field-selector=spec.nodeName={node},status.phase=Running -o jsonpath={{.items[*].status.podIP}}");
+            return (pods.Output.Split(' ').All(a => IPAddress.TryParse(a, out var address) && range.Contains(address)), pods.Output);
+        });
+        await cluster.HealAsync();
+        await cluster.ExampleAsync();
     }
 
     /// <summary>A cluster that was stopped before may be deleted while this one is running.</summary>
