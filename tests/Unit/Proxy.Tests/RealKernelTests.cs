@@ -93,6 +93,41 @@ public sealed class RealKernelTests : IAsyncLifetime
         Assert.Single(Everything("10.244.1.2").Nat[RuleSet.Canary]!);
     }
 
+    [Theory]
+    [InlineData("-R KUBE-FIREWALL 1 -j ACCEPT")]
+    [InlineData("-F KUBE-FIREWALL")]
+    [InlineData("-F INPUT")]
+    public async Task RulesThatArePrintedDifferentlyAreALossOnlyIfSomebodyChangesThem(string command)
+    {
+        var (rules, sync) = (new RuleSet(IpFamily.V4), new IptablesSync(new ProcessIptables(_node), ["filter"]));
+        rules.Filter.Add("KUBE-FIREWALL", new Rule { Match = "--source 192.0.2.1", Target = "DROP" });
+        rules.Jumps.Add(new Jump("filter", "INPUT", "--source 192.0.2.1 -j KUBE-FIREWALL"));
+        await sync.ApplyAsync(rules, default);
+        Assert.Equal(0, await LossesAsync());
+        var before = await ListAsync();
+        Assert.Equal(0, await LossesAsync());
+        Assert.Equal(before, await ListAsync());
+
+        await _node.RequireAsync("iptables", command.Split(' '), null, default);
+
+        Assert.Equal(1, await LossesAsync());
+        Assert.Equal(0, await LossesAsync());
+        Assert.Equal(before.Split('\n').Distinct(), (await ListAsync()).Split('\n').Distinct());
+
+        Task<string> ListAsync() => _node.RequireAsync("iptables", ["-S"], null, default);
+
+        async Task<int> LossesAsync()
+        {
+            var losses = 0;
+            for (var i = 0; i < IptablesSync.ChecksPerFullCheck; i++)
+            {
+                if (await sync.LostRulesAsync(default)) losses++;
+                await sync.ApplyAsync(rules, default);
+            }
+            return losses;
+        }
+    }
+
     [Fact]
     public async Task PoliciesPassThroughTheKernelAndBack()
     {
@@ -184,7 +219,7 @@ public sealed class RealKernelTests : IAsyncLifetime
                     Type = "LoadBalancer",
                     ExternalTrafficPolicy = "Local",
                     HealthCheckNodePort = 30999,
-                    LoadBalancerSourceRanges = ["198.51.100.0/24"],
+                    LoadBalancerSourceRanges = ["198.51.100.0/24", "0.0.0.0/0"],
                     Ports = [Port(80, 30082)],
                 }) with
             {

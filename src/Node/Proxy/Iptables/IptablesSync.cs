@@ -13,6 +13,9 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
 
     private readonly IReadOnlyList<string> _tables = tables ?? ["filter", "nat", "mangle", "raw"];
     private readonly Dictionary<string, SavedTable> _held = new(StringComparer.Ordinal);
+
+    /// <summary>For each table, the differences that remained after they were rewritten.</summary>
+    private readonly Dictionary<string, Difference> _harmless = new(StringComparer.Ordinal);
     private RuleSet? _applied;
     private int _checks;
 
@@ -63,10 +66,28 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         await ApplyAsync(RuleSet.Empty, cancellationToken);
     }
 
+    /// <summary>iptables-save may print a rule differently from how it was written. So what differs is written again, and counts as
+    /// changed only if the output changes too.</summary>
     private async Task<bool> MatchesAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
     {
+        var found = await CompareAsync(table, wanted, cancellationToken);
+        if (found.Script.Length == 0 || found == _harmless.GetValueOrDefault(table)) return true;
+        try
+        {
+            await iptables.RestoreAsync(found.Script, cancellationToken);
+            return found == (_harmless[table] = await CompareAsync(table, wanted, cancellationToken));
+        }
+        catch (CommandException)
+        {
+            return false; // the next write tries again and reports the error
+        }
+    }
+
+    private async Task<Difference> CompareAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
+    {
         var saved = SavedTable.Parse(await iptables.SaveAsync(table, cancellationToken));
-        return RestoreScript.For(table, wanted.Table(table), wanted.Jumps, saved).Text.Length == 0;
+        var rules = wanted.Table(table);
+        return new Difference(RestoreScript.For(table, rules, wanted.Jumps, saved).Text, saved.PrintExcept(rules));
     }
 
     private async Task<SavedTable> HeldAsync(string table, CancellationToken cancellationToken)
@@ -90,4 +111,8 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         }
         return now;
     }
+
+    /// <param name="Script">What has to be written.</param>
+    /// <param name="Printed">What the kernel has instead.</param>
+    private sealed record Difference(string Script, string Printed);
 }

@@ -25,6 +25,14 @@ public sealed class SavedTable
         return table;
     }
 
+    /// <summary>Our jumps, and those of our chains that are not as wanted, as a text for comparisons.</summary>
+    public string PrintExcept(TableRules wanted)
+    {
+        var chains = Owned.Where(c => wanted[c.Key]?.SequenceEqual(c.Value) != true).Select(c => $":{c.Key}\n{string.Join('\n', c.Value)}");
+        var jumps = KernelChains.SelectMany(c => c.Value.Where(r => RuleSet.Owns(RestoreScript.TargetOf(r))).Select(r => $"{c.Key} {r}"));
+        return string.Join('\n', chains.Concat(jumps).Order(StringComparer.Ordinal));
+    }
+
     private void Declare(string chain)
     {
         if (RuleSet.Owns(chain)) Owned.TryAdd(chain, []);

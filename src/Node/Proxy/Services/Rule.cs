@@ -54,7 +54,8 @@ public sealed record Rule
 
     private static void AppendAddress(StringBuilder text, string option, string? address)
     {
-        if (address is null) return;
+        // iptables-save omits a network that contains all addresses.
+        if (address is null || (address[0] != '!' && address.EndsWith("/0", StringComparison.Ordinal))) return;
         if (address[0] == '!') Append(text, "! ");
         if (address[0] == '!') text.Append(option); else Append(text, option);
         var bare = address.AsSpan().TrimStart('!');
