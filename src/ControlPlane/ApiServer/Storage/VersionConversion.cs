@@ -48,18 +48,20 @@ public static class VersionConversion
     }
 
     /// <summary>The same without a remembered conversion. The webhook may have been repaired since, and a write would store its mistake.
-    /// </summary>
+    /// If this fails, lists and watches keep the remembered one.</summary>
     /// <param name="sharesGrown">Whether to use a large result that other requests have in memory.</param>
-    public static ValueTask<StoredObject> ToServedAfreshAsync(this ResourceDescriptor resource, StoredObject obj, bool sharesGrown,
+    public static async ValueTask<StoredObject> ToServedAfreshAsync(this ResourceDescriptor resource, StoredObject obj, bool sharesGrown,
         CancellationToken cancellationToken)
     {
-        if (resource.StoredAs?.Converter is not null)
-        {
-            Converted.Remove(obj);
-            if (!sharesGrown)
-                Grown.Remove(obj);
-        }
-        return resource.ToServedAsync(obj, cancellationToken);
+        await obj.LoadAsync().WaitAsync(cancellationToken);
+        if (resource.StoredAs?.Converter is not { } converter || IsServed(resource, obj))
+            return obj;
+        if (!sharesGrown)
+            Grown.Remove(obj);
+        Converted.TryGetValue(obj, out var outdated);
+        var one = new ConvertedList([obj]);
+        await ConvertBatchAsync(resource, converter, one, [0], cancellationToken, outdated);
+        return one[0];
     }
 
     /// <exception cref="StatusException">413: the converted objects exceed <see cref="ConvertedList.MaxGrownBytes"/>.</exception>
@@ -182,9 +184,9 @@ public static class VersionConversion
         JsonMember.Text(obj.Json, "apiVersion"u8) == resource.GroupVersion;
 
     /// <summary>Replaces one of the objects if its conversion is remembered.</summary>
-    private static async ValueTask<bool> TakeConvertedAsync(ConvertedList objects, int i)
+    private static async ValueTask<bool> TakeConvertedAsync(ConvertedList objects, int i, Task<StoredObject>? outdated = null)
     {
-        if (Converted.TryGetValue(objects[i], out Task<StoredObject>? known) && known.IsCompletedSuccessfully)
+        if (Converted.TryGetValue(objects[i], out Task<StoredObject>? known) && known != outdated && known.IsCompletedSuccessfully)
             objects[i] = await known;
         else if (Grown.TryGetValue(objects[i], out WeakReference<StoredObject>? grown) && grown.TryGetTarget(out StoredObject? shared))
             objects[i] = shared;
@@ -196,8 +198,9 @@ public static class VersionConversion
     /// <summary>Parsed objects take fifty times their size. So the readers of a namespace convert one batch at a time, and those that
     /// have waited use what the others have converted.</summary>
     /// <param name="batch">Which of the objects to replace. Afterwards it contains those that did not fit.</param>
+    /// <param name="outdated">A remembered conversion that must not be used.</param>
     private static async Task ConvertBatchAsync(ResourceDescriptor resource, IVersionConverter converter, ConvertedList objects,
-        List<int> batch, CancellationToken cancellationToken)
+        List<int> batch, CancellationToken cancellationToken, Task<StoredObject>? outdated = null)
     {
         // An object that makes the webhook hang must not hold up the other namespaces of its batch.
         string ns = objects[batch[0]].Namespace;
@@ -206,7 +209,7 @@ public static class VersionConversion
             : Turns.GetOrAdd(resource, static _ => new KeyedLocks());
         using IDisposable turn = await EnterAsync(resource, turns, batch.All(i => objects[i].Namespace == ns) ? ns : "", cancellationToken);
         foreach (int i in batch.ToArray())
-            if (!objects.IsFull && await TakeConvertedAsync(objects, i))
+            if (!objects.IsFull && await TakeConvertedAsync(objects, i, outdated))
                 batch.Remove(i);
         IReadOnlyList<JsonObject> converted =
             await converter.ConvertAsync([.. batch.Select(i => objects[i].Parse())], resource.GroupVersion, cancellationToken);
@@ -217,9 +220,12 @@ public static class VersionConversion
             StoredObject stored = objects[i];
             objects[i] = Served(resource, stored, document);
             if (MayKeep(stored, objects[i]))
+            {
                 Converted.AddOrUpdate(stored, Task.FromResult(objects[i]));
-            else
-                Grown.AddOrUpdate(stored, new(objects[i]));
+                continue;
+            }
+            Grown.AddOrUpdate(stored, new(objects[i]));
+            Converted.Remove(stored);
         }
         batch.RemoveRange(0, done);
     }
@@ -249,6 +255,7 @@ public static class VersionConversion
         CancellationToken cancellationToken)
     {
         // Not started before it is in the table, because nobody would observe the failure of a conversion that has lost a race.
+        // Unlike a Lazy, this does not block other readers while the conversion starts.
         var start = new Task<Task<StoredObject>>(async () =>
         {
             var one = new ConvertedList([obj]);

@@ -62,6 +62,19 @@ public sealed partial class StaleCacheTests
         Assert.Equal(1, conversions);
     }
 
+    [Fact]
+    public async Task A_failed_get_leaves_the_conversion_for_lists()
+    {
+        var converter = new Converter();
+        var (v2, cached) = await ServeAsync(converter);
+        StoredObject remembered = await v2.ToServedAsync(cached, default);
+        converter.OnConversion = _ => throw new IOException("the webhook is down");
+
+        await Assert.ThrowsAsync<IOException>(() => v2.ToServedAfreshAsync(cached, sharesGrown: true, default).AsTask());
+
+        Assert.Same(remembered, Assert.Single(await v2.ToServedPrefixAsync([cached], default)));
+    }
+
     private async Task<ResourceDescriptor> ConvertWronglyOnceAsync()
     {
         var converter = new Converter { OnConversion = obj => obj["data"]!["x"] = "wrong" };
