@@ -85,7 +85,7 @@ public sealed class OtherVersionTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Metadata_can_be_listed_and_watched_without_the_webhook()
+    public async Task Metadata_can_be_read_listed_and_watched_without_the_webhook()
     {
         const string Apps = "/apis/example.com/v2/apps";
         const string Metadata = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1";
@@ -99,6 +99,11 @@ public sealed class OtherVersionTests : IAsyncLifetime
         Assert.Equal("a", (string?)watched["metadata"]!["name"]);
         Assert.Equal(500, (await _server.SendAsync(HttpMethod.Get, Apps, accept: MetadataList)).Code);
         Assert.Equal(500, (await _server.GetAsync($"{Apps}?skipConversion=true")).Code);
+
+        string one = App.Replace("/v1/", "/v2/", StringComparison.Ordinal);
+        Assert.Equal(200, (await _server.SendAsync(HttpMethod.Get, $"{one}?skipConversion=true", accept: Metadata)).Code);
+        Assert.Equal(500, (await _server.SendAsync(HttpMethod.Get, one, accept: Metadata)).Code);
+        Assert.Equal(500, (await _server.GetAsync($"{one}?skipConversion=true")).Code);
     }
 
     private static string Scale(int replicas) =>

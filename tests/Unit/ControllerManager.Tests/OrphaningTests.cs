@@ -34,6 +34,19 @@ public sealed class OrphaningTests
         return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(notYet) };
     });
 
+    [Fact]
+    public async Task A_dependent_is_read_without_a_conversion()
+    {
+        var conversions = 0;
+        await OrphanAsync(request =>
+        {
+            if (request.Method == HttpMethod.Get && !request.RequestUri!.Query.Contains("skipConversion=true", StringComparison.Ordinal))
+                Interlocked.Increment(ref conversions);
+            return null;
+        });
+        Assert.Equal(0, conversions);
+    }
+
     /// <param name="answer">Gets the requests for Secrets. Null passes one on.</param>
     private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer)
     {

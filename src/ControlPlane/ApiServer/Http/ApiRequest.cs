@@ -43,7 +43,7 @@ public sealed record ApiRequest(HttpContext Http, RequestInfo Info, RequestConte
         AcceptHeader.Negotiate(Http.Request.Headers.Accept, WantsPretty, forms, HasProtobuf)
             ?? throw ApiErrors.NotAcceptable(AcceptHeader.Served(HasProtobuf));
 
-    /// <summary>Whether a list or watch of metadata asks for it as it is stored. A conversion webhook can change only labels and
+    /// <summary>Whether a get, list or watch of metadata asks for it as it is stored. A conversion webhook can change only labels and
     /// annotations, so clients that ignore these need not depend on it.</summary>
     public bool SkipsConversion(ResponseFormat format) =>
         format.Form == ObjectForm.PartialMetadata && ListQuery.Flag(Http.Request.Query, "skipConversion");

@@ -33,6 +33,10 @@ public sealed class ResourceClient<T>
     public Task<T> GetAsync(string? ns, string name, CancellationToken cancellationToken) =>
         SendAsync(HttpMethod.Get, Type.Path(ns, name), default, null, cancellationToken);
 
+    /// <summary>A get with <see cref="ListOptions.SkipConversion"/>.</summary>
+    public Task<T> GetUnconvertedAsync(string? ns, string name, CancellationToken cancellationToken) =>
+        SendAsync(HttpMethod.Get, Type.Path(ns, name) + "?skipConversion=true", default, null, cancellationToken);
+
     /// <summary>The object, or null if it does not exist.</summary>
     public async Task<T?> FindAsync(string? ns, string name, CancellationToken cancellationToken)
     {

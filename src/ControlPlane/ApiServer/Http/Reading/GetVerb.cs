@@ -13,20 +13,23 @@ public sealed class GetVerb(CacheSet caches)
         ResponseFormat format = request.Format(forms: true);
         if (ListQuery.Flag(request.Http.Request.Query, "export"))
             throw ApiErrors.BadRequest("the export parameter, deprecated since v1.14, is no longer supported");
-        StoredObject found = await FindAsync(request);
+        StoredObject found = await FindAsync(request, request.SkipsConversion(format));
         await ObjectResponse.WriteAsync(request, StatusCodes.Status200OK, found.Json, format);
     }
 
     /// <summary>The object, as fresh as <c>?resourceVersion=</c> requires: if unset, the latest; if 0, any version.</summary>
     /// <exception cref="StatusException">404, 503, 504.</exception>
-    public async ValueTask<StoredObject> FindAsync(ApiRequest request)
+    public async ValueTask<StoredObject> FindAsync(ApiRequest request, bool skipsConversion = false)
     {
         KindCache cache = caches.For(request.Resource);
         string version = ListQuery.Text(request.Http.Request.Query, "resourceVersion");
         string? stale = await FreshenAsync(request, cache, version);
         var (ns, name) = (request.Context.Namespace, request.Context.Name);
         if (cache.Snapshot().Find(ns, name) is { } found)
-            return await request.Resource.ToServedAfreshAsync(found, sharesGrown: true, request.Aborted);
+        {
+            await found.LoadAsync().WaitAsync(request.Aborted);
+            return skipsConversion ? found : await request.Resource.ToServedAfreshAsync(found, sharesGrown: true, request.Aborted);
+        }
         // A client that learns that an object does not exist may delete its dependents.
         if (stale is not null)
             throw CacheSet.Unconfirmed(stale);

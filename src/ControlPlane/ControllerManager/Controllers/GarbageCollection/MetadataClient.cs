@@ -12,7 +12,7 @@ namespace MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 /// </summary>
 internal sealed class MetadataClient(KubeClient client)
 {
-    /// <summary>Null if there is no such object.</summary>
+    /// <summary>Null if there is no such object. Does not wait for a conversion webhook, which may hang.</summary>
     /// <exception cref="StatusException">The server refused, or does not serve the resource in this version: then the object may exist
     /// nevertheless.</exception>
     public async Task<PartialObject?> FindAsync(ResourceType resource, string ns, string name, CancellationToken cancellationToken)
@@ -20,7 +20,7 @@ internal sealed class MetadataClient(KubeClient client)
         if (name.Length == 0) return null; // an aggregated API server has listed an item without a name
         try
         {
-            return await client.Metadata(resource).GetAsync(ns, name, cancellationToken);
+            return await client.Metadata(resource).GetUnconvertedAsync(ns, name, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound && e.Status.Details?.Name is { Length: > 0 })
         {
