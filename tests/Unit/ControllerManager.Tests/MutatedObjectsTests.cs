@@ -29,6 +29,25 @@ public sealed class MutatedObjectsTests
     }
 
     [Fact]
+    public async Task A_DaemonSet_that_backs_off_for_one_node_creates_pods_for_the_others()
+    {
+        await using var world = World("Pod", pod =>
+        {
+            if (IsFor(pod, "a")) pod["spec"]!.AsObject().Remove("affinity");
+        });
+        await world.CreateAsync(new Node { Metadata = new() { Name = "a" } });
+        await world.CreateAsync(Daemons);
+        await AssertBacksOffAsync(world, "pods");
+
+        await world.CreateAsync(new Node { Metadata = new() { Name = "b" } });
+
+        await world.Api.UntilAsync(() => world.Pods.Any(pod => IsFor(pod, "b")), "the pod of the new node");
+
+        static bool IsFor(JsonObject pod, string node) =>
+            pod["spec"]!["affinity"]?.ToJsonString().Contains($"[\"{node}\"]", StringComparison.Ordinal) == true;
+    }
+
+    [Fact]
     public async Task A_DaemonSet_does_not_back_off_if_its_pods_get_a_sidecar_and_another_image()
     {
         await using var world = World("Pod",

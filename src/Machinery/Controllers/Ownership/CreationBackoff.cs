@@ -18,7 +18,7 @@ public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
 
     private readonly RetryBackoff _delays = new(TimeSpan.FromSeconds(1), longest ?? TimeSpan.FromDays(1));
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, Round> _byOwner = new(StringComparer.Ordinal);
+    private readonly Dictionary<(string Owner, string? Node), Round> _rounds = [];
 
     /// <summary>Only the release of a replacement causes a delay, so a user can take any number of existing pods out of a set.
     /// Admission and binding add their labels before a pod starts, so the release of one that has started ends the delay.</summary>
@@ -27,19 +27,20 @@ public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
         lock (_gate)
         {
             if (o is Pod pod && HasStarted(pod))
-                _byOwner.Remove(owner.Uid);
-            else if (!_byOwner.TryGetValue(owner.Uid, out var round) || round.Replacements.Contains(o.Uid))
+                _rounds.Remove((owner.Uid, null));
+            else if (!_rounds.TryGetValue((owner.Uid, null), out var round) || round.Replacements.Contains(o.Uid))
                 Failed(owner, LabelsChanged);
         }
     }
 
     /// <summary>Records that an object has to be created again. The first failure causes no delay.</summary>
     /// <param name="problem">Becomes the message of <see cref="RequireElapsed"/>.</param>
-    public void Failed(IKubeObject owner, string problem)
+    /// <param name="node">If not null, only objects for this node are delayed.</param>
+    public void Failed(IKubeObject owner, string problem, string? node = null)
     {
         lock (_gate)
         {
-            _byOwner[owner.Uid] = _byOwner.TryGetValue(owner.Uid, out var round)
+            _rounds[(owner.Uid, node)] = _rounds.TryGetValue((owner.Uid, node), out var round)
                 ? new Round(round.Number + 1, time.GetSteadyNow() + _delays.After(round.Number), round.Generation, problem)
                 : new Round(0, time.GetSteadyNow(), owner.Metadata?.Generation, problem);
         }
@@ -47,25 +48,35 @@ public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
 
     /// <summary>Call it before an object is created. A change of the owner's spec ends the delay.</summary>
     /// <exception cref="StatusException">The owner has to wait.</exception>
-    public void RequireElapsed(IKubeObject owner)
+    public void RequireElapsed(IKubeObject owner, string? node = null)
+    {
+        if ((ReasonToWait(owner, null) ?? ReasonToWait(owner, node)) is { } problem) throw ApiErrors.BadRequest($"back-off: {problem}");
+    }
+
+    /// <summary>The problem that delays objects for the node or, without a node, all objects. Null if there is no delay.</summary>
+    public string? ReasonToWait(IKubeObject owner, string? node)
     {
         lock (_gate)
         {
-            if (!_byOwner.TryGetValue(owner.Uid, out var round)) return;
+            if (!_rounds.TryGetValue((owner.Uid, node), out var round)) return null;
             var now = time.GetSteadyNow();
-            if (round.Generation != owner.Metadata?.Generation || now > round.Until + ResetAfter) _byOwner.Remove(owner.Uid);
-            else if (now < round.Until) throw ApiErrors.BadRequest($"back-off: {round.Problem}");
+            if (round.Generation != owner.Metadata?.Generation || now > round.Until + ResetAfter) _rounds.Remove((owner.Uid, node));
+            else if (now < round.Until) return round.Problem;
+            return null;
         }
     }
 
     public void Created(IKubeObject owner, IKubeObject o)
     {
-        lock (_gate) _byOwner.GetValueOrDefault(owner.Uid)?.Replacements.Add(o.Uid);
+        lock (_gate) _rounds.GetValueOrDefault((owner.Uid, null))?.Replacements.Add(o.Uid);
     }
 
     public void Forget(IKubeObject owner)
     {
-        lock (_gate) _byOwner.Remove(owner.Uid);
+        lock (_gate)
+        {
+            foreach (var key in _rounds.Keys.Where(k => k.Owner == owner.Uid).ToList()) _rounds.Remove(key);
+        }
     }
 
     private static bool HasStarted(Pod pod) => pod.IsReady

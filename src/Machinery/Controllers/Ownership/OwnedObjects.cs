@@ -71,20 +71,22 @@ public sealed class OwnedObjects<TOwner, T>
 
     /// <summary>Creates objects in batches of 1, 2, 4 and so on, and stops after a batch in which one failed, so that a quota or an invalid
     /// template does not cost a request for each of them.</summary>
-    /// <param name="check">Gets the object that was sent and the one that was stored. Returns why the controller will not recognize the
-    /// latter, which delays further creations, or null.</param>
+    /// <param name="nodeOf">The node that an object is meant for. If admission changes it, further creations for that node are delayed.
+    /// </param>
     /// <returns>The first failure, or null.</returns>
     public async Task<Exception?> CreateAsync(TOwner owner, IReadOnlyList<T> objects, CancellationToken cancellationToken,
-        Func<T, T, string?>? check = null)
+        Func<T, string?>? nodeOf = null)
     {
         if (objects.Count == 0) return null;
+        // Delayed objects go last, because their failure ends the batches.
+        if (nodeOf is not null) objects = [.. objects.OrderBy(o => _backoff.ReasonToWait(owner, nodeOf(o)) is not null)];
         _expectations.ExpectCreations(owner.Uid, objects.Count);
         Exception? failure = null;
         var created = 0;
         for (var (next, batch) = (0, 1); next < objects.Count && failure is null; next += batch, batch *= 2)
         {
             var indexes = Enumerable.Range(next, Math.Min(batch, objects.Count - next));
-            var results = await Task.WhenAll(indexes.Select(i => TryCreateAsync(owner, objects[i], check, cancellationToken)));
+            var results = await Task.WhenAll(indexes.Select(i => TryCreateAsync(owner, objects[i], nodeOf, cancellationToken)));
             created += results.Count(r => r is null);
             failure = results.FirstOrDefault(r => r is not null);
         }
@@ -103,15 +105,17 @@ public sealed class OwnedObjects<TOwner, T>
         return results.FirstOrDefault(r => r is not null);
     }
 
-    private async Task<Exception?> TryCreateAsync(TOwner owner, T o, Func<T, T, string?>? check, CancellationToken cancellationToken)
+    private async Task<Exception?> TryCreateAsync(TOwner owner, T o, Func<T, string?>? nodeOf, CancellationToken cancellationToken)
     {
         try
         {
             OwnerSelector.RequireMatch(_selectorOf(owner), o);
-            _backoff.RequireElapsed(owner);
+            var node = nodeOf?.Invoke(o);
+            _backoff.RequireElapsed(owner, node);
             var created = await _client.CreateAsync(o, cancellationToken);
             _backoff.Created(owner, created);
-            if (check?.Invoke(o, created) is { } problem) _backoff.Failed(owner, problem);
+            if (nodeOf?.Invoke(created) != node)
+                _backoff.Failed(owner, $"admission changes the node or the node affinity of new pods for node {node}", node);
             _events.Event(owner, "Normal", "SuccessfulCreate", $"Created {_kind}: {created.Name}");
             return null;
         }

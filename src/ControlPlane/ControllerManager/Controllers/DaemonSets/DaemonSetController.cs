@@ -82,13 +82,10 @@ public sealed class DaemonSetController : KeyedController
             Events.Event(set, reason == "FailedDaemonPod" ? "Warning" : "Normal", reason, message);
         var failure = plan.Delete.Count > 0
             ? await _pods.DeleteAsync(set, plan.Delete, cancellationToken)
-            : await _pods.CreateAsync(set, plan.Create, cancellationToken, CheckNode);
+            : await _pods.CreateAsync(set, plan.Create, cancellationToken, DaemonPods.NodeOf);
         if (failure is not null) throw failure;
         if (plan.Delete.Count > 0 && plan.Create.Count > 0) Queue.Add(key);
     }
-
-    private static string? CheckNode(Pod sent, Pod stored) =>
-        DaemonPods.NodeOf(sent) == DaemonPods.NodeOf(stored) ? null : "admission changes the node or the node affinity of new pods";
 
     private DateTimeOffset? NextAvailable(DaemonSet set, IEnumerable<Pod> pods) =>
         pods.Select(p => p.AvailableAt(set.Spec?.MinReadySeconds ?? 0)).Where(at => at > Now).Min();
