@@ -22,4 +22,7 @@ internal static partial class ControllerManagerLog
     [LoggerMessage(Level = LogLevel.Information,
         Message = "Deleting {Resource} {Name}, whose owners are gone, with propagation {Propagation}")]
     public static partial void Collecting(this ILogger log, string resource, string name, string propagation);
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "Failed to calculate the status of the PodDisruptionBudget {Key}")]
+    public static partial void BudgetFailed(this ILogger log, Exception error, string key);
 }

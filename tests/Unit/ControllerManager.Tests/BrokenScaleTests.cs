@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
@@ -35,6 +36,14 @@ public sealed class BrokenScaleTests
     }
 
     [Fact]
+    public async Task An_unexpected_failure_is_logged_with_its_exception()
+    {
+        using var logs = new Exceptions();
+        await StatusAsync(Budget, c => new DisruptionController(c), scale: null, logs);
+        Assert.IsType<NotSupportedException>(logs.Last);
+    }
+
+    [Fact]
     public void The_message_of_a_budget_fits_into_its_condition() =>
         Assert.InRange(DisruptionPlan.Failed(Budget, [], new string('x', 100_000), Now).Conditions![0].Message.Length, 1, 10_000);
 
@@ -60,10 +69,12 @@ public sealed class BrokenScaleTests
     }
 
     /// <summary>The first status that the controller writes for the object.</summary>
-    private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string scale)
+    private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string? scale,
+        ILoggerFactory? logs = null)
         where T : class, IKubeObject
     {
-        var (api, time, logs) = (new InMemoryApi(), new FakeTimeProvider(), NullLoggerFactory.Instance);
+        var (api, time) = (new InMemoryApi(), new FakeTimeProvider());
+        logs ??= NullLoggerFactory.Instance;
         using var server = new Scales(api, scale);
         await using var client = api.Client("test");
         await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
@@ -82,11 +93,39 @@ public sealed class BrokenScaleTests
         JsonNode? Status() => api.All(client.Resource<T>().Type.Plural)[0]["status"];
     }
 
-    private sealed class Scales(InMemoryApi api, string scale) : DelegatingHandler(api)
+    private sealed class Exceptions : ILoggerFactory, ILogger
+    {
+        public Exception? Last { get; private set; }
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception,
+            Func<TState, Exception?, string> formatter)
+        {
+            if (eventId.Name == "BudgetFailed") Last = exception;
+        }
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel == LogLevel.Error;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
+    }
+
+    /// <param name="scale">Null causes an exception that no client expects.</param>
+    private sealed class Scales(InMemoryApi api, string? scale) : DelegatingHandler(api)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.RequestUri!.AbsolutePath.EndsWith("/scale", StringComparison.Ordinal)
-                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(scale) })
+                ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK)
+                {
+                    Content = new StringContent(scale ?? throw new NotSupportedException()),
+                })
                 : base.SendAsync(request, cancellationToken);
     }
 }

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using MiniKube.ControlPlane.ControllerManager.Controllers.PodAutoscaling;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -58,6 +59,7 @@ public sealed partial class DisruptionController : KeyedController
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            if (e is not (StatusException or HttpRequestException or JsonException)) Log.BudgetFailed(e, key);
             // Whatever has failed, the old status must not go on allowing evictions.
             Events.Event(budget, "Warning", "CalculateExpectedPodCountFailed",
                 $"Failed to calculate the number of expected pods: {e.Message}");
