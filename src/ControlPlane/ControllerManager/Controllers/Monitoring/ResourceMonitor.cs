@@ -15,6 +15,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 
     /// <summary>A dependent that a conversion webhook holds back would be deleted instead of orphaned.</summary>
     private static readonly ReflectorScope Scope = new() { SkipConversion = true };
+
     private readonly GroupLimits? _limits;
     private readonly Action<PartialObject> _seen;
     private readonly Action<string> _gone;
