@@ -39,6 +39,18 @@ public sealed class ProjectedMemoryTests : IDisposable, IReferencedObjects, ITok
     }
 
     [Fact]
+    public async Task A_pod_above_its_limit_counts_for_its_namespace_after_a_restart()
+    {
+        _size = 4 * MiB;
+        Hold(await UpdateAsync("p"));
+        Hold(await UpdateAsync("p"));
+        _volumes = Restart();
+
+        Assert.NotNull((await UpdateAsync("p")).Warning);
+        await Assert.ThrowsAsync<VolumeException>(() => UpdateAsync("q"));
+    }
+
+    [Fact]
     public async Task Tokens_are_renewed_after_updates_are_refused_but_not_without_limit()
     {
         for (var update = 0; update < 5; update++) Hold(await UpdateAsync("p"));

@@ -16,11 +16,12 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
         lock (_gate)
         {
             var own = _pods.GetValueOrDefault(pod.Uid) ?? new Account(pod.Namespace, 0, 0, []);
+            if (used != own.Used) _pods[pod.Uid] = own = own with { Used = used }; // counts for the namespace even if this is refused
             var growth = Math.Max(0, bytes - own.Items.GetValueOrDefault(item));
             if (growth == 0 && used <= own.Total) return null;
             var total = Math.Max(own.Total, Math.Max(own.Sum + growth, used));
             if (total > perPod) return $"{what} is larger than {perPod} bytes";
-            var usage = _pods.Where(p => p.Key != pod.Uid).Select(p => (p.Value.Namespace, Excess(p.Value.Total)));
+            var usage = _pods.Where(p => p.Key != pod.Uid).Select(p => (p.Value.Namespace, Excess(Math.Max(p.Value.Total, p.Value.Used))));
             if (total > guaranteed && !NamespaceLimit.Allows(perNamespace, pod.Namespace, usage.Append((pod.Namespace, Excess(total)))))
                 return $"{what} would exceed the namespace's share of this node, which is at most {perNamespace} bytes";
             own.Items[item] = own.Items.GetValueOrDefault(item) + growth;
@@ -37,5 +38,5 @@ public sealed class PodBudget(string what, long guaranteed, long perPod, long pe
 
     private long Excess(long bytes) => Math.Max(0, bytes - guaranteed);
 
-    private sealed record Account(string Namespace, long Sum, long Total, Dictionary<string, long> Items);
+    private sealed record Account(string Namespace, long Sum, long Total, Dictionary<string, long> Items, long Used = 0);
 }
