@@ -21,6 +21,10 @@ public abstract class KeyedController(ControllerContext context, string name, in
     /// <summary>Marks the key of a pod among keys of another kind. Its upper-case letter tells it from a namespace.</summary>
     protected const string PodPrefix = "Pod/";
 
+    /// <summary>Slows down a controller whose writes a webhook keeps undoing. Changes that arrive during the wait are handled together,
+    /// so a busy object is delayed by at most one interval.</summary>
+    private static readonly KeyRate Rate = new(Burst: 100, Interval: TimeSpan.FromMilliseconds(250));
+
     private readonly List<Func<CancellationToken, Task>> _synced = [];
     private WorkQueue<string>? _queue;
     private Action? _resync;
@@ -33,7 +37,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Namespaces take turns, so that one with many objects does not delay the others.</summary>
     protected WorkQueue<string> Queue => _queue ?? LazyInitializer.EnsureInitialized(
-        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, sharedWorkers: workers));
+        ref _queue, () => new WorkQueue<string>(context.Time, retries, groupOf: NamespaceOf, sharedWorkers: workers, Rate));
 
     protected DateTimeOffset Now => context.Time.GetUtcNow();
 

@@ -25,6 +25,34 @@ public sealed class WorkQueueTests
     }
 
     [Fact]
+    public async Task A_key_that_exceeds_its_rate_waits_without_delaying_others_and_regains_its_burst()
+    {
+        var time = new FakeTimeProvider();
+        var queue = new WorkQueue<string>(time, rate: new KeyRate(Burst: 3, TimeSpan.FromSeconds(1)));
+        queue.Add("a");
+        Assert.Equal(3, await LoopAsync());
+        queue.Add("a");
+        queue.CancelDelay("a");
+        queue.Add("b");
+        Assert.Equal("b", await queue.GetAsync(None));
+        time.Advance(TimeSpan.FromSeconds(1.5));
+        Assert.Equal(1, await LoopAsync());
+        time.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(1 + 3, await LoopAsync());
+
+        async Task<int> LoopAsync()
+        {
+            var runs = 0;
+            for (; queue.Count > 0 && runs < 10; runs++)
+            {
+                queue.Add(await queue.GetAsync(None));
+                queue.Done("a");
+            }
+            return runs;
+        }
+    }
+
+    [Fact]
     public async Task Groups_take_turns_and_keep_their_own_order()
     {
         var queue = new WorkQueue<string>(new FakeTimeProvider(), groupOf: key => key[..1]);

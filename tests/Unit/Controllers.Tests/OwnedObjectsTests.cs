@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Client.Tests;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Errors;
@@ -54,6 +55,20 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         var queue = new IdleController(_context).Keys;
         foreach (var key in "many/1 many/2 many/3 other/1".Split(' ')) queue.Add(key);
         Assert.Equal(("many/1", "other/1"), (await queue.GetAsync(default), await queue.GetAsync(default)));
+    }
+
+    [Fact]
+    public async Task A_key_that_keeps_coming_back_is_slowed_down()
+    {
+        await using var context = new ControllerContext(_context.Informers, _api.Client, new MetricRegistry(), new FakeTimeProvider(),
+            NullLoggerFactory.Instance);
+        var (queue, runs) = (new IdleController(context).Keys, 0);
+        for (queue.Add("a"); queue.Count > 0 && runs < 1000; queue.Add("a"))
+        {
+            queue.Done(await queue.GetAsync(default));
+            runs++;
+        }
+        Assert.Equal(100, runs);
     }
 
     [Fact]

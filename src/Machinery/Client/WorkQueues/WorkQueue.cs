@@ -15,6 +15,10 @@ public sealed class WorkQueue<TKey>
     private readonly Func<TKey, string>? _groupOf;
     private readonly Func<string, bool> _mayStart;
     private readonly KeysInTurns<TKey> _order = new();
+    private readonly KeyRateLimiter<TKey>? _limiter;
+
+    // Waiting keys that have exceeded their rate. Unlike a delay, this wait cannot be cancelled.
+    private readonly DelayedKeys<TKey> _throttled;
 
     // The keys that workers have, with their groups.
     private readonly Dictionary<TKey, string> _working = [];
@@ -32,12 +36,16 @@ public sealed class WorkQueue<TKey>
     /// queue's lock held. Null for a single group.</param>
     /// <param name="sharedWorkers">Further workers get only keys of groups that no worker has, so that a group whose work hangs cannot
     /// occupy them all.</param>
-    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, int sharedWorkers = int.MaxValue)
+    /// <param name="rate">How often the same key can run; null for no limit.</param>
+    public WorkQueue(TimeProvider time, RetryBackoff? backoff = null, Func<TKey, string>? groupOf = null, int sharedWorkers = int.MaxValue,
+        KeyRate? rate = null)
     {
         _mayStart = group => _working.Count < sharedWorkers || !_working.ContainsValue(group);
         _groupOf = groupOf;
         _backoff = backoff ?? RetryBackoff.Default;
         _delayed = new DelayedKeys<TKey>(time, Add);
+        _limiter = rate is null ? null : new KeyRateLimiter<TKey>(rate, time);
+        _throttled = new DelayedKeys<TKey>(time, key => { lock (_gate) MakeReady(key); });
     }
 
     /// <summary>The number of keys that are ready, without delayed ones.</summary>
@@ -47,7 +55,7 @@ public sealed class WorkQueue<TKey>
     {
         lock (_gate)
         {
-            if (_waiting.Add(key) && !_working.ContainsKey(key)) MakeReady(key);
+            if (_waiting.Add(key) && !_working.ContainsKey(key)) Schedule(key);
         }
     }
 
@@ -121,8 +129,8 @@ public sealed class WorkQueue<TKey>
         {
             _working.Remove(key);
             if (_cancelled.Remove(key)) DropDelay(key);
-            if (_waiting.Contains(key)) MakeReady(key);
-            else if (_count > 0) _wake.Writer.TryWrite(true);
+            if (_waiting.Contains(key)) Schedule(key);
+            if (_count > 0) _wake.Writer.TryWrite(true);
         }
     }
 
@@ -141,6 +149,12 @@ public sealed class WorkQueue<TKey>
     {
         _delayed.Remove(key);
         _failures.Remove(key);
+    }
+
+    private void Schedule(TKey key)
+    {
+        if (_limiter?.Reserve(key) is { Ticks: > 0 } wait) _throttled.Add(key, wait);
+        else MakeReady(key);
     }
 
     private void MakeReady(TKey key)
