@@ -54,8 +54,17 @@ public sealed class BrokenScaleTests
         Assert.True(Statuses.Same(first, DisruptionPlan.Failed(Budget with { Status = first }, [], "request 2 failed", Now)));
     }
 
+    [Fact]
+    public void The_message_of_an_autoscaler_fits_into_its_condition()
+    {
+        var reason = new Reason("FailedGetScale", new string('x', 100_000));
+        var status = new HorizontalPodAutoscalerStatus().With(AutoscalerStatus.AbleToScale, false, reason, Now);
+        Assert.InRange(status.Conditions![0].Message!.Length, 1, 10_000);
+    }
+
     [Theory]
     [InlineData("{", "FailedGetScale")]
+    [InlineData("""{"spec":{"replicas":-1}}""", "FailedGetScale")]
     [InlineData("""{"spec":{"replicas":1},"status":{"selector":"a in ("}}""", "InvalidSelector")]
     public async Task An_autoscaler_reports_the_problem(string scale, string reason)
     {

@@ -107,7 +107,6 @@ public sealed partial class DisruptionController : KeyedController
         try
         {
             var scale = await _scales.GetAsync(budget.Namespace, target, cancellationToken);
-            if (scale.Spec?.Replicas < 0) throw ApiErrors.BadRequest($"{owner.Kind} \"{owner.Name}\" has a negative number of replicas");
             if (scale.Metadata?.Uid == owner.Uid) return (owner.Uid, scale.Spec?.Replicas ?? 0);
         }
         catch (StatusException e) when (e.IsNotFound)

@@ -1,3 +1,4 @@
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Autoscaling;
 
@@ -21,7 +22,7 @@ public static class AutoscalerStatus
             Type = type,
             Status = isTrue ? "True" : "False",
             Reason = reason.Name,
-            Message = reason.Message,
+            Message = LongText.Shorten(reason.Message),
             LastTransitionTime = old is not null && old.Status == (isTrue ? "True" : "False") ? old.LastTransitionTime : new Time(now),
         };
         return status with

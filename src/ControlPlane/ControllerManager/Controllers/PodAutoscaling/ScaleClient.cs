@@ -17,12 +17,15 @@ public sealed class ScaleClient(KubeClient client, TimeProvider time)
 
     private sealed record Discovered(DiscoveredResources Resources, DateTimeOffset Until);
 
-    /// <exception cref="StatusException">There is no such object, or it has no scale.</exception>
+    /// <exception cref="StatusException">There is no such object, or it has no valid scale.</exception>
     public async Task<Scale> GetAsync(string ns, ScaleTargetReference target, CancellationToken cancellationToken)
     {
         var path = await PathAsync(ns, target, cancellationToken);
-        return ApiJson.Deserialize<Scale>((await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken))
+        var scale = ApiJson.Deserialize<Scale>((await client.Raw.SendAsync(HttpMethod.Get, path, default, null, null, cancellationToken))
             .EnsureSuccess().Body);
+        return scale.Spec?.Replicas < 0
+            ? throw ApiErrors.BadRequest($"{target.Kind} \"{target.Name}\" has a negative number of replicas")
+            : scale;
     }
 
     /// <exception cref="StatusException">The object was changed meanwhile, or cannot be changed.</exception>
