@@ -20,6 +20,8 @@ namespace MiniKube.ControllerManager.Tests;
 /// <summary>The <c>scale</c> of an aggregated API server can contain anything.</summary>
 public sealed class BrokenScaleTests
 {
+    private const string ValidScale = """{"metadata":{"uid":"owner"},"spec":{"replicas":1}}""";
+
     private static readonly PodDisruptionBudget Budget = new()
     {
         Metadata = new() { Namespace = "default", Name = "web", Generation = 1 },
@@ -33,6 +35,19 @@ public sealed class BrokenScaleTests
     {
         var status = await StatusAsync(Budget, c => new DisruptionController(c), scale);
         Assert.Equal("SyncFailed", (string?)status["conditions"]![0]!["reason"]);
+    }
+
+    [Fact]
+    public async Task A_budget_allows_no_disruption_if_the_scale_hangs()
+    {
+        var time = new FakeTimeProvider();
+        var status = await StatusAsync(Budget, c => new DisruptionController(c), time, cancellationToken =>
+        {
+            time.Advance(TimeSpan.FromSeconds(6));
+            cancellationToken.ThrowIfCancellationRequested();
+            return ValidScale;
+        });
+        Assert.Contains("timed out", (string?)status["conditions"]![0]!["message"], StringComparison.Ordinal);
     }
 
     [Fact]
@@ -77,12 +92,18 @@ public sealed class BrokenScaleTests
         Assert.Contains(status["conditions"]!.AsArray(), c => (string?)c!["reason"] == reason);
     }
 
-    /// <summary>The first status that the controller writes for the object.</summary>
-    private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string? scale,
+    /// <param name="scale">Null causes an exception that no client expects.</param>
+    private static Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, string? scale,
         ILoggerFactory? logs = null)
+        where T : class, IKubeObject =>
+        StatusAsync(o, create, new FakeTimeProvider(), _ => scale ?? throw new NotSupportedException(), logs);
+
+    /// <summary>The first status that the controller writes for the object.</summary>
+    private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, TimeProvider time,
+        Func<CancellationToken, string> scale, ILoggerFactory? logs = null)
         where T : class, IKubeObject
     {
-        var (api, time) = (new InMemoryApi(), new FakeTimeProvider());
+        var api = new InMemoryApi();
         logs ??= NullLoggerFactory.Instance;
         using var server = new Scales(api, scale);
         await using var client = api.Client("test");
@@ -126,14 +147,13 @@ public sealed class BrokenScaleTests
         }
     }
 
-    /// <param name="scale">Null causes an exception that no client expects.</param>
-    private sealed class Scales(InMemoryApi api, string? scale) : DelegatingHandler(api)
+    private sealed class Scales(InMemoryApi api, Func<CancellationToken, string> scale) : DelegatingHandler(api)
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
             request.RequestUri!.AbsolutePath.EndsWith("/scale", StringComparison.Ordinal)
                 ? Task.FromResult(new HttpResponseMessage(HttpStatusCode.OK)
                 {
-                    Content = new StringContent(scale ?? throw new NotSupportedException()),
+                    Content = new StringContent(scale(cancellationToken)),
                 })
                 : base.SendAsync(request, cancellationToken);
     }

@@ -19,7 +19,11 @@ public sealed partial class DisruptionController : KeyedController
     /// <summary>Custom resources are not watched, so their scale is read again after this time.</summary>
     private static readonly TimeSpan ScaleRefreshInterval = TimeSpan.FromSeconds(30);
 
+    /// <summary>The old status still allows evictions while a scale is being read.</summary>
+    private static readonly TimeSpan ScaleTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ScaleClient _scales;
+    private readonly TimeProvider _time;
     private readonly ILister<PodDisruptionBudget> _budgets;
     private readonly ILister<Pod> _pods;
     private readonly ILister<ReplicaSet> _replicaSets;
@@ -35,7 +39,7 @@ public sealed partial class DisruptionController : KeyedController
         (_budgets, _pods) = (budgets.Lister, pods.Lister);
         (_replicaSets, _deployments) = (WatchScales<ReplicaSet>(), WatchScales<Deployment>());
         (_statefulSets, _replicationControllers) = (WatchScales<StatefulSet>(), WatchScales<ReplicationController>());
-        _scales = new ScaleClient(Client, context.Time);
+        (_scales, _time) = (new ScaleClient(Client, context.Time), context.Time);
         EnqueueOnChange(budgets);
         pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
         pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod), pod => Queue.CancelDelay(PodPrefix + pod.Key));
@@ -104,14 +108,20 @@ public sealed partial class DisruptionController : KeyedController
     {
         EnqueueAfter(budget.Key, ScaleRefreshInterval);
         var target = new ScaleTargetReference { ApiVersion = owner.ApiVersion, Kind = owner.Kind, Name = owner.Name };
+        using var timeout = new CancellationTokenSource(ScaleTimeout, _time);
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            var scale = await _scales.GetAsync(budget.Namespace, target, cancellationToken);
+            var scale = await _scales.GetAsync(budget.Namespace, target, limited.Token);
             if (scale.Metadata?.Uid == owner.Uid) return (owner.Uid, scale.Spec?.Replicas ?? 0);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
             // The server answers alike for a missing object and a missing subresource.
+        }
+        catch (OperationCanceledException e) when (timeout.IsCancellationRequested)
+        {
+            throw new HttpRequestException($"timed out reading the scale of {owner.Kind} \"{owner.Name}\"", e);
         }
         throw ApiErrors.BadRequest($"{owner.Kind} \"{owner.Name}\" does not exist, or does not implement the scale subresource");
     }
