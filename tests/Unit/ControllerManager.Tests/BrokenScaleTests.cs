@@ -51,6 +51,27 @@ public sealed class BrokenScaleTests
     }
 
     [Fact]
+    public async Task A_scale_that_fails_every_other_time_does_not_cause_a_loop()
+    {
+        var requests = 0;
+        await StatusAsync(Budget, c => new DisruptionController(c), new FakeTimeProvider(),
+            _ => Interlocked.Increment(ref requests) % 2 == 0 ? "{" : ValidScale, then: ReconcileOtherBudgetsAsync);
+        Assert.InRange(requests, 1, 10);
+
+        // A loop would run about once for each of them.
+        static async Task ReconcileOtherBudgetsAsync(InMemoryApi api)
+        {
+            await using var client = api.Client("test");
+            for (var i = 0; i < 50; i++)
+            {
+                var other = new PodDisruptionBudget { Metadata = Budget.Metadata! with { Name = $"x{i}" }, Spec = new() };
+                await client.Resource<PodDisruptionBudget>().CreateAsync(other, default);
+                await api.UntilAsync(() => api.All("poddisruptionbudgets").All(b => b["status"] is not null), "the status");
+            }
+        }
+    }
+
+    [Fact]
     public async Task An_unexpected_failure_is_logged_with_its_exception()
     {
         using var logs = new Exceptions();
@@ -100,7 +121,7 @@ public sealed class BrokenScaleTests
 
     /// <summary>The first status that the controller writes for the object.</summary>
     private static async Task<JsonNode> StatusAsync<T>(T o, Func<ControllerContext, IController> create, TimeProvider time,
-        Func<CancellationToken, string> scale, ILoggerFactory? logs = null)
+        Func<CancellationToken, string> scale, ILoggerFactory? logs = null, Func<InMemoryApi, Task>? then = null)
         where T : class, IKubeObject
     {
         var api = new InMemoryApi();
@@ -116,6 +137,7 @@ public sealed class BrokenScaleTests
         using var stop = new CancellationTokenSource();
         var running = context.RunAsync([new ControllerEntry("test", create)], stop.Token);
         await api.UntilAsync(() => Status()?["conditions"] is not null, "the status");
+        if (then is not null) await then(api);
         await stop.CancelAsync();
         await running;
         return Status()!;

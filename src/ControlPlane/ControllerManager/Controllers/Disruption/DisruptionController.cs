@@ -22,6 +22,8 @@ public sealed partial class DisruptionController : KeyedController
     /// <summary>The old status still allows evictions while a scale is being read.</summary>
     private static readonly TimeSpan ScaleTimeout = TimeSpan.FromSeconds(5);
 
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(5);
+
     private readonly ScaleClient _scales;
     private readonly TimeProvider _time;
     private readonly ILister<PodDisruptionBudget> _budgets;
@@ -40,7 +42,8 @@ public sealed partial class DisruptionController : KeyedController
         (_replicaSets, _deployments) = (WatchScales<ReplicaSet>(), WatchScales<Deployment>());
         (_statefulSets, _replicationControllers) = (WatchScales<StatefulSet>(), WatchScales<ReplicationController>());
         (_scales, _time) = (new ScaleClient(Client, context.Time), context.Time);
-        EnqueueOnChange(budgets);
+        budgets.AddHandler(b => Queue.Add(b.Key), BudgetUpdated, b => Queue.CancelDelay(b.Key));
+        Resync(budgets, b => Queue.Add(b.Key));
         pods.AddHandler(EnqueueBudgets, PodUpdated, EnqueueBudgets);
         pods.AddHandler(EnqueueIfDisrupted, (_, pod) => EnqueueIfDisrupted(pod), pod => Queue.CancelDelay(PodPrefix + pod.Key));
     }
@@ -137,6 +140,14 @@ public sealed partial class DisruptionController : KeyedController
         {
             foreach (var budget in _budgets.InNamespace(owner.Namespace)) Queue.Add(budget.Key);
         }
+    }
+
+    /// <summary>A failure is not retried at once, or a scale that fails every other time would cause a loop. Any other status is
+    /// checked again, because the last reconcile may have compared its result with an older one.</summary>
+    private void BudgetUpdated(PodDisruptionBudget old, PodDisruptionBudget now)
+    {
+        var sameSpec = old.Uid == now.Uid && old.Metadata?.Generation == now.Metadata?.Generation;
+        Queue.AddAfter(now.Key, sameSpec && DisruptionPlan.FailureOf(now) is not null ? RetryDelay : TimeSpan.Zero);
     }
 
     private void PodUpdated(Pod old, Pod now)

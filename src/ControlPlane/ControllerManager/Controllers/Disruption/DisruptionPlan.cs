@@ -47,10 +47,13 @@ public static class DisruptionPlan
     public static PodDisruptionBudgetStatus Failed(PodDisruptionBudget budget, IReadOnlyCollection<Pod> pods, string problem,
         DateTimeOffset now)
     {
-        var message = budget.Status?.Conditions?.FirstOrDefault(c => c.Reason == "SyncFailed")?.Message ?? LongText.Shorten(problem);
+        var message = FailureOf(budget)?.Message ?? LongText.Shorten(problem);
         var condition = Condition(budget, 0, now) with { Reason = "SyncFailed", Message = message };
         return Status(budget, pods, 0, now) with { Conditions = [condition] };
     }
+
+    public static Condition? FailureOf(PodDisruptionBudget budget) =>
+        budget.Status?.Conditions?.FirstOrDefault(c => c.Reason == "SyncFailed");
 
     private static Condition Condition(PodDisruptionBudget budget, int allowed, DateTimeOffset now)
     {
