@@ -26,17 +26,18 @@ public sealed class StatusException : Exception
     /// <summary>How long the server asks the client to wait before it tries again, or null.</summary>
     public TimeSpan? RetryAfter => Status.Details?.RetryAfterSeconds is > 0 and var s ? TimeSpan.FromSeconds(s) : null;
 
-    /// <summary>False for the refusal of an admission webhook, which can have any code: the object exists, and was not changed. Only
+    /// <summary>An admission webhook can refuse with any code, reason and causes, so they say nothing about the stored object. Only
     /// the message identifies such a refusal, here and in Kubernetes.</summary>
-    public bool IsNotFound =>
-        Is(StatusReason.NotFound, HttpStatusCode.NotFound) && !Message.StartsWith("admission webhook \"", StringComparison.Ordinal);
+    private bool IsWebhookRefusal => Message.StartsWith("admission webhook \"", StringComparison.Ordinal);
 
-    public bool IsAlreadyExists => Reason == StatusReason.AlreadyExists;
+    public bool IsNotFound => !IsWebhookRefusal && Is(StatusReason.NotFound, HttpStatusCode.NotFound);
+
+    public bool IsAlreadyExists => !IsWebhookRefusal && Reason == StatusReason.AlreadyExists;
 
     /// <summary>The write was based on an old resourceVersion, apply met fields of another manager, or the object has been replaced.
     /// For a patch with the UID of a replaced object, the server answers that the UID is immutable.</summary>
-    public bool IsConflict => Is(StatusReason.Conflict, HttpStatusCode.Conflict)
-        || (IsInvalid && Status.Details?.Causes?.Any(cause => cause.Field == "metadata.uid") == true);
+    public bool IsConflict => !IsWebhookRefusal && (Is(StatusReason.Conflict, HttpStatusCode.Conflict)
+        || (IsInvalid && Status.Details?.Causes?.Any(cause => cause.Field == "metadata.uid") == true));
 
     public bool IsInvalid => Is(StatusReason.Invalid, HttpStatusCode.UnprocessableEntity);
 
@@ -58,7 +59,7 @@ public sealed class StatusException : Exception
     public bool IsTimeout => Reason is StatusReason.Timeout or StatusReason.ServerTimeout;
 
     /// <summary>The object's namespace is being deleted, so nothing can be created in it.</summary>
-    public bool IsNamespaceTerminating => HasCause(CauseReason.NamespaceTerminating);
+    public bool IsNamespaceTerminating => !IsWebhookRefusal && HasCause(CauseReason.NamespaceTerminating);
 
     /// <summary>Whether one of the details' causes has this reason.</summary>
     public bool HasCause(string reason) => Status.Details?.Causes?.Any(c => c.Reason == reason) == true;

@@ -68,6 +68,28 @@ public class ApiErrorsTests
         Assert.Equal(sent.Message, read.Message);
     }
 
+    [Theory]
+    [InlineData(404, "", "{}")]
+    [InlineData(409, "", "{}")]
+    [InlineData(403, "Conflict", "{}")]
+    [InlineData(409, "AlreadyExists", "{}")]
+    [InlineData(422, "Invalid", """{"field":"metadata.uid"}""")]
+    [InlineData(403, "Forbidden", """{"reason":"NamespaceTerminating"}""")]
+    public void The_refusal_of_a_webhook_says_nothing_about_the_object(int code, string reason, string cause)
+    {
+        Assert.True(DescribesObject("no"));
+        Assert.False(DescribesObject("""admission webhook \"a\" denied the request: no"""));
+
+        bool DescribesObject(string message)
+        {
+            var json = $$"""
+                {"kind":"Status","status":"Failure","details":{"causes":[{{cause}}]},"reason":"{{reason}}","message":"{{message}}"}
+                """;
+            var error = ApiErrors.FromResponse(code, Encoding.UTF8.GetBytes(json));
+            return error.IsNotFound || error.IsAlreadyExists || error.IsConflict || error.IsNamespaceTerminating;
+        }
+    }
+
     [Fact]
     public void A_response_without_a_status_is_told_by_its_code()
     {
