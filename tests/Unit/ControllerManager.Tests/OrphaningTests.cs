@@ -26,6 +26,15 @@ public sealed class OrphaningTests
     }
 
     [Fact]
+    public async Task A_patch_that_leaves_the_reference_is_tried_again()
+    {
+        var patches = 0;
+        await OrphanAsync(request => request.Method == HttpMethod.Patch && Interlocked.Increment(ref patches) == 1
+            ? new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(_api.All("secrets")[0].ToJsonString()) }
+            : null);
+    }
+
+    [Fact]
     public async Task A_dependent_is_seen_before_it_has_been_converted() => await OrphanAsync(request =>
     {
         var url = request.RequestUri!;

@@ -121,7 +121,11 @@ public sealed class PausedMonitorTests
             if (name == "apiservices") return Answer("""{"items":[{"spec":{"group":"example.com","service":{}}}]}""");
             if (!path.StartsWith("/apis/example.com/", StringComparison.Ordinal)) return await base.SendAsync(request, cancellationToken);
             if (request.RequestUri.Query.Contains("watch", StringComparison.Ordinal)) await Task.Delay(Timeout.Infinite, cancellationToken);
-            if (request.Method == HttpMethod.Patch) Patched.Enqueue(name);
+            if (request.Method == HttpMethod.Patch)
+            {
+                Patched.Enqueue(name);
+                return Answer(await request.Content!.ReadAsStringAsync(cancellationToken));
+            }
             if (name == "unlisted") AskedForUnlisted.TrySetResult();
             if (name != "things")
                 return Answer(Json(items.FirstOrDefault(i => i.Name == name, (Name: name, Metadata: """ "finalizers":[]"""))));

@@ -186,7 +186,7 @@ public sealed class GarbageCollector : KeyedController
             .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace))
         {
             if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
-                await _client.KeepOwnersAsync(latest, latest.Owners.Where(o => o.Uid != owner.Uid), cancellationToken);
+                await _client.KeepOwnersAsync(latest, [.. latest.Owners.Where(o => o.Uid != owner.Uid)], cancellationToken);
         }
         if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
             await _client.RemoveFinalizerAsync(fresh, OwnershipGraph.OrphanFinalizer, cancellationToken);

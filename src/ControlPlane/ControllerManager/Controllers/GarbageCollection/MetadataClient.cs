@@ -52,22 +52,29 @@ internal sealed class MetadataClient(KubeClient client)
             cancellationToken);
 
     /// <summary>Removes all owner references but these.</summary>
-    public Task KeepOwnersAsync(PartialObject target, IEnumerable<OwnerReference> owners, CancellationToken cancellationToken) =>
-        PatchAsync(target,
+    /// <exception cref="StatusException">The server refused, or a mutating webhook put a reference back.</exception>
+    public async Task KeepOwnersAsync(PartialObject target, IReadOnlyList<OwnerReference> owners, CancellationToken cancellationToken)
+    {
+        var patched = await PatchAsync(target,
             new JsonObject { ["ownerReferences"] = new JsonArray([.. owners.Select(o => (JsonNode?)ApiJson.ToDocument(o))]) },
             cancellationToken);
+        var removed = target.Owners.Select(o => o.Uid).Except(owners.Select(o => o.Uid)).ToHashSet();
+        if (patched?.Owners.FirstOrDefault(o => removed.Contains(o.Uid)) is { } kept)
+            throw ApiErrors.InternalError($"admission keeps the reference of {target.Kind} {target.Name} to its owner {kept.Name}");
+    }
 
-    private async Task PatchAsync(PartialObject target, JsonObject metadata, CancellationToken cancellationToken)
+    /// <summary>Null if the object is already gone.</summary>
+    private async Task<PartialObject?> PatchAsync(PartialObject target, JsonObject metadata, CancellationToken cancellationToken)
     {
         (metadata["uid"], metadata["resourceVersion"]) = (target.Uid, target.ResourceVersion);
         try
         {
-            await client.Metadata(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
+            return await client.Metadata(target.Resource).PatchAsync(target.Namespace, target.Name, PatchKind.Merge,
                 new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            // Already gone.
+            return null;
         }
     }
 }
