@@ -60,6 +60,38 @@ public sealed class GarbageCollectorFlowTests
     }
 
     [Fact]
+    public async Task A_dependent_that_is_seen_after_an_orphaning_deletion_is_orphaned()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await CreateOwnerAsync(world);
+        await OrphanAsync(world);
+
+        await world.CreateAsync(DependentOf(owner, "default"));
+
+        await world.Api.UntilAsync(() => world.All<Secret>().All(s => s.Metadata!.OwnerReferences is null or []), "a decision");
+        Assert.Single(world.All<Secret>());
+    }
+
+    [Fact]
+    public async Task An_owner_that_is_restored_after_an_orphaning_deletion_takes_its_dependents_with_it()
+    {
+        await using var world = new ControllerWorld();
+        var owner = await CreateOwnerAsync(world);
+        await OrphanAsync(world);
+        world.Api.OnWrite = (_, o) =>
+        {
+            if ((string?)o["metadata"]!["name"] == "owner") o["metadata"]!["uid"] = owner.Uid;
+        };
+        await CreateOwnerAsync(world);
+        await world.CreateAsync(DependentOf(owner, "default"));
+
+        await world.DeleteAsync(owner);
+
+        await world.Api.UntilAsync(() => world.All<Secret>().All(s => s.Metadata!.OwnerReferences is null or []), "a decision");
+        Assert.Empty(world.All<Secret>());
+    }
+
+    [Fact]
     public async Task A_reference_to_another_namespace_is_reported()
     {
         await using var world = new ControllerWorld();
@@ -79,6 +111,12 @@ public sealed class GarbageCollectorFlowTests
         var owner = await world.CreateAsync(new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner" } });
         await world.UntilCollectorHasSeenAsync(m => new ConfigMap { Metadata = m });
         return owner;
+    }
+
+    private static async Task OrphanAsync(ControllerWorld world)
+    {
+        await world.Client.Resource<ConfigMap>().DeleteAsync("default", "owner", new() { PropagationPolicy = "Orphan" }, default);
+        await world.Api.UntilAsync(() => world.All<ConfigMap>().Count == 0, "the deletion of the owner");
     }
 
     private static Secret DependentOf(ConfigMap owner, string ns) =>

@@ -22,6 +22,7 @@ public sealed class GarbageCollector : KeyedController
     private static readonly TimeSpan FirstList = TimeSpan.FromSeconds(1);
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
+    private readonly OrphanedOwners _orphaned;
     private readonly MetadataClient _client;
     private readonly ResourceMonitors _monitors;
     private readonly Gauge _objects;
@@ -37,6 +38,7 @@ public sealed class GarbageCollector : KeyedController
         : base(context, "garbage-collector-controller", workers: 8)
     {
         _time = context.Time;
+        _orphaned = new OrphanedOwners(context.Time);
         _slow = new WorkQueue<string>(context.Time, groupOf: NamespaceOf, sharedWorkers: 1);
         _client = new MetadataClient(Client);
         _groups = new GroupWorkers((key, stop) => ReconcileAsync(key, mayWait: true, stop), NamespaceOf, context.Time, Log);
@@ -148,7 +150,11 @@ public sealed class GarbageCollector : KeyedController
         if (!mayWait && PassOn(node.Uid, latest.Owners)) return;
         ReportOwnerInAnotherNamespace(latest);
         var owners = new List<OwnerState>();
-        foreach (var owner in latest.Owners) owners.Add(await StateOfAsync(owner, latest.Namespace, cancellationToken));
+        foreach (var owner in latest.Owners)
+        {
+            var state = await StateOfAsync(owner, latest.Namespace, cancellationToken);
+            owners.Add(state == OwnerState.Absent && _orphaned.Contains(owner, latest.Namespace) ? OwnerState.Orphaned : state);
+        }
         var plan = CollectionPlan.For(latest, owners, _graph.DependentsOf(node.Uid).Count > 0);
         if (plan.Step == CollectionStep.DropReferences)
         {
@@ -189,7 +195,10 @@ public sealed class GarbageCollector : KeyedController
                 await _client.KeepOwnersAsync(latest, [.. latest.Owners.Where(o => o.Uid != owner.Uid)], cancellationToken);
         }
         if (await LatestAsync(owner, cancellationToken) is { } fresh && fresh.Finalizers.Contains(OwnershipGraph.OrphanFinalizer))
+        {
+            _orphaned.Add(fresh);
             await _client.RemoveFinalizerAsync(fresh, OwnershipGraph.OrphanFinalizer, cancellationToken);
+        }
     }
 
     /// <summary>The current state of an object. Null if it was deleted or replaced; then it is removed from the graph.</summary>
@@ -222,6 +231,7 @@ public sealed class GarbageCollector : KeyedController
     private void Seen(PartialObject now)
     {
         _absent.Forget(now, before: _graph.Find(now.Uid)?.Object);
+        _orphaned.Forget(now);
         Enqueue(_graph.Upsert(now));
         // The keys of objects that are gone stay in the queue until the worker reaches them.
         if (_groups.QueueOf(now.Resource.Group) is { Count: > LongestQueueOfGroup })
