@@ -23,7 +23,7 @@ public abstract class KeyedController(ControllerContext context, string name, in
 
     /// <summary>Slows down a controller whose writes a webhook keeps undoing. Changes that arrive during the wait are handled together,
     /// so a busy object is delayed by at most one interval.</summary>
-    private static readonly KeyRate Rate = new(Burst: 100, Interval: TimeSpan.FromMilliseconds(250));
+    private static readonly KeyRate Rate = new(Burst: 100, Interval: TimeSpan.FromMilliseconds(100));
 
     private readonly List<Func<CancellationToken, Task>> _synced = [];
     private WorkQueue<string>? _queue;
