@@ -175,11 +175,12 @@ public sealed class DescribeCommand(TimeProvider time)
     {
         var metadata = ApiJson.FromDocument<ObjectMeta>(item["metadata"]!);
         var name = FieldSelector.Equal("involvedObject.name", metadata.Name ?? "");
-        // Components report about nodes with the node's name as its uid.
+        // Some components report about a node with its name as the uid.
         var selector = type.Kind == "Node" ? $"{name},involvedObject.kind=Node" : $"{name},involvedObject.uid={metadata.Uid}";
         // Any tenant can write an Event about a node, but only one that names the tenant's namespace.
         selector += $",involvedObject.namespace={metadata.Namespace}";
         var path = ApiPath.Of<Event>(metadata.Namespace);
-        return (await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken)).Items;
+        var events = await session.GetAsync<EventList>($"{path}?fieldSelector={Uri.EscapeDataString(selector)}", cancellationToken);
+        return [.. events.Items.Where(e => e.InvolvedObject?.Uid is { } uid && (uid == metadata.Uid || uid == metadata.Name))];
     }
 }
