@@ -33,9 +33,9 @@ public sealed record NodeInfo
     /// <summary>The pods with persistent volume claims.</summary>
     public PodSet PodsWithClaims { get; private init; } = PodSet.Empty;
 
-    public ResourceAmounts Requested => Requests.Total;
+    public ResourceAmounts Requested { get; private init; }
 
-    public ResourceAmounts NonZeroRequested => NonZeroRequests.Total;
+    public ResourceAmounts NonZeroRequested { get; private init; }
 
     public IReadOnlyDictionary<string, string> Labels => Node?.Labels ?? ImmutableDictionary<string, string>.Empty;
 
@@ -47,9 +47,10 @@ public sealed record NodeInfo
 
     public int PodCount { get; private init; }
 
-    private ResourceSum Requests { get; init; }
+    // The totals are copied, because filters and scores read them for every node.
+    private ResourceSum Requests { get; init => (field, Requested) = (value, value.Total); } = ResourceSum.Zero;
 
-    private ResourceSum NonZeroRequests { get; init; }
+    private ResourceSum NonZeroRequests { get; init => (field, NonZeroRequested) = (value, value.Total); } = ResourceSum.Zero;
 
     public static NodeInfo Empty(string name) => new(name);
 

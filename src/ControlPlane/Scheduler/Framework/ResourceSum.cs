@@ -4,10 +4,12 @@ namespace MiniKube.ControlPlane.Scheduler.Framework;
 /// </summary>
 /// <param name="Wrapped">The exact sum, unless it has wrapped around.</param>
 /// <param name="Coarse">The sum of the upper 32 bits, which shows when <paramref name="Wrapped"/> is too large to use.</param>
-internal readonly record struct ResourceSum(ResourceAmounts Wrapped, ResourceAmounts Coarse)
+internal sealed record ResourceSum(ResourceAmounts Wrapped, ResourceAmounts Coarse)
 {
+    public static readonly ResourceSum Zero = new(ResourceAmounts.None, ResourceAmounts.None);
+
     /// <summary>The sum, or <see cref="ResourceAmounts.Largest"/> for a resource that is well above that.</summary>
-    public ResourceAmounts Total { get; } = ResourceAmounts.Combine(Wrapped, Coarse,
+    public ResourceAmounts Total => ResourceAmounts.Combine(Wrapped, Coarse,
         static (sum, coarse) => coarse > (ResourceAmounts.Largest >> 32) ? ResourceAmounts.Largest : sum);
 
     public ResourceSum Plus(ResourceAmounts amounts) =>
