@@ -17,7 +17,7 @@ public static class TerminalText
     /// <summary>For text that must stay on one line, where a line break could forge a row or an entry.</summary>
     public static string Line(string text) => Escape(text).Replace("\n", @"\n", StringComparison.Ordinal);
 
-    /// <summary>The text that replaces what a terminal shows; in a pipe, it stands between its time and an empty line instead. Write it
+    /// <summary>The text that replaces what a terminal shows; in a pipe, a timestamp precedes it and an empty line follows it. Write it
     /// to <see cref="StandardOutput"/>, which does not escape it.</summary>
     public static string Screen(string text, DateTimeOffset time) => Console.IsOutputRedirected
         ? string.Create(CultureInfo.InvariantCulture, $"--- {time.ToLocalTime():yyyy-MM-dd HH:mm:ss}\n{Escape(text)}\n")

@@ -6,7 +6,7 @@ using MiniKube.Machinery.Api.Meta;
 
 namespace MiniKube.ControlPlane.ApiServer.FlowControl;
 
-/// <summary>Creates the default priority levels and flow schemas, and restores the spec of those with the annotation for it.</summary>
+/// <summary>Creates the default priority levels and flow schemas, and restores the spec of those that are annotated for updates.</summary>
 public sealed class FlowBootstrap(IObjectReader objects, IObjectWriter writer) : IStartupTask
 {
     public const string AutoUpdate = "apf.kubernetes.io/autoupdate-spec";

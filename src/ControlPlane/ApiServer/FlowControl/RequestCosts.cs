@@ -17,7 +17,7 @@ public sealed class RequestCosts(CacheSet caches)
     private const int BytesPerSeat = 16 * 1024;
     private const int MostSeats = 10;
 
-    /// <summary>More values than it takes to get <see cref="MostSeats"/>.</summary>
+    /// <summary>Counting stops here, because this many values already take <see cref="MostSeats"/>.</summary>
     private const int MostValues = 15_000;
 
     /// <summary>The time that a seat is in use to send one event to ten watches.</summary>

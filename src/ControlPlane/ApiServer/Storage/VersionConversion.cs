@@ -47,8 +47,8 @@ public static class VersionConversion
             : await ConvertOnceAsync(resource, converter, obj, cancellationToken);
     }
 
-    /// <summary>The same without a remembered conversion. The webhook may have been repaired since, and a write would store its mistake.
-    /// If this fails, lists and watches keep the remembered one.</summary>
+    /// <summary>Converts the object again, because the webhook may have been repaired, and a write would store its old mistake.
+    /// If this fails, lists and watches keep the remembered conversion.</summary>
     /// <param name="sharesGrown">Whether to use a large result that other requests have in memory.</param>
     public static async ValueTask<StoredObject> ToServedAfreshAsync(this ResourceDescriptor resource, StoredObject obj, bool sharesGrown,
         CancellationToken cancellationToken)

@@ -36,7 +36,7 @@ public sealed class NodeAgent(
     /// still checked against it.</summary>
     public KubeNode? Node => _node ?? _deleted;
 
-    /// <summary>The same, but null after its deletion. For the objects that the Node owns.</summary>
+    /// <summary>Like <see cref="Node"/>, but null after its deletion. Used for the objects that the Node owns.</summary>
     public KubeNode? ExistingNode => _node;
 
     /// <summary>Whether runtime and network were ready at the last look.</summary>

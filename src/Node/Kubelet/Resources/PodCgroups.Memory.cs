@@ -1,6 +1,6 @@
 namespace MiniKube.Node.Kubelet.Resources;
 
-/// <summary>The memory of a namespace that the kernel cannot reclaim. It can outlive its pod, for example in a memfd that was passed
+/// <summary>The anonymous and shared memory of a namespace. It can outlive its pod, for example in a memfd that was passed
 /// to another pod, and then only the namespace's cgroup is charged for it. A limit on that cgroup would kill running pods.</summary>
 /// <param name="LeftBehind">The bytes that belong to none of its pods.</param>
 /// <param name="OverLimits">The bytes by which the total exceeds the sum of its pods' limits; 0 if a pod has no limit.</param>
@@ -8,7 +8,7 @@ public readonly record struct NamespaceMemory(long LeftBehind, long OverLimits);
 
 public sealed partial class PodCgroups
 {
-    /// <summary>Is not counted, because the kernel's statistics are not exact.</summary>
+    /// <summary>A margin, because the kernel's statistics are not exact.</summary>
     private const long Tolerance = 32 << 20;
 
     public NamespaceMemory MeasureNamespace(string path)

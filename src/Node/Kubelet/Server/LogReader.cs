@@ -67,7 +67,7 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
             await output.FlushAsync(cancellationToken);
             if (!filter.Follows || last) break;
             if (Replaced(file, path)) return true;
-            // After the end of the container one more look catches what it wrote last.
+            // After the container has exited, one more read gets its last lines.
             if (asked is null || time.GetElapsedTime(asked.Value) >= RunningPause)
                 (last, asked) = (!await running(cancellationToken), time.GetTimestamp());
             if (!last) await Task.Delay(FollowPause, time, cancellationToken);

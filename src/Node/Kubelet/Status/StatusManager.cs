@@ -10,7 +10,7 @@ namespace MiniKube.Node.Kubelet.Status;
 /// and takes pods out of the API that are being deleted and have ended.</summary>
 public sealed class StatusManager(KubeClient client, TimeProvider time, ILogger log, Action<Pod, PodStatus>? published = null) : IStatusSink
 {
-    /// <summary>As many again are reserved for other namespaces, one for each, because a webhook can keep writers waiting.</summary>
+    /// <summary>The same number is reserved for other namespaces, one each, because a webhook can block writers.</summary>
     private const int Writers = 4;
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);
     private readonly WorkQueue<(string Namespace, string Uid)> _queue = new(time,

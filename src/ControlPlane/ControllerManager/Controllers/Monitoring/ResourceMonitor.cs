@@ -13,7 +13,7 @@ internal sealed class ResourceMonitor : IReflectorSink<PartialObject>
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(5);
 
-    /// <summary>A dependent that a conversion webhook holds back would be deleted instead of orphaned.</summary>
+    /// <summary>Skips conversion, because a dependent that a webhook delays would be deleted instead of orphaned.</summary>
     private static readonly ReflectorScope Scope = new() { SkipConversion = true };
 
     private readonly GroupLimits? _limits;
