@@ -27,7 +27,7 @@ public sealed partial class DocumentTests
         .Select(Repository.Relative));
 
     /// <summary>An indexer with a constant, or with a literal unless it is assigned to, as in the initializer of a patch.</summary>
-    [GeneratedRegex("""(?<!, )\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]"""
+    [GeneratedRegex("""\["(spec|status)"\](?!\s*=[^=>])|(GetProperty|TryGetPropertyValue|ContainsKey)\("(spec|status)"[,)]"""
         + """|const string (?<name>\w+) = "(spec|status)";[\s\S]*\[\k<name>\]""")]
     private static partial Regex ReadsByName();
 }

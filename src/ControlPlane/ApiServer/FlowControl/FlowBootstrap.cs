@@ -33,6 +33,6 @@ public sealed class FlowBootstrap(IObjectReader objects, IObjectWriter writer) :
     {
         ResourceDescriptor descriptor = objects.Resource(FlowConfiguration.Group, resource);
         foreach (T item in defaults)
-            await _standard.KeepAsync(descriptor, ApiObject.Of(item), ["spec"], cancellationToken);
+            await _standard.KeepAsync(descriptor, ApiObject.Of(item), cancellationToken);
     }
 }

@@ -81,7 +81,7 @@ public static class PodResources
         return isInfeasible ? has : Combine(requests, has, Max);
     }
 
-    /// <summary>A node can write any number of resources into a status, so only those count that the container can have.
+    /// <summary>A node can write any number of resources into a status, so only those that the container can have are counted.
     /// A negative amount would cancel the quota usage of other pods.</summary>
     private static ResourceList Reported(ResourceList? reported, ResourceList requested) => reported is null ? None
         : reported.Where(r => (r.Key is "cpu" or "memory" || requested.ContainsKey(r.Key))

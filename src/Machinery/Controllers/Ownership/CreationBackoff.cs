@@ -46,7 +46,7 @@ public sealed class CreationBackoff(TimeProvider time, TimeSpan? longest = null)
         }
     }
 
-    /// <summary>Call it before an object is created. A change of the owner's spec ends the delay.</summary>
+    /// <summary>Call before creating an object. Changing the owner's spec ends the delay.</summary>
     /// <exception cref="StatusException">The owner has to wait.</exception>
     public void RequireElapsed(IKubeObject owner, string? node = null)
     {

@@ -23,7 +23,7 @@ public sealed class CertificateFile
     public bool IsValidAt(DateTimeOffset now) => _current is { } current && IsValid(current, now);
 
     /// <summary>Imports a valid certificate, but only once, so that its renewal survives a restart even if the clock
-    /// is wrong. It is imported again if the renewed one has expired, so that a node that was off for long can still connect.</summary>
+    /// is wrong. It is imported again if the renewed one has expired, so that a node can still connect after a long downtime.</summary>
     public void Offer(string certificatePem, string keyPem, DateTimeOffset now)
     {
         using var offered = X509Certificate2.CreateFromPem(certificatePem);

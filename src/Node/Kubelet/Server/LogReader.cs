@@ -14,7 +14,7 @@ public sealed class LogReader(KeyedLocks turns, TimeProvider time)
     /// <summary>Each check is a call to the runtime, and there may be thousands of readers.</summary>
     private static readonly TimeSpan RunningPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a client can go on reading a file that has been removed.</summary>
+    /// <summary>How long a client can keep reading a file that has been removed.</summary>
     private static readonly TimeSpan RemovalGrace = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RemovalPause = TimeSpan.FromSeconds(5);
     private const int BufferSize = 32 * 1024;

@@ -66,8 +66,8 @@ public sealed class IptablesSync(IIptables iptables, IReadOnlyList<string>? tabl
         await ApplyAsync(RuleSet.Empty, cancellationToken);
     }
 
-    /// <summary>iptables-save may print a rule differently from how it was written. So what differs is written again, and counts as
-    /// changed only if the output changes too.</summary>
+    /// <summary>iptables-save may print a rule differently from how it was written. Differing rules are therefore rewritten,
+    /// and count as changed only if that changes the output.</summary>
     private async Task<bool> MatchesAsync(string table, RuleSet wanted, CancellationToken cancellationToken)
     {
         var found = await CompareAsync(table, wanted, cancellationToken);

@@ -23,7 +23,7 @@ internal static class WorkloadChecks
         where pods.Key is not null
         let first = $"{pods.First().Name} -n {pods.First().Namespace}"
         select new Finding(Severity.Warning, $"pods are not running ({pods.Key}): {Names([.. pods])}",
-            "They do no work and receive no traffic. Their events and logs show the cause.",
+            "They cannot serve requests or do any work. Their events and logs show the cause.",
             pods.Key == "CrashLoopBackOff" ? $"kubectl logs {first} --all-containers" : $"kubectl describe pod {first}");
 
     public static IEnumerable<Finding> ControlPlaneNodesAreTainted(Facts facts) => ControlPlaneNodes(facts)

@@ -29,7 +29,7 @@ public sealed class AuthenticationConfigMap(AuthenticationOptions options, IObje
             Metadata = new ObjectMeta { Name = ConfigMapName, Namespace = Namespace },
             Data = data,
         };
-        await _standard.KeepAsync(objects.Resource("", "configmaps"), ApiObject.Of(wanted), ["data"], cancellationToken);
+        await _standard.KeepAsync(objects.Resource("", "configmaps"), ApiObject.Of(wanted), cancellationToken);
     }
 
     private Dictionary<string, string> Data()

@@ -7,7 +7,7 @@ using MiniKube.ControlPlane.ApiServer.Storage;
 
 namespace MiniKube.ControlPlane.ApiServer.Authorization.Bootstrap;
 
-/// <summary>Keeps objects as the server wants them. Reads only the cache, and writes only what differs. Not thread-safe.</summary>
+/// <summary>Reconciles the server's standard objects. Reads only the cache, and writes only what differs. Not thread-safe.</summary>
 /// <remarks>Servers with different flags or versions want different content, and must not keep overwriting each other. So an update
 /// records a checksum of the content, which no longer matches after an edit. Such edits are reverted. Content with a matching checksum
 /// counts as another server's, whoever wrote it, and is replaced only at startup, or when the wanted content changes.</remarks>
@@ -25,9 +25,9 @@ internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer
     public Func<ApiObject, bool> MayUpdate { get; init; } = _ => true;
 
     /// <summary>Creates the object if it is missing. Otherwise restores its content and its labels; other labels are kept.</summary>
-    /// <param name="content">The top-level members to restore.</param>
-    public async Task KeepAsync(ResourceDescriptor resource, ApiObject wanted, string[] content, CancellationToken cancellationToken)
+    public async Task KeepAsync(ResourceDescriptor resource, ApiObject wanted, CancellationToken cancellationToken)
     {
+        string[] content = [.. resource.Schema.Fields.Select(f => f.Name).Except(["apiVersion", "kind", "metadata", "status"])];
         wanted.Normalize(resource.Schema);
         var (ns, name, checksum) = (wanted.Metadata.Namespace, wanted.Metadata.Name, Checksum(wanted, content));
         var key = (resource.Resource, StoredObject.KeyOf(ns, name));
@@ -50,7 +50,12 @@ internal sealed class StandardObjects(IObjectReader reader, IObjectWriter writer
             {
                 JsonObject document = obj.Edit();
                 foreach (string member in content)
-                    document[member] = wanted.Document[member]?.DeepClone();
+                {
+                    if (wanted.Document[member] is { } value)
+                        document[member] = value.DeepClone();
+                    else
+                        document.Remove(member);
+                }
                 (document["metadata"]!["annotations"] ??= new JsonObject())[ChecksumAnnotation] = checksum;
                 if (resource.Strategy.TracksGeneration) // the server's own updates skip the strategy
                     obj.Metadata.Generation = (obj.Metadata.Generation ?? 0) + 1;

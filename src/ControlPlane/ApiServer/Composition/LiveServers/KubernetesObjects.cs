@@ -17,12 +17,12 @@ public sealed class KubernetesObjects(IObjectReader reader, IObjectWriter writer
 
     public async Task ReconcileAsync(IReadOnlyList<ServerAddress> servers, CancellationToken cancellationToken)
     {
-        await _objects.KeepAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)), ["subsets"],
+        await _objects.KeepAsync(reader.Resource("", "endpoints"), new ApiObject(KubernetesDocuments.Endpoints(servers)),
             cancellationToken);
         ResourceDescriptor slices = reader.Resource("discovery.k8s.io", "endpointslices");
         IReadOnlyDictionary<string, JsonObject> wanted = KubernetesDocuments.Slices(servers);
         foreach (JsonObject slice in wanted.Values)
-            await _objects.KeepAsync(slices, new ApiObject(slice), ["endpoints", "ports"], cancellationToken);
+            await _objects.KeepAsync(slices, new ApiObject(slice), cancellationToken);
         if (!followsLeases)
             return; // a server without the flag would create its slices again
         ObjectSnapshot known = await reader.SnapshotAsync(slices, cancellationToken);

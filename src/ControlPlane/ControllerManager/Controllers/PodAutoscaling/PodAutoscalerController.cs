@@ -130,7 +130,7 @@ public sealed class PodAutoscalerController : KeyedController
             limited.Replicas > current ? $"{wanted.Name} above target" : "All metrics below target", cancellationToken);
     }
 
-    /// <summary>Null, with a warning event, if the scale has no valid selector.</summary>
+    /// <summary>Records a warning event and returns null if the scale has no valid selector.</summary>
     private Selector? SelectorOf(Round round, Scale scale, out string problem)
     {
         problem = "the HPA target's scale is missing a selector";

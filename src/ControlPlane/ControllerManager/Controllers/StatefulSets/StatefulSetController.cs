@@ -159,7 +159,7 @@ public sealed class StatefulSetController : KeyedController
         }
     }
 
-    /// <summary>A Service for a single pod selects it by this label.</summary>
+    /// <summary>Services use this label to select a single pod.</summary>
     private async Task RestoreNameLabelAsync(Pod pod, CancellationToken cancellationToken)
     {
         if (pod.IsBeingDeleted || pod.Labels.GetValueOrDefault(StatefulPods.NameLabel) == pod.Name) return;
