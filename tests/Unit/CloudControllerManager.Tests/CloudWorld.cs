@@ -19,12 +19,14 @@ internal sealed class CloudWorld : IAsyncDisposable
     private readonly ControllerContext _context;
     private readonly Task _running;
 
-    public CloudWorld(ICloudProvider cloud, InMemoryApi? api = null)
+    /// <param name="webhook">What the requests of the controllers pass before they get to <paramref name="api"/>.</param>
+    public CloudWorld(ICloudProvider cloud, InMemoryApi? api = null, HttpMessageHandler? webhook = null)
     {
         Api = api ?? new InMemoryApi();
         Client = Api.Client("test");
         var informers = new InformerFactory(Api.Client("informers"), NullLoggerFactory.Instance, TimeProvider.System);
-        _context = new ControllerContext(informers, Api.Client, new MetricRegistry(), TimeProvider.System, NullLoggerFactory.Instance);
+        _context = new ControllerContext(informers, name => InMemoryApi.Client(name, webhook ?? Api), new MetricRegistry(),
+            TimeProvider.System, NullLoggerFactory.Instance);
         var options = new CloudControllerManagerOptions { ClusterCidr = "10.244.0.0/16" };
         _running = _context.RunAsync(ControllerTable.For(options, cloud), _stop.Token);
     }
@@ -38,10 +40,10 @@ internal sealed class CloudWorld : IAsyncDisposable
 
     public static string Text(JsonNode? node) => node?.GetValue<string>() ?? "";
 
-    public Task<Service> AddServiceAsync(string name, ServiceSpec? spec = null) => Client.Resource<Service>().CreateAsync(
-        new Service
+    public Task<Service> AddServiceAsync(string name, ServiceSpec? spec = null, string ns = "default") =>
+        Client.Resource<Service>().CreateAsync(new Service
         {
-            Metadata = new ObjectMeta { Namespace = "default", Name = name },
+            Metadata = new ObjectMeta { Namespace = ns, Name = name },
             Spec = (spec ?? new ServiceSpec()) with { Type = "LoadBalancer", Ports = [new ServicePort { Port = 80, NodePort = 30080 }] },
         }, CancellationToken.None);
 

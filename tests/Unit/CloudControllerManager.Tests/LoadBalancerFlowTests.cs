@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using MiniKube.ControlPlane.CloudControllerManager.Providers.Local;
+using MiniKube.Controllers.Tests.World;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Rest;
 
@@ -162,5 +163,42 @@ public sealed class LoadBalancerFlowTests
         await second.AddServiceAsync("b");
         await second.Api.UntilAsync(() => second.AddressOf("b") == "192.0.2.8", "the freed address");
         File.Delete(file);
+    }
+
+    [Fact]
+    public async Task ANamespaceWhoseWritesHangDoesNotDelayOthers()
+    {
+        var api = new InMemoryApi();
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var world = new CloudWorld(new TestCloud(), api, webhook);
+        for (var i = 0; i < 10; i++) await world.AddServiceAsync($"s{i}", ns: "slow");
+        await webhook.Called;
+
+        await world.AddServiceAsync("web");
+
+        await api.UntilAsync(() => world.AddressOf("web") == "web.example", "an address");
+    }
+
+    [Fact]
+    public async Task TheProviderGetsOneCallAtATime()
+    {
+        var (calls, answer) = (0, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        await using var world = new CloudWorld(new TestCloud { Ensuring = EnsureAsync });
+        await world.AddServiceAsync("a", ns: "one");
+        await world.AddServiceAsync("b", ns: "two");
+        await world.Api.UntilAsync(
+            () => world.Api.All("events").Count(e => CloudWorld.Text(e["reason"]) == "EnsuringLoadBalancer") == 2, "two attempts");
+
+        var concurrent = Volatile.Read(ref calls);
+        answer.SetResult();
+
+        Assert.InRange(concurrent, 0, 1);
+        await world.Api.UntilAsync(() => world.AddressOf("a").Length > 0 && world.AddressOf("b").Length > 0, "two addresses");
+
+        Task EnsureAsync()
+        {
+            Interlocked.Increment(ref calls);
+            return answer.Task;
+        }
     }
 }

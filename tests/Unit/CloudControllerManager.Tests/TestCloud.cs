@@ -24,17 +24,21 @@ internal sealed class TestCloud : ICloudProvider, ILoadBalancers, IInstances, IR
     /// <summary>Awaited before the route of a node is created.</summary>
     public Func<string, Task> CreatingRoute { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Awaited before a load balancer is created or changed.</summary>
+    public Func<Task> Ensuring { get; init; } = () => Task.CompletedTask;
+
     IInstances ICloudProvider.Instances => this;
 
     IRoutes ICloudProvider.Routes => this;
 
     public ILoadBalancers LoadBalancers(ControllerContext context) => this;
 
-    public Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(LoadBalancer wanted, CancellationToken cancellationToken)
+    public async Task<IReadOnlyList<LoadBalancerIngress>> EnsureAsync(LoadBalancer wanted, CancellationToken cancellationToken)
     {
+        await Ensuring();
         if (Refusal is not null) throw new CloudException(Refusal);
         Balancers[wanted.Service] = wanted;
-        return Task.FromResult<IReadOnlyList<LoadBalancerIngress>>([new LoadBalancerIngress { Hostname = wanted.Service + ".example" }]);
+        return [new LoadBalancerIngress { Hostname = wanted.Service + ".example" }];
     }
 
     public Task DeleteAsync(LoadBalancer balancer, CancellationToken cancellationToken)

@@ -1,5 +1,8 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Controllers.Tests.World;
+using MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Quantities;
@@ -7,6 +10,9 @@ using MiniKube.Machinery.Api.Rules;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Api.Types.Storage;
+using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Controllers;
+using MiniKube.Machinery.Hosting.Metrics;
 using static MiniKube.ControllerManager.Tests.Scenario;
 
 namespace MiniKube.ControllerManager.Tests;
@@ -39,6 +45,36 @@ public sealed class StorageFlowTests
 
     private static string? Phase(ControllerWorld world, string kind, string name) =>
         (string?)world.Api.All(kind).FirstOrDefault(o => (string?)o["metadata"]!["name"] == name)?["status"]?["phase"];
+
+    [Fact]
+    public async Task A_namespace_whose_writes_hang_does_not_delay_others_and_no_volume_is_bound_twice()
+    {
+        var (api, time, logs) = (new InMemoryApi(), TimeProvider.System, NullLoggerFactory.Instance);
+        using var webhook = new HangingWebhook(api, "slow");
+        await using var client = api.Client("test");
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, webhook),
+            new MetricRegistry(), time, logs);
+        using var stop = new CancellationTokenSource();
+        var available = new PersistentVolumeStatus { Phase = "Available" };
+        for (var i = 0; i < 10; i++)
+            await client.Resource<PersistentVolume>().CreateAsync(Volume($"v{i}", "1Gi") with { Status = available }, default);
+        for (var i = 0; i < 5; i++) await AddClaimAsync("slow", $"c{i}");
+        var running = context.RunAsync([new ControllerEntry("binder", c => new PersistentVolumeBinder(c))], stop.Token);
+        await api.UntilAsync(() => ClaimNamespaces().ContainsValue("slow"), "a reserved volume");
+
+        for (var i = 0; i < 20; i++) await AddClaimAsync($"other-{i}", "c");
+
+        await api.UntilAsync(() => Bound().Count >= 9, "claims for the other volumes");
+        await stop.CancelAsync();
+        await running;
+        Assert.All(Bound(), c => Assert.Equal((string?)c["metadata"]!["namespace"], ClaimNamespaces()[(string)c["spec"]!["volumeName"]!]));
+
+        Task AddClaimAsync(string ns, string name) => client.Resource<PersistentVolumeClaim>().CreateAsync(
+            new PersistentVolumeClaim { Metadata = new() { Namespace = ns, Name = name }, Spec = Spec }, default);
+        List<JsonObject> Bound() => [.. api.All("persistentvolumeclaims").Where(c => c["spec"]!["volumeName"] is not null)];
+        Dictionary<string, string?> ClaimNamespaces() => api.All("persistentvolumes")
+            .ToDictionary(v => (string)v["metadata"]!["name"]!, v => (string?)v["spec"]!["claimRef"]?["namespace"]);
+    }
 
     [Fact]
     public async Task Claims_share_volumes_out_and_a_used_claim_is_kept_until_its_pod_is_gone()

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics.CodeAnalysis;
 using MiniKube.ControlPlane.CloudControllerManager.Providers;
 using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
@@ -11,6 +12,7 @@ namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers
 
 /// <summary>Gives each Service of type LoadBalancer a load balancer of the cloud, keeps it up to date with the Service and the nodes, and
 /// deletes it with the Service.</summary>
+[SuppressMessage("Design", "CA1001", Justification = "A semaphore whose wait handle is not used holds nothing.")]
 public sealed class ServiceController : KeyedController
 {
     private static readonly RetryBackoff Backoff = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(5));
@@ -22,9 +24,14 @@ public sealed class ServiceController : KeyedController
     private readonly ConcurrentDictionary<string, Ensured> _ensured = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, int> _failures = new(StringComparer.Ordinal);
 
+    /// <summary>Keeps the reserved workers within <c>--concurrent-service-syncs</c>, because a provider may need one call at a time to
+    /// allocate addresses.</summary>
+    private readonly SemaphoreSlim _cloudCalls;
+
     public ServiceController(ControllerContext context, ILoadBalancers balancers, CloudControllerManagerOptions options)
-        : base(context, "service-controller", options.ConcurrentServiceSyncs)
+        : base(context, "service-controller", options.ConcurrentServiceSyncs, reservedWorkers: 4)
     {
+        _cloudCalls = new SemaphoreSlim(options.ConcurrentServiceSyncs);
         (_balancers, _writer) = (balancers, new ServiceWriter(Client));
         var (services, nodes) = (Watch<Service>(), Watch<Node>());
         (_services, _nodes) = (services.Lister, nodes.Lister);
@@ -73,7 +80,8 @@ public sealed class ServiceController : KeyedController
         if (!onlyNodes) Events.Event(service, "Normal", "EnsuringLoadBalancer", "Ensuring load balancer");
         if (wanted.Nodes.Count == 0)
             Events.Event(service, "Warning", "UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer");
-        var ensured = new Ensured(wanted, await CallAsync("ensure", () => _balancers.EnsureAsync(wanted, cancellationToken)));
+        var ingress = await CallAsync("ensure", () => _balancers.EnsureAsync(wanted, cancellationToken), cancellationToken);
+        var ensured = new Ensured(wanted, ingress);
         _ensured[service.Key] = ensured;
         if (!onlyNodes) Events.Event(service, "Normal", "EnsuredLoadBalancer", "Ensured load balancer");
         else if (wanted.Nodes.Count > 0) Events.Event(service, "Normal", "UpdatedLoadBalancer", "Updated load balancer with new hosts");
@@ -107,11 +115,12 @@ public sealed class ServiceController : KeyedController
     {
         await _balancers.DeleteAsync(balancer, cancellationToken);
         return true;
-    });
+    }, cancellationToken);
 
     /// <summary>Adds the operation to an error message, and truncates the message because it can contain user input.</summary>
-    private static async Task<T> CallAsync<T>(string what, Func<Task<T>> call)
+    private async Task<T> CallAsync<T>(string what, Func<Task<T>> call, CancellationToken cancellationToken)
     {
+        await _cloudCalls.WaitAsync(cancellationToken);
         try
         {
             return await call();
@@ -119,6 +128,10 @@ public sealed class ServiceController : KeyedController
         catch (CloudException e)
         {
             throw new CloudException($"failed to {what} load balancer: {LongText.Shorten(e.Message, 512)}", e);
+        }
+        finally
+        {
+            _cloudCalls.Release();
         }
     }
 

@@ -9,7 +9,8 @@ using MiniKube.Machinery.Controllers.Pods;
 namespace MiniKube.ControlPlane.ControllerManager.Controllers.PersistentVolumes;
 
 /// <summary>Binds persistent volume claims to volumes. Its queue has claims (<c>namespace/name</c>) and volumes (<c>name</c>).
-/// One worker is enough, and two claims do not compete for the same volume.</summary>
+/// The claims of a namespace are bound one at a time, because they would all choose the same volume. If claims of different namespaces
+/// do, one of them gets a conflict and chooses again (see <see cref="BindingPlan.Bind"/>).</summary>
 public sealed class PersistentVolumeBinder : KeyedController
 {
     /// <summary>Events expire after an hour. A claim that is still pending then needs a new one that says why.</summary>
@@ -27,7 +28,7 @@ public sealed class PersistentVolumeBinder : KeyedController
     private readonly ClaimPlan _plan;
 
     public PersistentVolumeBinder(ControllerContext context)
-        : base(context, "persistentvolume-controller", workers: 1)
+        : base(context, "persistentvolume-controller", workers: 1, reservedWorkers: 4)
     {
         var (claims, volumes, classes) = (Watch<PersistentVolumeClaim>(), Watch<PersistentVolume>(), Watch<StorageClass>());
         (_claims, _volumes, _pods) = (claims.Lister, volumes.Lister, Watch<Pod>().IndexByClaim().Lister);
