@@ -1,4 +1,5 @@
 using MiniKube.ControllerManager.Tests.World;
+using MiniKube.Machinery.Api.Errors;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Apps;
 using MiniKube.Machinery.Api.Types.Core;
@@ -8,8 +9,10 @@ namespace MiniKube.ControllerManager.Tests;
 
 public sealed class StatefulSetFlowTests
 {
-    [Fact]
-    public async Task The_label_with_the_name_of_a_pod_is_restored()
+    [Theory]
+    [InlineData(0)]
+    [InlineData(5)]
+    public async Task The_label_with_the_name_of_a_pod_is_restored(int refusals)
     {
         await using var world = new ControllerWorld(new() { Process = new() { Controllers = ["statefulset-controller"] } });
         await world.CreateAsync(new StatefulSet
@@ -18,6 +21,11 @@ public sealed class StatefulSetFlowTests
             Spec = new() { Selector = new() { MatchLabels = App }, Template = Template("v1") },
         });
         await world.Api.UntilAsync(() => world.Pods.Count == 1, "the pod");
+        world.Api.OnWrite = (kind, o) =>
+        {
+            if (kind.Kind == "Pod" && o["metadata"]!["labels"]!["statefulset.kubernetes.io/pod-name"] is not null && refusals-- > 0)
+                throw ApiErrors.FromResponse(422, []);
+        };
 
         await world.PatchAsync(world.All<Pod>()[0], """{"metadata":{"labels":{"statefulset.kubernetes.io/pod-name":null}}}""");
 

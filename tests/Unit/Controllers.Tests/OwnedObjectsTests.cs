@@ -158,6 +158,20 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task An_adoption_that_admission_refuses_with_422_fails()
+    {
+        var labels = GuestbookController.LabelsOf("owner");
+        var owned = PodsOfSecrets(new Expectations(TimeProvider.System), new LabelSelector { MatchLabels = labels });
+        var owner = await CreateSecretAsync();
+        await _client.Resource<Pod>().CreateAsync(
+            new Pod { Metadata = new() { Namespace = "default", Name = "a", Labels = labels } }, default);
+        await UntilAPodIsCachedAsync();
+        _api.OnWrite = (_, _) => throw ApiErrors.FromResponse(422, []);
+
+        Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(owner, default))).IsInvalid);
+    }
+
+    [Fact]
     public async Task An_owner_is_enqueued_when_an_expected_event_never_comes()
     {
         var time = new AdjustableTime();

@@ -58,9 +58,9 @@ internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalize
             return await client.Resource<T>().PatchAsync(target.Namespace, target.Name, PatchKind.StrategicMerge,
                 new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
         }
-        catch (StatusException e) when (e.IsNotFound || e.IsConflict || e.IsInvalid)
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {
-            return null; // It was deleted, replaced or claimed by another owner. Its next event brings the owner back here.
+            return null; // It was deleted or replaced. Its next event brings the owner back here.
         }
     }
 }

@@ -63,7 +63,7 @@ public sealed class StatefulSetController : KeyedController
             var (delete, retryAt) = _backoff.Admit(key, plan.Delete, SteadyNow);
             EnqueueAfter(key, retryAt - SteadyNow);
             foreach (var pod in delete) await DeleteAsync(set, pod, cancellationToken);
-            foreach (var pod in pods) await RestoreNameLabelAsync(pod, cancellationToken);
+            await ForEachAsync(pods, pod => RestoreNameLabelAsync(pod, cancellationToken));
         }
         finally
         {
@@ -169,7 +169,7 @@ public sealed class StatefulSetController : KeyedController
         {
             await Client.Resource<Pod>().PatchAsync(pod.Namespace, pod.Name, PatchKind.Merge, patch, null, cancellationToken);
         }
-        catch (StatusException e) when (e.IsNotFound || e.IsConflict || e.IsInvalid)
+        catch (StatusException e) when (e.IsNotFound || e.IsConflict)
         {
             // It was deleted, or replaced by a new pod.
         }
