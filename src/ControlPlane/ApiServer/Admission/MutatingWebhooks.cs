@@ -74,7 +74,7 @@ public sealed class MutatingWebhooks(
         catch (StatusException e) when (e.Code is < 500 and not 429)
         {
             throw ApiErrors.InternalError(
-                $"admission webhook \"{call.Webhook.Name}\" returned an invalid patch: {LongText.Shorten(e.Message)}", e);
+                ApiErrors.WebhookMessage(call.Webhook.Name, $"returned an invalid patch: {LongText.Shorten(e.Message)}"), e);
         }
     }
 }

@@ -6,8 +6,6 @@ namespace MiniKube.ControlPlane.ApiServer.Storage;
 /// <summary>Interprets the store's errors and converts them to API errors.</summary>
 internal static class StoreErrors
 {
-    private const string NoSpace = "(NOSPACE)";
-
     /// <summary>Whether another member, or a later attempt, may succeed.</summary>
     public static bool IsTransient(RpcException e) => e.StatusCode switch
     {
@@ -25,7 +23,8 @@ internal static class StoreErrors
     public static bool IsFull(RpcException e) => Says(e, "database space exceeded");
 
     /// <summary>Whether this is the API error for a full disk or an exhausted quota.</summary>
-    public static bool IsOutOfSpace(Exception e) => e is StatusException && e.Message.Contains(NoSpace, StringComparison.Ordinal);
+    public static bool IsOutOfSpace(Exception e) =>
+        e is StatusException { InnerException: RpcException cause } && (IsFull(cause) || IsDiskFull(cause));
 
     public static bool IsTooLarge(RpcException e) =>
         Says(e, "request is too large") || Says(e, "message larger than max") || Says(e, "maximum configured message size");
@@ -52,9 +51,9 @@ internal static class StoreErrors
             return ApiErrors.Timeout($"the store did not confirm the write, which may or may not be applied: {Reason(e)}");
         if (IsFull(e))
             return ApiErrors.ServiceUnavailable(
-                $"the store refuses writes, its disk quota is used up {NoSpace}: etcdserver: mvcc: database space exceeded");
-        if (Says(e, "no space left"))
-            return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full {NoSpace}: {e.Status.Detail}");
+                $"the store refuses writes, its disk quota is used up (NOSPACE): etcdserver: mvcc: database space exceeded", e);
+        if (IsDiskFull(e))
+            return ApiErrors.ServiceUnavailable($"the store refuses writes, its disk is full (NOSPACE): {e.Status.Detail}", e);
         if (IsTooLarge(e))
             return ApiErrors.RequestEntityTooLarge("etcdserver: request is too large");
         if (IsCompacted(e))
@@ -65,6 +64,8 @@ internal static class StoreErrors
             return ApiErrors.InternalError(e.Status.Detail, e);
         return ApiErrors.ServiceUnavailable($"the store cannot {(write ? "take the write" : "be read")}: {Reason(e)}");
     }
+
+    private static bool IsDiskFull(RpcException e) => Says(e, "no space left");
 
     private static int Weight(RpcException e) =>
         e.Status.Detail.StartsWith("etcdserver:", StringComparison.Ordinal) ? 2 : e.StatusCode == StatusCode.DeadlineExceeded ? 1 : 0;

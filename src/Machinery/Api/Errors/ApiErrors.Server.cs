@@ -6,7 +6,13 @@ namespace MiniKube.Machinery.Api.Errors;
 /// <summary>Errors that are the server's own condition, and the way every error is put together.</summary>
 public static partial class ApiErrors
 {
-    public static StatusException ServiceUnavailable(string message) => Make(503, StatusReason.ServiceUnavailable, message, null);
+    internal const string WebhookPrefix = "admission webhook \"";
+
+    /// <summary>A message about an admission webhook. Clients recognize a refusal by how it starts.</summary>
+    public static string WebhookMessage(string name, string what) => $"{WebhookPrefix}{name}\" {what}";
+
+    public static StatusException ServiceUnavailable(string message, Exception? inner = null) =>
+        Make(503, StatusReason.ServiceUnavailable, message, null, inner);
 
     public static StatusException BadGateway(string message) => Make(502, StatusReason.InternalError, message, null);
 

@@ -56,6 +56,14 @@ public sealed class PostStartHooksTests
     }
 
     [Fact]
+    public void An_error_that_only_quotes_a_full_store_does_not_let_the_server_become_ready()
+    {
+        PostStartHooks hooks = Hooks(new Hook(_ => throw ApiErrors.BadRequest(StoreError("database space exceeded").Message)));
+
+        Assert.False(hooks.RunAsync(default).IsCompleted);
+    }
+
+    [Fact]
     public async Task A_postponed_hook_without_an_interval_is_repeated_until_it_succeeds()
     {
         var hook = new Hook(run => run == 1 ? throw StoreError("no space left on device") : Task.CompletedTask) { Interval = null };

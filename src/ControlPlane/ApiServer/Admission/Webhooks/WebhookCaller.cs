@@ -25,7 +25,7 @@ internal sealed class WebhookCaller(ILogger log)
     {
         var webhook = call.Webhook;
         if (call.Request.DryRun && webhook.HasSideEffects)
-            throw ApiErrors.BadRequest($"admission webhook \"{webhook.Name}\" does not support dry run");
+            throw ApiErrors.BadRequest(ApiErrors.WebhookMessage(webhook.Name, "does not support dry run"));
         call.Request.Context.Hold?.Invoke(
             Math.Max(ObjectWeight.Of(call.Request.Object?.Json), ObjectWeight.Of(call.Request.OldObject?.Json)));
         var uid = Guid.NewGuid().ToString("D");
@@ -119,7 +119,7 @@ internal sealed class WebhookCaller(ILogger log)
             Metadata = new ListMeta(),
             StatusValue = "Failure",
             Code = status.Code is >= 400 and <= 599 ? status.Code : 400,
-            Message = $"admission webhook \"{name}\" denied the request{why}",
+            Message = ApiErrors.WebhookMessage(name, $"denied the request{why}"),
         });
     }
 }

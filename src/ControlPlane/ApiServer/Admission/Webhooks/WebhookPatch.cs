@@ -28,7 +28,7 @@ internal static class WebhookPatch
         if (patch.AsSpan().Trim(" \n"u8) is var text && (text.SequenceEqual("[]"u8) || text.SequenceEqual("null"u8))) return false;
         if (a.Object is null || call.Request.Object is null || a.Operation == AdmissionOperation.Connect)
             throw ApiErrors.InternalError(
-                $"admission webhook \"{call.Webhook.Name}\" attempted to modify the object, which is not supported for this operation");
+                ApiErrors.WebhookMessage(call.Webhook.Name, "attempted to modify the object, which is not supported for this operation"));
         var schema = ObjectChange.SchemaOf(a, call.Resource);
         var obj = call.Request.Object;
         var patched = await call.Webhook.Client.ParseAsync(MaxWeight(obj, patch), () => ObjectChange.Decode(a, call.Resource,
