@@ -56,4 +56,36 @@ public sealed class ApplyTests : ApiCommandTests, IDisposable
         Assert.Equal((1, "error: --dry-run=server cannot be used with --force\n"), (applied.ExitCode, applied.Error));
         Assert.Empty(Api.Requests);
     }
+
+    [Fact]
+    public async Task Force_restores_the_original_if_the_new_object_is_refused_too()
+    {
+        const string Original = """{"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "one"}, "data": {"a": "old"}}""";
+        await File.WriteAllTextAsync(_manifest, Original.Replace("old", "new", StringComparison.Ordinal));
+        ServeConfigMaps(http => (http.Request.Method, Changes().Count) switch
+        {
+            ("GET", 0) or ("DELETE", _) or ("POST", 4) => FakeApi.JsonAsync(http, Original),
+            ("GET", _) => FakeApi.StatusAsync(http, 404, "NotFound", "not found"),
+            _ => FakeApi.StatusAsync(http, 422, "Invalid", "denied"),
+        });
+
+        var applied = await RunAsync("apply", "-f", _manifest, "--force");
+
+        Assert.Equal("PATCH DELETE POST POST", string.Join(' ', Changes().Select(r => r.Method)));
+        Assert.Equal("old", (string?)JsonNode.Parse(Changes()[^1].Body)!["data"]!["a"]);
+        Assert.Equal(1, applied.ExitCode);
+        Assert.EndsWith("The request is invalid: denied\n", applied.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Force_deletes_nothing_if_a_creation_is_refused()
+    {
+        ServeConfigMaps(http => http.Request.Method == "POST"
+            ? FakeApi.StatusAsync(http, 422, "Invalid", "denied")
+            : FakeApi.StatusAsync(http, 404, "NotFound", "not found"));
+
+        Assert.Equal(1, (await RunAsync("apply", "-f", _manifest, "--force")).ExitCode);
+
+        Assert.All(Changes(), r => Assert.Equal("POST", r.Method));
+    }
 }

@@ -11,6 +11,7 @@ public static class ErrorText
         var status = error.Status;
         return status.Reason switch
         {
+            "Invalid" when status.Details is null => $"The request is invalid: {status.Message}",
             "Invalid" when status.Details?.Causes is { Count: > 1 } causes =>
                 $"The {status.Details.Kind} \"{status.Details.Name}\" is invalid: \n"
                     + string.Join('\n', causes.Select(c => $"* {c.Field}: {c.Message}")),

@@ -111,19 +111,8 @@ public sealed class ApplyCommand
         var clientSide = new ClientSideApply(session, arguments.GetValue(_manager) ?? ClientSideApply.Manager, query)
         {
             SendsNothing = _manifests.IsClientDryRun(arguments),
+            Force = arguments.GetValue(_force),
         };
-        try
-        {
-            return await clientSide.ApplyAsync(item, address, cancellationToken);
-        }
-        catch (StatusException e) when (arguments.GetValue(_force) && (e.IsConflict || e.Status.Reason == "Invalid"))
-        {
-            await session.SendAsync(HttpMethod.Delete, address.Path,
-                new JsonObject { ["apiVersion"] = "v1", ["kind"] = "DeleteOptions", ["gracePeriodSeconds"] = 0 }, null, cancellationToken);
-            while (await ObjectAddress.TryGetAsync(session, address, cancellationToken) is { } left
-                && left["metadata"]?["deletionTimestamp"] is not null)
-                await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
-            return await clientSide.ApplyAsync(item, address, cancellationToken) with { Outcome = "configured" };
-        }
+        return await clientSide.ApplyAsync(item, address, cancellationToken);
     }
 }

@@ -14,8 +14,16 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
     /// <summary>Only reports what would be done.</summary>
     public bool SendsNothing { get; init; }
 
+    /// <summary>Deletes and recreates an object whose patch is invalid or keeps conflicting. As with kubectl, this includes a patch that
+    /// a webhook or a policy refuses as invalid.</summary>
+    public bool Force { get; init; }
+
     /// <exception cref="StatusException">The server refused.</exception>
-    public async Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, CancellationToken cancellationToken)
+    public Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, CancellationToken cancellationToken) =>
+        ApplyAsync(manifest, address, Force, cancellationToken);
+
+    private async Task<AppliedObject> ApplyAsync(JsonObject manifest, ObjectAddress address, bool force,
+        CancellationToken cancellationToken)
     {
         var modified = LastApplied.Annotate(manifest, address.Type.Namespaced ? address.Namespace : "");
         for (var conflicts = 0; ; conflicts++)
@@ -32,6 +40,40 @@ public sealed class ClientSideApply(ApiSession session, string manager, string q
             {
                 // Another client has changed the object: try again.
             }
+            catch (StatusException e) when (force && (e.IsConflict || e.Reason == StatusReason.Invalid))
+            {
+                return await RecreateAsync(manifest, current, address, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Whatever refused the patch may refuse the new object too. The original is then created again.</summary>
+    private async Task<AppliedObject> RecreateAsync(JsonObject manifest, JsonObject original, ObjectAddress address,
+        CancellationToken cancellationToken)
+    {
+        await session.SendAsync(HttpMethod.Delete, address.Path,
+            new JsonObject { ["apiVersion"] = "v1", ["kind"] = "DeleteOptions", ["gracePeriodSeconds"] = 0 }, null, cancellationToken);
+        while (await ObjectAddress.TryGetAsync(session, address, cancellationToken) is { } left
+            && left["metadata"]?["deletionTimestamp"] is not null)
+            await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken);
+        try
+        {
+            return await ApplyAsync(manifest, address, force: false, cancellationToken) with { Outcome = "configured" };
+        }
+        catch (StatusException refusal)
+        {
+            try
+            {
+                await CreateAsync(original, address, cancellationToken);
+            }
+            catch (StatusException e)
+            {
+                throw new CommandException(
+                    $"An error occurred force-replacing the existing object with the newly provided one:\n\n{refusal.Message}.\n\n"
+                    + $"Additionally, an error occurred attempting to restore the original object:\n\n{e.Message}");
+            }
+
+            throw;
         }
     }
 
