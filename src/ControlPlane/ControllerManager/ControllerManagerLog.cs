@@ -11,6 +11,9 @@ internal static partial class ControllerManagerLog
         Message = "Garbage collector: not all resource monitors could be synced, proceeding anyways without {Missing}")]
     public static partial void NotSynced(this ILogger log, string missing);
 
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Garbage collector: cannot search {Resource} for dependents to orphan: {Reason}")]
+    public static partial void DependentsNotListed(this ILogger log, string resource, string reason);
+
     [LoggerMessage(Level = LogLevel.Warning,
         Message = "Not watching {Resource} for {Pause}, because its aggregated API server sends too much: {Reason}")]
     public static partial void MonitorPaused(this ILogger log, string resource, TimeSpan pause, string reason);

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
+using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
 using MiniKube.Machinery.Controllers;
@@ -13,6 +14,7 @@ namespace MiniKube.ControllerManager.Tests;
 /// <summary>An owner is not released before its dependent has lost its reference, whatever webhooks do.</summary>
 public sealed class OrphaningTests
 {
+    private const string SecretsOfNamespace = "/api/v1/namespaces/default/secrets";
     private readonly InMemoryApi _api = new();
 
     [Fact]
@@ -38,9 +40,8 @@ public sealed class OrphaningTests
     public async Task A_dependent_is_seen_before_it_has_been_converted() => await OrphanAsync(request =>
     {
         var url = request.RequestUri!;
-        if (url.Segments[^1] != "secrets" || url.Query.Contains("skipConversion=true", StringComparison.Ordinal)) return null;
-        var notYet = url.Query.Contains("watch", StringComparison.Ordinal) ? "" : """{"items":[]}""";
-        return new HttpResponseMessage(HttpStatusCode.OK) { Content = new StringContent(notYet) };
+        var isConverted = url.Segments[^1] == "secrets" && !url.Query.Contains("skipConversion=true", StringComparison.Ordinal);
+        return isConverted ? Nothing(request) : null;
     });
 
     [Fact]
@@ -56,16 +57,59 @@ public sealed class OrphaningTests
         Assert.Equal(0, conversions);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(2)]
+    public async Task A_dependent_whose_watch_lags_is_found_in_a_list(int failures) =>
+        await OrphanAsync(request => request.RequestUri!.AbsolutePath switch
+        {
+            "/api/v1/secrets" => Nothing(request),
+            SecretsOfNamespace when Interlocked.Decrement(ref failures) >= 0 => new HttpResponseMessage(HttpStatusCode.InternalServerError),
+            _ => null,
+        });
+
+    [Fact]
+    public async Task A_list_that_keeps_failing_does_not_block_the_deletion()
+    {
+        _api.OnWrite = (_, o) =>
+        {
+            if (o["metadata"]!["deletionTimestamp"] is not null) o["metadata"]!["deletionTimestamp"] = "2000-01-01T00:00:00Z";
+        };
+        await OrphanAsync(request =>
+            request.RequestUri!.AbsolutePath == SecretsOfNamespace ? new HttpResponseMessage(HttpStatusCode.InternalServerError) : null);
+    }
+
+    [Fact]
+    public async Task One_search_serves_all_waiting_owners_of_a_namespace()
+    {
+        var lists = 0;
+        await OrphanAsync(request =>
+        {
+            if (request.RequestUri!.AbsolutePath == SecretsOfNamespace) Interlocked.Increment(ref lists);
+            return request.RequestUri.AbsolutePath == "/api/v1/secrets" ? Nothing(request) : null;
+        }, owners: 3);
+        Assert.Equal(1, lists);
+    }
+
+    /// <summary>An empty list, or a watch without events.</summary>
+    private static HttpResponseMessage Nothing(HttpRequestMessage request) => new(HttpStatusCode.OK)
+    {
+        Content = new StringContent(request.RequestUri!.Query.Contains("watch", StringComparison.Ordinal) ? "" : """{"items":[]}"""),
+    };
+
     /// <param name="answer">Gets the requests for Secrets. Null passes one on.</param>
-    private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer)
+    private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer, int owners = 1)
     {
         await using var client = _api.Client("test");
-        var owner = await client.Resource<ConfigMap>().CreateAsync(
-            new ConfigMap { Metadata = new() { Namespace = "default", Name = "owner", Finalizers = ["orphan"] } }, default);
-        await client.Resource<Secret>().CreateAsync(
-            new Secret { Metadata = new() { Namespace = "default", Name = "a", OwnerReferences = [ControllerReference.To(owner)] } },
-            default);
-        await client.Resource<ConfigMap>().DeleteAsync("default", "owner", null, default);
+        for (var i = 0; i < owners; i++)
+        {
+            var metadata = new ObjectMeta { Namespace = "default", Name = $"a{i}" };
+            var owner = await client.Resource<ConfigMap>().CreateAsync(
+                new ConfigMap { Metadata = metadata with { Finalizers = ["orphan"] } }, default);
+            await client.Resource<Secret>().CreateAsync(
+                new Secret { Metadata = metadata with { OwnerReferences = [ControllerReference.To(owner)] } }, default);
+            await client.Resource<ConfigMap>().DeleteAsync("default", owner.Name, null, default);
+        }
 
         var (logs, time) = (NullLoggerFactory.Instance, TimeProvider.System);
         using var server = new Secrets(_api, answer);
@@ -83,7 +127,8 @@ public sealed class OrphaningTests
             await running;
         }
 
-        Assert.Empty((await client.Resource<Secret>().GetAsync("default", "a", default)).Metadata!.OwnerReferences ?? []);
+        var secrets = await client.Resource<Secret>().ListAsync("default", null, default);
+        Assert.Equal(owners, secrets.Items.Count(s => s.Metadata!.OwnerReferences is null or []));
     }
 
     private sealed class Secrets(InMemoryApi api, Func<HttpRequestMessage, HttpResponseMessage?> answer) : DelegatingHandler(api)

@@ -23,6 +23,7 @@ public sealed class GarbageCollector : KeyedController
     private readonly OwnershipGraph _graph = new();
     private readonly AbsentOwners _absent = new();
     private readonly OrphanedOwners _orphaned;
+    private readonly StoredDependents _stored;
     private readonly MetadataClient _client;
     private readonly ResourceMonitors _monitors;
     private readonly Gauge _objects;
@@ -45,6 +46,7 @@ public sealed class GarbageCollector : KeyedController
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
         var lists = context.ClientFor("garbage-collector-monitors");
         _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, DiscoveredAsync, context.Time, Log);
+        _stored = new StoredDependents(lists, _monitors, _graph, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
 
@@ -187,8 +189,9 @@ public sealed class GarbageCollector : KeyedController
             return;
         }
 
+        var stored = await _stored.OfAsync(owner, cancellationToken);
         // Skip objects outside the owner's namespace. They cannot be dependents, and constant updates of them would delay the deletion.
-        foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>()
+        foreach (var known in _graph.DependentsOf(owner.Uid).Select(d => d.Object).OfType<PartialObject>().UnionBy(stored, d => d.Uid)
             .Where(d => owner.Namespace.Length == 0 || d.Namespace == owner.Namespace))
         {
             if (await LatestAsync(known, cancellationToken) is { } latest && latest.Owners.Any(o => o.Uid == owner.Uid))
@@ -249,7 +252,7 @@ public sealed class GarbageCollector : KeyedController
     private WorkQueue<string> QueueOf(string uid) =>
         _graph.Find(uid) is { } node ? _groups.QueueOf(node.Group) ?? (node.IsSlow ? _slow : Queue) : Queue;
 
-    private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? Queue;
+    private WorkQueue<string> OrphaningQueueOf(string uid) => _groups.QueueOf(_graph.Find(uid)?.Group ?? "") ?? _slow;
 
     private void Enqueue(GraphWork work)
     {

@@ -87,6 +87,11 @@ public sealed class OwnershipGraph
         }
     }
 
+    public List<PartialObject> WaitingForOrphaning()
+    {
+        lock (_gate) return [.. _nodes.Values.Where(n => n.WaitsForOrphaning).Select(n => n.Object!)];
+    }
+
     /// <summary>The uids of the virtual nodes of some kinds.</summary>
     public List<string> VirtualNodesOf(IReadOnlySet<GroupKind> kinds)
     {

@@ -44,6 +44,9 @@ internal sealed class ResourceMonitors(KubeClient client, Action<PartialObject> 
     /// conversion webhook must not stop garbage collection in the whole cluster.</summary>
     public Task Synced => _synced.Task;
 
+    /// <summary>The monitored resources whose objects are in the store.</summary>
+    public IEnumerable<ResourceType> Stored => _monitors.Values.Select(m => m.Resource).Where(r => _aggregated.LimitsOf(r.Group) is null);
+
     /// <summary>Whether some objects of this group are not reported because it has exceeded its limits.</summary>
     public bool IsPaused(string group) => _monitors.Any(m => m.Key.Group == group && m.Value.IsPaused);
 
