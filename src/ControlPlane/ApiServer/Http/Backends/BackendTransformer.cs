@@ -31,4 +31,14 @@ internal abstract class BackendTransformer : HttpTransformer
         httpContext.Response.ContentLength = null;
         return false;
     }
+
+    /// <summary>Drops the trailers that Kestrel cannot send. Otherwise it would fail the request and log an error.</summary>
+    public override ValueTask TransformResponseTrailersAsync(HttpContext httpContext, HttpResponseMessage proxyResponse,
+        CancellationToken cancellationToken)
+    {
+        foreach (var (name, values) in proxyResponse.TrailingHeaders.NonValidated.ToList())
+            if (values.ToString().Any(c => c is not ('\t' or (>= ' ' and <= '~'))))
+                proxyResponse.TrailingHeaders.Remove(name);
+        return base.TransformResponseTrailersAsync(httpContext, proxyResponse, cancellationToken);
+    }
 }
