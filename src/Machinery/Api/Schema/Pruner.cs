@@ -47,22 +47,27 @@ public static class Pruner
         });
         dropped -= embedded.Count;
         var meta = schema.Find("metadata")!.Node;
-        if (embedded["metadata"] is not JsonObject metadata || CanDecode(metadata, meta)) return dropped;
+        if (embedded["metadata"] is not JsonObject metadata) return dropped;
         var members = metadata.Count;
-        metadata.RemoveAll((name, value) => !CanDecode(new JsonObject { [name] = value?.DeepClone() }, meta));
-        return dropped + members - metadata.Count;
+        if (TryDecode(metadata, meta) is not { } decoded)
+        {
+            metadata.RemoveAll((name, value) => TryDecode(new JsonObject { [name] = value?.DeepClone() }, meta) is null);
+            decoded = StrictDecoder.Decode(metadata, meta, JsonExtent.Of(metadata));
+        }
+        // A patched object is decoded too. Any difference would count as a change, and be validated.
+        embedded["metadata"] = decoded.Object;
+        return dropped + members - metadata.Count + decoded.Problems.Count;
     }
 
-    private static bool CanDecode(JsonObject obj, SchemaNode schema)
+    private static Decoded? TryDecode(JsonObject obj, SchemaNode schema)
     {
         try
         {
-            StrictDecoder.Decode(obj, schema, JsonExtent.Of(obj));
-            return true;
+            return StrictDecoder.Decode(obj, schema, JsonExtent.Of(obj));
         }
         catch (DecodeException)
         {
-            return false;
+            return null;
         }
     }
 }

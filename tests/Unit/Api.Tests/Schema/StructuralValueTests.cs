@@ -80,12 +80,15 @@ public sealed class StructuralValueTests
     [InlineData("{'kind':'A','metadata':{'name':'a','labels':'b/c'}}", "{'kind':'A','metadata':{'name':'a'}}")]
     [InlineData("{'metadata':{'finalizers':[1],'creationTimestamp':'now'}}", "{'metadata':{}}")]
     [InlineData("{'apiVersion':1,'kind':[],'metadata':'a','spec':1}", "{'spec':1}")]
+    [InlineData("{'metadata':{'finalizers':[null]}}", "{'metadata':{'finalizers':['']}}")]
+    [InlineData("{'metadata':{'finalizers':[null],'labels':1}}", "{'metadata':{'finalizers':['']}}")]
     public void Malformed_metadata_of_an_embedded_resource_is_pruned_so_that_the_object_can_be_patched(string value, string expected)
     {
         var schema = Kind("{'type':'object','x-kubernetes-embedded-resource':true,'x-kubernetes-preserve-unknown-fields':true}");
         var stored = new JsonObject { ["f"] = JsonNode.Parse(value.Replace('\'', '"')) };
         Pruner.Prune(stored, schema);
-        Assert.Equal(expected.Replace('\'', '"'), StrictDecoder.Decode(stored, schema).Object["f"]!.ToJsonString());
+        Assert.Equal(expected.Replace('\'', '"'), stored["f"]!.ToJsonString());
+        Assert.Equal(stored.ToJsonString(), StrictDecoder.Decode(stored, schema).Object.ToJsonString());
     }
 
     [Fact]
