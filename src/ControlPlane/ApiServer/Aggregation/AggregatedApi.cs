@@ -32,7 +32,24 @@ public sealed class AggregatedApis
     private volatile IReadOnlyList<AggregatedApi> _current = [];
 
     /// <summary>Replaced whenever anything in it changes.</summary>
-    public IReadOnlyList<AggregatedApi> Current { get => _current; internal set => _current = value; }
+    public IReadOnlyList<AggregatedApi> Current
+    {
+        get => _current;
+        internal set
+        {
+            IReadOnlyList<AggregatedApi> before = _current;
+            _current = value;
+            foreach (AggregatedApi api in before)
+            {
+                IEnumerable<string> offered = Find(api.Group, api.Version)?.Resources.Select(r => r.Plural) ?? [];
+                foreach (string resource in api.Resources.Select(r => r.Plural).Except(offered))
+                    OnRemoved?.Invoke(api, resource);
+            }
+        }
+    }
+
+    /// <summary>Called with the name of each resource that an API no longer offers.</summary>
+    internal Action<AggregatedApi, string>? OnRemoved { get; set; }
 
     public AggregatedApi? Find(string group, string version)
     {

@@ -68,7 +68,8 @@ public static class ApiServerHost
             .Add("aggregated APIs", aggregation.RunAsync)
             .Add("space of the store", storage.Space.RunAsync)
             .Add("slow readers", readers.RunAsync)
-            .Add("retired metric series", new RetiredSeries(storage.Served, metrics, time).RunAsync)
+            .Add("retired metric series",
+                new RetiredSeries(storage.Served, services.GetRequiredService<AggregatedApis>(), metrics, time).RunAsync)
             .AddTask("audit", ct => pipeline.Auditor?.RunAsync(ct) ?? Task.CompletedTask)
             .AddTask("compaction", storage.Compactor.RunAsync)
             .RunAsync("server", ServeAsync, cancellationToken);

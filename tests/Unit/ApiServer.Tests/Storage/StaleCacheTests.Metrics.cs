@@ -1,6 +1,9 @@
 using Microsoft.Extensions.Time.Testing;
+using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Http.Pipeline;
 using MiniKube.ControlPlane.ApiServer.Resources;
+using MiniKube.Machinery.Api.Catalogue;
+using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Hosting.Metrics;
 
 namespace MiniKube.ApiServer.Tests.Storage;
@@ -18,7 +21,7 @@ public sealed partial class StaleCacheTests
         requests.With("", "v1", "pods", "configmaps").Increment();
         metrics.Gauge("streams", "Streams.", "verb", "resource").With("WATCH", "configmaps").Set(0);
         ResourceDescriptor resource = _storage.Served.Current.Find("", "v1", "configmaps")!;
-        var retired = new RetiredSeries(_storage.Served, metrics, time);
+        var retired = new RetiredSeries(_storage.Served, new AggregatedApis(), metrics, time);
 
         _storage.Served.Change([resource], isReplaced ? [resource with { Warning = "new" }] : []);
         retired.RemoveDue();
@@ -30,5 +33,28 @@ public sealed partial class StaleCacheTests
         Assert.Equal(1, requests.With("", "v1", "pods", "configmaps").Value);
 
         int Series() => metrics.Render().Split('\n').Count(line => line.Contains('{', StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_series_of_an_aggregated_API_are_removed_with_it(bool returns)
+    {
+        var (metrics, time) = (new MetricRegistry(includeProcess: false), new FakeTimeProvider());
+        metrics.Counter("requests_total", "Requests.", "group", "version", "resource").With("example.com", "v1", "things").Increment();
+        metrics.Gauge("streams", "Streams.", "verb", "resource").With("GET", "things").Set(0);
+        var api = new AggregatedApi("", "v1.example.com", new() { Group = "example.com", Version = "v1" }, null!)
+        {
+            Resources = [BuiltInResources.Of<ConfigMap>() with { Group = "example.com", Plural = "things" }],
+        };
+        var apis = new AggregatedApis { Current = [api] };
+        var retired = new RetiredSeries(_storage.Served, apis, metrics, time);
+
+        apis.Current = [];
+        if (returns) apis.Current = [api];
+        time.Advance(RetiredSeries.Delay);
+        retired.RemoveDue();
+
+        Assert.Equal(returns ? 2 : 0, metrics.Render().Split('\n').Count(line => line.Contains("things", StringComparison.Ordinal)));
     }
 }

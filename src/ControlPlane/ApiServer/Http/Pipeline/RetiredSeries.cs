@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using MiniKube.ControlPlane.ApiServer.Aggregation;
 using MiniKube.ControlPlane.ApiServer.Resources;
 using MiniKube.Machinery.Hosting.Metrics;
 
@@ -14,12 +15,14 @@ internal sealed class RetiredSeries
 
     private readonly ConcurrentQueue<Retired> _retired = new();
     private readonly ServedResources _served;
+    private readonly AggregatedApis _aggregated;
     private readonly MetricRegistry _metrics;
     private readonly TimeProvider _time;
 
-    public RetiredSeries(ServedResources served, MetricRegistry metrics, TimeProvider time)
+    public RetiredSeries(ServedResources served, AggregatedApis aggregated, MetricRegistry metrics, TimeProvider time)
     {
-        (_served, _metrics, _time) = (served, metrics, time);
+        (_served, _aggregated, _metrics, _time) = (served, aggregated, metrics, time);
+        aggregated.OnRemoved = (api, name) => _retired.Enqueue(new(api.Group, api.Version, name, null, time.GetTimestamp()));
         served.OnRemoved = r => _retired.Enqueue(new(r.Group, r.Type.Version, r.Resource, r.QualifiedResource, time.GetTimestamp()));
     }
 
@@ -40,16 +43,17 @@ internal sealed class RetiredSeries
     {
         var (group, version, name, qualified, _) = retired;
         ResourceMap current = _served.Current;
-        if (current.Find(group, version, name) is not null)
+        if (current.Find(group, version, name) is not null || _aggregated.Find(group, version)?.Offers(name, "") == true)
             return;
         _metrics.RemoveSeries(("group", group), ("version", version), ("resource", name));
         // Streams are counted by name alone, and encryptions by name and group.
-        if (!current.All.Any(r => r.Resource == name))
-            _metrics.RemoveSeries(("resource", name), ("verb", "WATCH"));
-        if (!current.All.Any(r => r.QualifiedResource == qualified))
+        if (!current.All.Any(r => r.Resource == name) && !_aggregated.Current.Any(api => api.Offers(name, "")))
+            _metrics.RemoveSeries(("resource", name));
+        if (qualified is not null && !current.All.Any(r => r.QualifiedResource == qualified))
             _metrics.RemoveSeries(("resource", qualified));
     }
 
     /// <summary>Only the names are kept, because a descriptor holds its whole schema.</summary>
-    private sealed record Retired(string Group, string Version, string Name, string QualifiedName, long Timestamp);
+    /// <param name="QualifiedName">Null if the resource was not in the store.</param>
+    private sealed record Retired(string Group, string Version, string Name, string? QualifiedName, long Timestamp);
 }
