@@ -92,4 +92,23 @@ public sealed class DescribingTests
         var text = PodTemplateText.Of(new PodTemplateSpec { Spec = new() { PriorityClassName = "high", Volumes = [volume] } });
         Assert.Matches("ConfigMapName: +c\n +Optional: +false\n +SecretName: +s\n +Optional: +true\n  Priority Class Name: +high\n", text);
     }
+
+    [Fact]
+    public void A_pod_template_has_its_topology_spread_constraints()
+    {
+        var web = new LabelSelector { MatchLabels = new Dictionary<string, string> { ["app"] = "web" } };
+        TopologySpreadConstraint[] constraints =
+        [
+            new() { TopologyKey = "zone", MaxSkew = 1, WhenUnsatisfiable = "DoNotSchedule", LabelSelector = web },
+            new() { TopologyKey = "host", MaxSkew = 2, WhenUnsatisfiable = "ScheduleAnyway" },
+        ];
+        Assert.Contains(
+            """
+              Volumes:                      <none>
+              Topology Spread Constraints:  host:ScheduleAnyway when max skew 2 is exceeded
+                                            zone:DoNotSchedule when max skew 1 is exceeded for selector app=web
+              Node-Selectors:               <none>
+            """,
+            PodTemplateText.Of(new PodTemplateSpec { Spec = new() { TopologySpreadConstraints = constraints } }), StringComparison.Ordinal);
+    }
 }

@@ -36,6 +36,7 @@ internal static class PodDescription
         text.Volumes(spec?.Volumes, template: false);
         text.Add(0, $"QoS Class:\t{status?.QosClass}");
         text.Placement(spec, level: 0);
+        text.SpreadConstraints(spec, level: 0);
         return text;
     }
 

@@ -22,6 +22,7 @@ public static class PodTemplateText
         text.Containers("Init Containers", spec?.InitContainers, null, template: true);
         text.Containers("Containers", spec?.Containers, null, template: true);
         text.Volumes(spec?.Volumes, template: true);
+        text.SpreadConstraints(spec, level: 1);
         if (spec?.PriorityClassName is { Length: > 0 } priority) text.Add(1, $"Priority Class Name:\t{priority}");
         text.Placement(spec, level: 1);
     }
@@ -37,6 +38,18 @@ public static class PodTemplateText
         }
 
         if (first) text.Add(level, "Tolerations:\t<none>");
+    }
+
+    internal static void SpreadConstraints(this TabbedText text, PodSpec? spec, int level)
+    {
+        var title = "Topology Spread Constraints:";
+        foreach (var spread in (spec?.TopologySpreadConstraints ?? []).OrderBy(c => c.TopologyKey, StringComparer.Ordinal))
+        {
+            var selector = spread.LabelSelector is null ? "" : $" for selector {WorkloadDescription.Selected(spread.LabelSelector)}";
+            text.Add(level,
+                $"{title}\t{spread.TopologyKey}:{spread.WhenUnsatisfiable} when max skew {spread.MaxSkew} is exceeded{selector}");
+            title = "";
+        }
     }
 
     private static string Toleration(Toleration toleration)

@@ -137,7 +137,7 @@ internal static class WorkloadDescription
     private static TabbedText Head(IKubeObject item) =>
         new TabbedText().Add(0, $"Name:\t{item.Name}").Add(0, $"Namespace:\t{item.Namespace}");
 
-    private static string Selected(LabelSelector? selector) => Selector.From(selector).ToString() is { Length: > 0 } text ? text : "<none>";
+    public static string Selected(LabelSelector? selector) => Selector.From(selector).ToString() is { Length: > 0 } text ? text : "<none>";
 
     private static void Conditions(TabbedText text, IEnumerable<(string Type, string Status, string? Reason)>? conditions)
     {
