@@ -66,6 +66,17 @@ public sealed class ClusterStarterTests : IDisposable
     }
 
     [Fact]
+    public async Task The_container_of_a_locked_out_node_is_not_asked_to_start_its_processes()
+    {
+        await using var api = await ServeAsync("""{"metadata": {"name": "locked-out-node-3"}}""");
+        var cluster = new LocalCluster(new ClusterSpec { ContainerNetwork = "172.30.0" }, _paths, TimeProvider.System);
+
+        var startable = await new ClusterReadiness(cluster, [], Progress, TimeProvider.System).StartableAsync(cluster.Processes, default);
+
+        Assert.Equal(cluster.ProcessesOf("node-3"), cluster.Processes.Except(startable));
+    }
+
+    [Fact]
     public async Task A_process_of_another_node_must_keep_running()
     {
         await using var api = await ServeAsync("""{"metadata": {"name": "locked-out-node-3"}}""");

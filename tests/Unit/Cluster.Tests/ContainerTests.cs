@@ -4,6 +4,7 @@ using MiniKube.Machinery.Cluster;
 using MiniKube.Machinery.Cluster.Layout;
 using MiniKube.Machinery.Cluster.Lifecycle;
 using MiniKube.Machinery.Cluster.Pki;
+using MiniKube.Machinery.Cluster.Processes;
 
 namespace MiniKube.Cluster.Tests;
 
@@ -81,6 +82,23 @@ public sealed partial class ContainerTests : IDisposable
         var store = new LocalCluster(Spec, _paths, TimeProvider.System).Process("store-1");
         var error = await Assert.ThrowsAsync<ClusterException>(() => store.StartAsync(default));
         Assert.Contains("`docker compose start store-1`", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_new_cluster_waits_for_the_containers_of_nodes_before_the_API_is_started()
+    {
+        _paths.CreateFolders();
+        var cluster = new LocalCluster(Spec, _paths, TimeProvider.System);
+        var running = new ProcessRecord { Pid = Environment.ProcessId, StartTicks = ProcessStat.Read(Environment.ProcessId)!.StartTicks };
+        foreach (var container in cluster.Containers.Where(c => c.Name != "node-3"))
+            running.Save(Path.Combine(_paths.Run, container.Name + ".container"));
+        var setup = new ContainerSetup(cluster, new Progress(TextWriter.Null, TimeProvider.System), TimeProvider.System);
+        var noWaiting = new CancellationToken(canceled: true);
+
+        await setup.WaitAsync(isNew: false, noWaiting);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => setup.WaitAsync(isNew: true, noWaiting));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => setup.StartRuntimeAsync(3, noWaiting));
     }
 
     [Fact]

@@ -50,6 +50,14 @@ internal sealed class ClusterReadiness(LocalCluster cluster, IReadOnlyList<Clust
             return nodes?.FindAll(n => registered.All(r => r.Name != ClusterNetwork.NodeName(n)));
         }, limit), cancellationToken);
 
+    /// <summary>Leaves out the processes in the containers of locked-out nodes, which may be stopped or refuse to start them.</summary>
+    public Task<List<ClusterProcess>> StartableAsync(IEnumerable<ClusterProcess> processes, CancellationToken cancellationToken) =>
+        WaitAsync(async (client, limit) =>
+        {
+            var nodes = await UntilAsync(() => FinishedNodesAsync(client, _ => true, limit), limit).ConfigureAwait(false);
+            return processes.Where(p => p.Container is null || p.Spec.Node == 0 || nodes.Contains(p.Spec.Node)).ToList();
+        }, cancellationToken);
+
     /// <exception cref="ClusterException">The nodes are not ready in time, or a process has ended.</exception>
     public Task<ReadyNodes> WaitForNodesAsync(CancellationToken cancellationToken) => WaitAsync(async (client, limit) =>
     {

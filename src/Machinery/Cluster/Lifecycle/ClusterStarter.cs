@@ -17,6 +17,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
 
     private readonly ClusterPaths _paths = cluster.Paths;
     private readonly ClusterSpec _spec = cluster.Spec;
+    private readonly ContainerSetup _containers = new(cluster, progress, time);
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -24,12 +25,11 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
             throw new ClusterException("root privileges are required to create network namespaces and run containerd");
         var saved = ClusterSpec.Load(_paths);
         if (saved is not null) RequireChangeable(saved);
-        var containers = new ContainerSetup(cluster, progress, time);
-        await containers.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await _containers.WaitAsync(saved is null, cancellationToken).ConfigureAwait(false);
         if (saved is not null)
             await progress.StepAsync("faults", () => new LocalCluster(saved, _paths, time).Faults.HealAsync(null, cancellationToken),
                 healed => healed.Count == 0 ? null : $"{healed.Count} healed").ConfigureAwait(false);
-        if (_spec.HasContainers) containers.LinkNodes();
+        if (_spec.HasContainers) _containers.LinkNodes();
         else await ClaimMachineAsync(cancellationToken).ConfigureAwait(false);
         _paths.CreateFolders();
         _spec.Save(_paths);
@@ -67,7 +67,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         using var importing = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            var imports = StartImports(images, importing.Token);
+            var imports = _spec.NodeNumbers.ToDictionary(n => n, n => ImportAsync(n, images, importing.Token));
             if (images.ControlPlane is { } image)
             {
                 await Task.WhenAll(_spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode).Select(n => imports[n]))
@@ -85,8 +85,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         }
 
         var missing = await readiness.UnregisteredNodesAsync(cancellationToken).ConfigureAwait(false);
-        await StartComponentsAsync(processes.Except(first), earlier.FindAll(k => missing.Contains(k.Spec.Node)), cancellationToken)
-            .ConfigureAwait(false);
+        var rest = await readiness.StartableAsync(processes.Except(first), cancellationToken).ConfigureAwait(false);
+        await StartComponentsAsync(rest, earlier.FindAll(k => missing.Contains(k.Spec.Node)), cancellationToken).ConfigureAwait(false);
         var nodes = new ClusterReadiness(cluster, processes, progress, time).WaitForNodesAsync(cancellationToken);
         await InstallAddonsAsync(images.Addons, nodes, isNew, cancellationToken).ConfigureAwait(false);
         // If the add-ons were not waited for, their pods may still need the old image.
@@ -104,7 +104,8 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
 
     /// <summary>Clients of the API start when it responds. Their retries would take the CPUs from the servers they wait for.</summary>
     private static bool StartsBeforeApi(ProcessSpec process) =>
-        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer or ProcessKind.Containerd
+        process.Kind is ProcessKind.Store or ProcessKind.ApiServer or ProcessKind.LoadBalancer
+        || process is { Kind: ProcessKind.Containerd, Container: null }
         || (process.Kind == ProcessKind.Kubelet && ClusterNetwork.IsControlPlaneNode(process.Node));
 
     /// <exception cref="ClusterException">The new plan cannot replace the saved one.</exception>
@@ -232,12 +233,12 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         return new NodeImageSet(await local.ConfigureAwait(false), addons, controlPlane);
     }
 
-    private Dictionary<int, Task<bool>> StartImports(NodeImageSet images, CancellationToken cancellationToken)
+    private async Task<bool> ImportAsync(int node, NodeImageSet images, CancellationToken cancellationToken)
     {
-        string[] archives = [images.Local, images.Addons.EnsureArchive(_paths.Images)];
-        return _spec.NodeNumbers.ToDictionary(n => n, n => NodeImages.ImportAsync(_paths.ContainerdSocket(n),
-            ClusterNetwork.IsControlPlaneNode(n) ? [.. archives, images.ControlPlane!.EnsureArchive(_paths.Images)] : archives, time,
-            cancellationToken));
+        List<string> archives = [images.Local, images.Addons.EnsureArchive(_paths.Images)];
+        if (ClusterNetwork.IsControlPlaneNode(node)) archives.Add(images.ControlPlane!.EnsureArchive(_paths.Images));
+        await _containers.StartRuntimeAsync(node, cancellationToken).ConfigureAwait(false);
+        return await NodeImages.ImportAsync(_paths.ContainerdSocket(node), archives, time, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Restores the admission policies before it waits for any worker node, so that a stolen one cannot prevent that.</summary>

@@ -1,3 +1,5 @@
+using MiniKube.Machinery.Cluster.Processes;
+
 namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>What <c>mk up</c> does for a cluster in containers instead of installing packages and creating networks.</summary>
@@ -7,12 +9,27 @@ internal sealed class ContainerSetup(LocalCluster cluster, Progress progress, Ti
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>Docker may still be starting the containers.</summary>
+    /// <summary>Waits for the containers of the control plane. Those of nodes are required only in a new cluster, because in another
+    /// one, only the API can tell whether a node is locked out.</summary>
     /// <exception cref="ClusterException">One of them is not running.</exception>
-    public async Task WaitAsync(CancellationToken cancellationToken)
+    public Task WaitAsync(bool isNew, CancellationToken cancellationToken) =>
+        WaitForAsync([.. cluster.Containers.Where(c => isNew || cluster.NodeNumber(c.Name) == 0)], cancellationToken);
+
+    /// <summary>Waits for the container of a node, and starts its containerd. Does nothing without containers.</summary>
+    /// <exception cref="ClusterException">The container is not running, or containerd could not be started.</exception>
+    public async Task StartRuntimeAsync(int node, CancellationToken cancellationToken)
+    {
+        var runtime = cluster.Processes.First(p => p.Spec.Kind == ProcessKind.Containerd && p.Spec.Node == node);
+        if (runtime.Container is not { } container) return;
+        await WaitForAsync([container], cancellationToken).ConfigureAwait(false);
+        await runtime.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Docker may still be starting the containers.</summary>
+    private async Task WaitForAsync(List<ClusterContainer> containers, CancellationToken cancellationToken)
     {
         var (begin, isReported) = (time.GetTimestamp(), false);
-        while (string.Join(", ", cluster.Containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
+        while (string.Join(", ", containers.Where(c => c.Pid is null).Select(c => c.Name)) is { Length: > 0 } missing)
         {
             var waited = time.GetElapsedTime(begin);
             if (waited > Timeout)
