@@ -53,11 +53,9 @@ spec:
     message: a registered node cannot change its labels, except to update its hostname, os and arch, or to add topology.*/* labels
     reason: Forbidden # as from NodeRestriction: the kubelet then goes on with the labels of other CSI drivers
   # The cloud controller manager deletes a node whose providerID names a machine that is gone. The node could then register again.
-  - expression: variables.isNew || variables.providerID == oldObject.?spec.?providerID.orValue('')
-    message: a registered node cannot set its providerID
-  # Other clouds may need the kubelet's --provider-id. The local one finds a machine by its name.
-  - expression: "!variables.isNew || !variables.providerID.startsWith('local://')"
-    message: a node cannot register with a providerID of the local cloud; the cloud controller manager sets it
+  - expression: "variables.providerID == (variables.isNew ? '' : oldObject.?spec.?providerID.orValue(''))"
+    message: a node cannot set its providerID; the cloud controller manager or an administrator sets it
+    reason: Forbidden # the original kubelet then uses a Node object that an administrator has created
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

@@ -76,11 +76,12 @@ public sealed class StolenNodeTests
     public async Task A_node_cannot_claim_to_be_a_machine_that_is_gone()
     {
         ManifestPolicies.AddTo(_objects, "nodes.yaml");
-        var gone = Node("{}", """{"providerID":"local://gone"}""");
+        var gone = Node("{}", """{"providerID":"aws:///zone/gone"}""");
         await WriteNodeAsync(gone, Node("{}"), Kubelet("n1"), "cannot set its providerID");
         await WriteNodeAsync(gone, gone, Kubelet("n1"), null);
-        await WriteNodeAsync(gone, null, Kubelet("n1"), "cannot register with a providerID");
-        await WriteNodeAsync(Node("{}", """{"providerID":"aws:///zone/i-1"}"""), null, Kubelet("n1"), null);
+        await WriteNodeAsync(gone, null, Kubelet("n1"), "cannot set its providerID");
+        await WriteNodeAsync(Node("{}"), null, Kubelet("n1"), null);
+        await WriteNodeAsync(gone, null, User("admin"), null);
     }
 
     /// <summary>It could take the name of an administrator's field manager, whose next apply would then remove the taints, or
