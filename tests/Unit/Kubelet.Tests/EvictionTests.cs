@@ -140,6 +140,10 @@ public sealed class EvictionTests
     }
 
     [Fact]
+    public void The_program_of_a_process_is_examined_because_it_need_not_be_mapped() =>
+        Assert.Contains(OpenFiles.Of(["self"]), file => file.EndsWith("/exe", StringComparison.Ordinal));
+
+    [Fact]
     public void What_a_pod_has_deleted_or_hidden_in_deep_folders_counts_too()
     {
         var folder = Directory.CreateTempSubdirectory("mk-kubelet-test-").FullName;
