@@ -16,6 +16,12 @@ public sealed class BridgeTests
         Spec = new() { PodCIDRs = [$"10.244.{n}.0/24", $"fd00:10:244:{n}::/64"] },
     })];
 
+    private static readonly string Setup = $"""
+        {BridgeScripts.Switch}
+        {BridgeScripts.Machine(Spec)}
+        {string.Join('\n', Enumerable.Range(1, 3).Select(n => BridgeScripts.Node(Spec, n)))}
+        """;
+
     [Theory]
     [InlineData("on 2", "10.89.0.12", "10.89.0.11", "0b")]
     [InlineData("on 2", "10.89.0.12", "10.89.0.1", "01")]
@@ -124,6 +130,22 @@ public sealed class BridgeTests
         $reach 10.89.0.64
         """);
 
+    [Theory]
+    [InlineData("true")]
+    [InlineData("on 2 ip route flush table main; on 2 ip -6 route flush table main")]
+    [InlineData("on 2 ip link set eth0 down")]
+    [InlineData("on 2 ip link del eth0")]
+    [InlineData("ip route flush dev mk-host")]
+    [InlineData("ip -n mk-switch link del mk-br0")]
+    public Task Running_the_scripts_again_repairs_the_network(string damage) => RunAsync($"""
+        routes=$(on 2 ip route)
+        {damage}
+        {Setup}
+        [ "$(on 2 ip route)" = "$routes" ]
+        on 2 ip -6 route get 2001:db8::1
+        for address in 10.89.0.12 fd00:10:89::12; do $reach $address; on 1 $reach $address; done
+        """);
+
     /// <summary>Node 3 sends a TCP packet from each source to node 2 or the machine. The last one must arrive.</summary>
     /// <param name="packet">Returns <c>source,destination,port</c>.</param>
     private static async Task<IEnumerable<string>> ArrivingAsync(string mac, string[] sources, Func<string, string> packet)
@@ -171,9 +193,7 @@ public sealed class BridgeTests
         on() { node=$1; shift; nsenter --net=/run/netns/mk-node-$node "$@"; }
         echo '(: </dev/tcp/$1/1) 2>&1 | grep -q refused' >/run/reach
         reach='env LC_ALL=C bash /run/reach'
-        {{BridgeScripts.Switch}}
-        {{BridgeScripts.Machine(Spec)}}
-        {{string.Join('\n', Enumerable.Range(1, 3).Select(n => BridgeScripts.Node(Spec, n)))}}
+        {{Setup}}
         {{BridgeScripts.SourceFilter(Spec, Nodes)}}
         {{script}}
         """)).Require();

@@ -49,7 +49,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
     {
         if (cluster.Processes.Any(p => p.Spec.Kind == ProcessKind.Containerd && p.IsRunning && !NodeMounts.Exists(p.Spec.Node)))
             throw new ClusterException("the nodes were started by an older version; run `mk down` first, which keeps the data");
-        await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, cancellationToken), Created("namespace"))
+        await progress.StepAsync("network", () => BridgeNetwork.EnsureAsync(_spec, progress, cancellationToken), Created("namespace"))
             .ConfigureAwait(false);
         await NodeMounts.EnsureAsync(_spec, _paths, cancellationToken).ConfigureAwait(false);
     }

@@ -19,34 +19,30 @@ internal static class BridgeNetwork
     /// <summary>The bridge's end of the cable to a node.</summary>
     public static string NodePort(int node) => $"mkv-{node}";
 
-    /// <summary>Creates what is missing. Returns how many namespaces were created.</summary>
-    public static async Task<int> EnsureAsync(ClusterSpec spec, CancellationToken cancellationToken)
+    /// <summary>Creates or repairs what is missing. Returns how many namespaces were created.</summary>
+    public static async Task<int> EnsureAsync(ClusterSpec spec, Progress progress, CancellationToken cancellationToken)
     {
-        var created = 0;
-        if (!Exists(BridgeNamespace))
-        {
-            await CreateAsync(BridgeScripts.Switch, $"netns del {BridgeNamespace}", cancellationToken).ConfigureAwait(false);
-            // This is repeated when the nodes have pod networks, and a failure is reported then.
-            await FilterSourcesAsync(spec, [], cancellationToken).ConfigureAwait(false);
-            created++;
-        }
-
-        if (FindMachineDevice() is not { } device)
-            await CreateAsync(BridgeScripts.Machine(spec), $"link del {MachineDevice}", cancellationToken).ConfigureAwait(false);
-        else if (!device.GetPhysicalAddress().Equals(PhysicalAddress.Parse(BridgeScripts.Mac(spec.Network.ControlPlane))))
+        var mac = PhysicalAddress.Parse(BridgeScripts.Mac(spec.Network.ControlPlane));
+        if (FindMachineDevice() is { } device && !device.GetPhysicalAddress().Equals(mac))
             throw new ClusterException("the network was created by an older version; run `mk down` first, which keeps the data");
 
+        var before = Namespaces();
+        (await RunAsync(BridgeScripts.Switch, cancellationToken).ConfigureAwait(false)).Require();
+        // This is repeated when the nodes have pod networks, and a failure is reported then.
+        if (!before.Contains(BridgeNamespace)) await FilterSourcesAsync(spec, [], cancellationToken).ConfigureAwait(false);
+        (await RunAsync(BridgeScripts.Machine(spec), cancellationToken).ConfigureAwait(false)).Require();
         foreach (var n in spec.NodeNumbers)
         {
-            var ns = ClusterNetwork.NodeNamespace(n);
-            if (Exists(ns)) continue;
-            await CreateAsync(BridgeScripts.Node(spec, n), $"netns del {ns}", cancellationToken).ConfigureAwait(false);
-            created++;
+            var result = await RunAsync(BridgeScripts.Node(spec, n), cancellationToken).ConfigureAwait(false);
+            if (!before.Contains(ClusterNetwork.NodeNamespace(n))) result.Require();
+            // A stolen node can make its repair fail, which must not affect the rest of the cluster.
+            if (result.ExitCode != 0)
+                progress.Line("!", "network", $"{ClusterNetwork.NodeName(n)} was not repaired: {result.Error.Split('\n')[0]}");
         }
 
         foreach (var n in spec.NodeNumbers.Where(ClusterNetwork.IsControlPlaneNode))
             await EnsureFirewallAsync(spec, n, cancellationToken).ConfigureAwait(false);
-        return created;
+        return Namespaces().Count - before.Count;
     }
 
     /// <summary>Removes everything. Returns how many namespaces were removed.</summary>
@@ -84,8 +80,7 @@ internal static class BridgeNetwork
         CancellationToken cancellationToken)
     {
         if (spec.HasContainers) return null;
-        var result = await Tool.RunAsync("/bin/sh", ["-e"], BridgeScripts.SourceFilter(spec, nodes), cancellationToken: cancellationToken)
-            .ConfigureAwait(false);
+        var result = await RunAsync(BridgeScripts.SourceFilter(spec, nodes), cancellationToken).ConfigureAwait(false);
         return result.ExitCode == 0 ? null : result.Error.Split('\n')[0];
     }
 
@@ -126,20 +121,10 @@ internal static class BridgeNetwork
         ];
     }
 
-    /// <summary>Runs the whole script, or undoes it: what was interrupted halfway would count as complete the next time.</summary>
-    /// <param name="undo">The arguments of <c>ip</c> that remove everything.</param>
-    private static async Task CreateAsync(string script, string undo, CancellationToken cancellationToken)
+    private static async Task<ToolResult> RunAsync(string script, CancellationToken cancellationToken)
     {
-        try
-        {
-            var result = await Tool.RunAsync("/bin/sh", ["-e"], script, cancellationToken: cancellationToken).ConfigureAwait(false);
-            (result with { Command = script.Split('\n')[0] + "; ..." }).Require();
-        }
-        catch
-        {
-            await Tool.RunAsync("ip", undo.Split(' '), cancellationToken: CancellationToken.None).ConfigureAwait(false);
-            throw;
-        }
+        var result = await Tool.RunAsync("/bin/sh", ["-e"], script, cancellationToken: cancellationToken).ConfigureAwait(false);
+        return result with { Command = script.Split('\n')[0] + " ..." };
     }
 
     private static async Task IpAsync(string command, CancellationToken cancellationToken) =>

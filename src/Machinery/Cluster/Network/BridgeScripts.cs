@@ -6,17 +6,18 @@ using static MiniKube.Machinery.Cluster.Network.BridgeNetwork;
 
 namespace MiniKube.Machinery.Cluster.Network;
 
-/// <summary>The scripts for <c>sh -e</c> that create the parts of the <see cref="BridgeNetwork"/>. Routes, neighbors and the ports of MAC
-/// addresses are fixed instead of learned from packets, so a node cannot attract the traffic of others. Only the addresses of load
-/// balancers are resolved with ARP. Pure.</summary>
+/// <summary>The scripts for <c>sh -e</c> that create or repair the parts of the <see cref="BridgeNetwork"/>. Routes, neighbors and the
+/// ports of MAC addresses are fixed instead of learned from packets, so a node cannot attract the traffic of others. Only the addresses of
+/// load balancers are resolved with ARP. Pure.</summary>
 internal static class BridgeScripts
 {
     private const string Bridge = "mk-br0", MachinePort = "up0";
 
     public const string Switch = $"""
-        ip netns add {BridgeNamespace}
+        [ -e /run/netns/{BridgeNamespace} ] || ip netns add {BridgeNamespace}
         ip -n {BridgeNamespace} link set lo up
-        ip -n {BridgeNamespace} link add {Bridge} up type bridge
+        ip -n {BridgeNamespace} link show {Bridge} >/dev/null 2>&1 || ip -n {BridgeNamespace} link add {Bridge} type bridge
+        ip -n {BridgeNamespace} link set {Bridge} up
         """;
 
     public static string Machine(ClusterSpec spec) => $"""
@@ -26,12 +27,12 @@ internal static class BridgeScripts
 
     /// <summary>Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
     public static string Node(ClusterSpec spec, int n) => $"""
-        ip netns add {ClusterNetwork.NodeNamespace(n)}
+        [ -e /run/netns/{ClusterNetwork.NodeNamespace(n)} ] || ip netns add {ClusterNetwork.NodeNamespace(n)}
         nsenter --net=/run/netns/{ClusterNetwork.NodeNamespace(n)} /bin/sh -e <<NODE
         ip link set lo up
         {Device(spec, spec.Network.NodeIp(n), NodeDevice, NodePort(n))}
-        ip route add default via {spec.Network.ControlPlane}
-        {(spec.DualStack ? $"ip route add ::/0 via {NodeNetwork.V6(spec.Network.ControlPlane)}" : "")}
+        ip route replace default via {spec.Network.ControlPlane}
+        {(spec.DualStack ? $"ip route replace ::/0 via {NodeNetwork.V6(spec.Network.ControlPlane)}" : "")}
         echo 1 >/proc/sys/net/ipv4/ip_forward
         echo 1 >/proc/sys/net/bridge/bridge-nf-call-iptables || true
         echo 0 >/proc/sys/net/ipv6/conf/default/accept_dad || true
@@ -116,13 +117,16 @@ internal static class BridgeScripts
     /// <summary>A machine that does not forward still accepts IPv4 redirects, until its administrator turns them off for <c>all</c>.
     /// Router advertisements would be accepted even in a cluster without IPv6.</summary>
     private static string Device(ClusterSpec spec, string address, string device, string port) => $"""
-        ip link add {device} address {Mac(address)} type veth peer name {port} netns {BridgeNamespace}
+        ip link show {device} >/dev/null 2>&1 ||
+          ip link add {device} address {Mac(address)} type veth peer name {port} netns {BridgeNamespace}
         echo 0 >/proc/sys/net/ipv4/conf/{device}/accept_redirects
         if cd /proc/sys/net/ipv6/conf/{device} 2>/dev/null; then echo 0 >accept_redirects; echo 0 >accept_ra; fi
         ip -batch - <<DEVICE
-        address add {address}/24 dev {device}
-        {(spec.DualStack ? $"address add {NodeNetwork.V6(address)}/64 dev {device} nodad" : "")}
+        address replace {address}/24 dev {device}
+        {(spec.DualStack ? $"address replace {NodeNetwork.V6(address)}/64 dev {device} nodad" : "")}
         link set {device} up
+        route replace {spec.Network.Prefix}.0/24 dev {device} proto kernel src {address}
+        {(spec.DualStack ? $"route replace {NodeNetwork.V6(spec.Network.Prefix + ".0")}/64 dev {device} proto kernel metric 256" : "")}
         {string.Join('\n', Neighbors(spec, device))}
         DEVICE
         """;
