@@ -33,6 +33,27 @@ public sealed class RegistrationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_labels_for_os_and_arch_are_restored_with_the_status()
+    {
+        await using var client = _api.Client("kubelet");
+        using var stop = new CancellationTokenSource(TimeSpan.FromMinutes(2));
+        var agent = AgentWithDisk(client);
+        var running = agent.RunAsync(stop.Token);
+        while (agent.Node?.Status?.NodeInfo is null) await Task.Delay(10, stop.Token);
+        var (node, before) = (agent.Node, _api.Writes.Count);
+
+        var changed = new Dictionary<string, string> { [WellKnownLabels.OperatingSystem] = "windows" };
+        agent.Observe(node with { Metadata = node.Metadata! with { Labels = changed } });
+        agent.Wake();
+        while (_api.Writes.Count == before) await Task.Delay(10, stop.Token);
+        await stop.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => running);
+
+        var expected = $$"""{"kubernetes.io/os":"linux","kubernetes.io/arch":"{{node.Status.NodeInfo.Architecture}}"}""";
+        Assert.Contains(expected, _api.Writes.Last(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Extended_resources_in_the_capacity_become_allocatable()
     {
         var settings = KubeletSettings.From(new KubeletOptions { Kubeconfig = "k" }, "node");

@@ -177,7 +177,13 @@ public sealed class NodeAgent(
     private bool ServerDisagrees() =>
         _node?.Status?.Conditions is not { Count: > 0 } seen
             || NodeConditions.Differ(_conditions, [.. seen.Where(c => _conditions.Any(o => o.Type == c.Type))])
-            || NodeBuilder.ExtendedChanges(settings, _node.Status).Any();
+            || NodeBuilder.ExtendedChanges(settings, _node.Status).Any() || LostLabels().Count > 0;
+
+    /// <summary>As in Kubernetes, the labels for os and arch are restored with the status, and the others only at the start.</summary>
+    private JsonObject LostLabels() => new(NodeBuilder.DefaultLabels(settings, facts)
+        .Where(l => l.Key is WellKnownLabels.OperatingSystem or WellKnownLabels.Architecture)
+        .Where(l => _node is { } node && node.Labels.GetValueOrDefault(l.Key) != l.Value)
+        .Select(l => KeyValuePair.Create(l.Key, (JsonNode?)l.Value)));
 
     private async Task<RuntimeReadiness> ReadinessAsync(CancellationToken cancellationToken)
     {
@@ -212,6 +218,7 @@ public sealed class NodeAgent(
             // Other nodes route to the pods of this one through the address of an earlier report.
             if (settings.NodeAddresses.Count == 0) status.AsObject().Remove("addresses");
             var patch = new JsonObject { ["status"] = status };
+            if (LostLabels() is { Count: > 0 } labels) patch["metadata"] = new JsonObject { ["labels"] = labels };
             var written = await client.Resource<KubeNode>().PatchAsync(null, settings.NodeName, PatchKind.StrategicMerge,
                 System.Text.Encoding.UTF8.GetBytes(patch.ToJsonString()), "status", cancellationToken);
             EndVolumeReport(written, volumes);
