@@ -47,6 +47,41 @@ public sealed class NodeTests(LocalClusterFixture cluster)
         (await cluster.KubectlAsync("delete -f -", Manifests)).MustSucceed();
     }
 
+    /// <summary>Debian has no other shim than that of runc, so a script stands in front of it.</summary>
+    [Fact]
+    public async Task A_shim_that_is_installed_later_becomes_a_runtime_handler()
+    {
+        const string Other = """
+            apiVersion: node.k8s.io/v1
+            kind: RuntimeClass
+            metadata: {name: other}
+            handler: other
+            ---
+            apiVersion: v1
+            kind: Pod
+            metadata: {name: other}
+            spec:
+              runtimeClassName: other
+              restartPolicy: Never
+              containers: [{name: main, image: "busybox:1.35", command: ["true"]}]
+            """;
+        var shim = Path.Combine(LocalClusterFixture.Paths.Root, "containerd-shim-other-v1");
+        await cluster.EnsureHealthyAsync();
+        await File.WriteAllTextAsync(shim, $"#!/bin/sh\ntouch {shim}.used\nexec containerd-shim-runc-v2 \"$@\"\n");
+        (await cluster.ShellAsync($"chmod +x {shim} && PATH=$PATH:{LocalClusterFixture.Paths.Root} {LocalClusterFixture.Root}/mk up"))
+            .MustSucceed();
+
+        (await cluster.KubectlAsync("apply -f -", Other)).MustSucceed();
+        await Shell.UntilAsync("the pod has succeeded", async () =>
+        {
+            var result = await cluster.KubectlAsync("get pod other -o jsonpath={.status.phase}");
+            return (result.Output == "Succeeded", result.Output);
+        });
+        Assert.True(File.Exists(shim + ".used"));
+        (await cluster.KubectlAsync("delete -f -", Other)).MustSucceed();
+        (await cluster.MkAsync("up")).MustSucceed();
+    }
+
     /// <summary>A process holds up to three IDs: its own, and those of its group and its session.</summary>
     [Fact]
     public async Task The_pods_of_all_nodes_together_cannot_take_all_process_ids()

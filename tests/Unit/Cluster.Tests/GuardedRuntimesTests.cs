@@ -16,6 +16,26 @@ public sealed class GuardedRuntimesTests : IDisposable
         [GuardedRuntimes.FileOf(1, _paths, "crun"), GuardedRuntimes.FileOf(1, _paths, "runc")],
         ContainerdProcess.Config(1, _paths).Split("BinaryName = \"").Skip(1).Select(rest => rest.Split('"')[0]));
 
+    [Fact]
+    public void Installed_shims_are_found_but_cannot_replace_the_guarded_handlers()
+    {
+        string[] folders = [$"{_paths.Root}/a", $"{_paths.Root}/b", $"{_paths.Root}/\""];
+        string[] shims = ["runc-v2", "crun-v1", "runsc-v1", "runsc-v1.old", "Odd.name-v1"];
+        foreach (var folder in folders)
+        {
+            Directory.CreateDirectory(folder);
+            foreach (var shim in shims) File.WriteAllText($"{folder}/containerd-shim-{shim}", "");
+        }
+        File.WriteAllText($"{folders[1]}/containerd-shim-kata-qemu-v2", "");
+
+        Assert.Equal(
+            [
+                new RuntimeShim("kata-qemu", "v2", $"{folders[1]}/containerd-shim-kata-qemu-v2"),
+                new RuntimeShim("runsc", "v1", $"{folders[0]}/containerd-shim-runsc-v1"),
+            ],
+            RuntimeShim.Find($"{folders[2]}:{_paths.Root}/missing::{folders[0]}:{folders[1]}"));
+    }
+
     [Theory]
     [InlineData("mkdir rootfs/dev", "", "create 0")]
     [InlineData("mkdir rootfs/dev", ">/dev/null", "create 0")]

@@ -33,12 +33,13 @@ public static class ContainerdProcess
     /// <summary>All paths are in the folder of the node, because every containerd of a machine has the same defaults.</summary>
     /// <param name="runtime">The program that runs containers, unless a RuntimeClass asks for runc. Null for crun, which takes half
     /// the CPU time.</param>
-    public static string Config(int n, ClusterPaths paths, string? runtime = null)
+    /// <param name="shims">Further handlers.</param>
+    public static string Config(int n, ClusterPaths paths, string? runtime = null, IReadOnlyList<RuntimeShim>? shims = null)
     {
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
-            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program));
+            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program)).Concat((shims ?? []).Select(Handler));
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -89,6 +90,12 @@ public static class ContainerdProcess
                 BinaryName = "{program}"
                 SystemdCgroup = false
                 Root = "{node}/{Path.GetFileName(program)}"
+        """;
+
+    private static string Handler(RuntimeShim shim) => $"""
+            [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{shim.Name}]
+              runtime_type = "io.containerd.{shim.Name}.{shim.Version}"
+              runtime_path = "{shim.File}"
         """;
 
     /// <summary>

@@ -39,7 +39,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
         if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
-        await WriteConfigurationAsync(cancellationToken).ConfigureAwait(false);
+        await new ConfigurationFiles(cluster, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), saved is null, cancellationToken).ConfigureAwait(false);
@@ -152,25 +152,6 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         }, n => $"{n} installed").ConfigureAwait(false);
     }
 
-    private async Task WriteConfigurationAsync(CancellationToken cancellationToken)
-    {
-        await ConfigureLoadBalancerAsync(cancellationToken).ConfigureAwait(false);
-        await File.WriteAllTextAsync(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths),
-            cancellationToken).ConfigureAwait(false);
-        await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
-            cancellationToken).ConfigureAwait(false);
-        foreach (var n in _spec.NodeNumbers)
-        {
-            if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
-            Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
-            GuardedRuntimes.Write(n, _paths);
-            await File.WriteAllTextAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths),
-                cancellationToken).ConfigureAwait(false);
-            await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),
-                cancellationToken).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>A cluster without an encryption key gets one. An API server that went on running without it could not read the Secrets
     /// that the others write, and the console would restart API servers without it.</summary>
     private async Task StopServersWithoutKeyAsync(CancellationToken cancellationToken)
@@ -178,16 +159,6 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         if (File.Exists(_paths.EncryptionConfig)) return;
         foreach (var process in cluster.Processes.Where(p => p.Spec.Kind is ProcessKind.ApiServer or ProcessKind.Console && p.IsRunning))
             await process.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>HAProxy reads its configuration only when it starts, so it is stopped if that has changed.</summary>
-    private async Task ConfigureLoadBalancerAsync(CancellationToken cancellationToken)
-    {
-        var (file, config) = (LoadBalancerProcess.ConfigFile(_paths), LoadBalancerProcess.Config(_spec));
-        if (File.Exists(file) && await File.ReadAllTextAsync(file, cancellationToken).ConfigureAwait(false) == config) return;
-        await File.WriteAllTextAsync(file, config, cancellationToken).ConfigureAwait(false);
-        var balancer = cluster.Processes.First(p => p.Spec.Kind == ProcessKind.LoadBalancer);
-        await balancer.StopAsync(StopGrace, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>A console that listens on another port than the new one is stopped, so that it is started with the new one.</summary>

@@ -1,0 +1,45 @@
+using MiniKube.Machinery.Cluster.Layout;
+using MiniKube.Machinery.Cluster.Processes;
+
+namespace MiniKube.Machinery.Cluster.Lifecycle;
+
+/// <summary>Writes the configuration files of a cluster. HAProxy and containerd read theirs only when they start, so they are stopped if
+/// it has changed. Containers keep running meanwhile.</summary>
+internal sealed class ConfigurationFiles(LocalCluster cluster, TimeSpan stopGrace)
+{
+    private readonly ClusterPaths _paths = cluster.Paths;
+    private readonly ClusterSpec _spec = cluster.Spec;
+
+    public async Task WriteAsync(CancellationToken cancellationToken)
+    {
+        await ReplaceAsync(LoadBalancerProcess.ConfigFile(_paths), LoadBalancerProcess.Config(_spec),
+            p => p.Spec.Kind == ProcessKind.LoadBalancer, cancellationToken).ConfigureAwait(false);
+        await File.WriteAllTextAsync(_paths.EtcdctlEnvironment, EtcdctlEnvironment.Text(_spec, _paths),
+            cancellationToken).ConfigureAwait(false);
+        await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
+            cancellationToken).ConfigureAwait(false);
+        var shims = _spec.HasContainers ? [] : RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? "");
+        foreach (var n in _spec.NodeNumbers) await WriteNodeAsync(n, shims, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task WriteNodeAsync(int n, IReadOnlyList<RuntimeShim> shims, CancellationToken cancellationToken)
+    {
+        if (_spec.HasStaticPods) Directory.CreateDirectory(_paths.Manifests(n));
+        Directory.CreateDirectory(Path.Combine(_paths.Node(n), "cni"));
+        GuardedRuntimes.Write(n, _paths);
+        await File.WriteAllTextAsync(Path.Combine(_paths.Node(n), "cni.template"), ContainerdProcess.CniTemplate(n, _paths),
+            cancellationToken).ConfigureAwait(false);
+        // A node in a container can change its file, and must not be able to delay mk by refusing to stop.
+        await ReplaceAsync(ContainerdProcess.ConfigFile(n, _paths), ContainerdProcess.Config(n, _paths, shims: shims),
+            p => p is { Spec.Kind: ProcessKind.Containerd, Container: null } && p.Spec.Node == n, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>The file is written last, so that the next run still sees the change if this one is interrupted.</summary>
+    private async Task ReplaceAsync(string file, string text, Func<ClusterProcess, bool> isReader, CancellationToken cancellationToken)
+    {
+        if (cluster.Processes.FirstOrDefault(isReader) is { IsRunning: true } reader
+            && !(File.Exists(file) && await File.ReadAllTextAsync(file, cancellationToken).ConfigureAwait(false) == text))
+            await reader.StopAsync(stopGrace, cancellationToken).ConfigureAwait(false);
+        await File.WriteAllTextAsync(file, text, cancellationToken).ConfigureAwait(false);
+    }
+}
