@@ -9,6 +9,7 @@ public sealed class TenantTests(LocalClusterFixture cluster)
     private const string AsTenant = "--as ann --as-group tenant-a -n tenant-a";
     private const string LongGrace = "a grace period must not exceed";
     private static readonly string Example = $"{LocalClusterFixture.Root}/deploy/examples/tenant.yaml";
+    private static readonly string Sandbox = $"{LocalClusterFixture.Root}/deploy/examples/tenant-sandbox.yaml";
 
     [Fact]
     public async Task A_tenant_runs_a_pod_but_cannot_lift_its_restrictions_or_fill_the_disk()
@@ -38,8 +39,16 @@ public sealed class TenantTests(LocalClusterFixture cluster)
         await cluster.KubectlAsync($"{AsTenant} exec writer -- busybox fallocate -l 1G /proc/1/fd/3");
         await ExpectAsync("get pod writer -o jsonpath={.status.message}", "exceeds the total limit of containers 256Mi");
 
+        (await cluster.KubectlAsync($"apply -f {Sandbox}")).MustSucceed();
+        var another = Pod(user: 10001).Replace("writer", "another", StringComparison.Ordinal);
+        await ExpectAsync("create --dry-run=server -f - -o jsonpath={..runtimeClassName}/{..overhead.memory}", "gvisor/32Mi", another);
+        (await cluster.KubectlAsync("create -f -",
+            "apiVersion: node.k8s.io/v1\nkind: RuntimeClass\nmetadata: {name: crun}\nhandler: crun")).MustSucceed();
+        await ExpectAsync("create --dry-run=server -f -", "runtimeClassName must be gvisor", another + "\n  runtimeClassName: crun");
+        (await cluster.KubectlAsync("delete runtimeclass crun")).MustSucceed();
+
         (await cluster.KubectlAsync("delete namespace tenant-a --timeout=300s")).MustSucceed();
-        (await cluster.KubectlAsync($"delete --ignore-not-found -f {Example}")).MustSucceed();
+        (await cluster.KubectlAsync($"delete --ignore-not-found -f {Example} -f {Sandbox}")).MustSucceed();
     }
 
     private Task ExpectAsync(string command, string text, string? input = null) => Shell.UntilAsync(text, async () =>
