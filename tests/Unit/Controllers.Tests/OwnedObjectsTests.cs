@@ -172,6 +172,20 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_release_that_admission_refuses_with_422_does_not_stop_the_owner()
+    {
+        var selector = new LabelSelector { MatchLabels = GuestbookController.LabelsOf("owner") };
+        var owned = PodsOfSecrets(new Expectations(TimeProvider.System), selector);
+        var owner = await CreateSecretAsync();
+        await _client.Resource<Pod>().CreateAsync(
+            new Pod { Metadata = new() { Namespace = "default", Name = "a", OwnerReferences = [ControllerReference.To(owner)] } }, default);
+        await UntilAPodIsCachedAsync();
+        _api.OnWrite = (_, _) => throw ApiErrors.FromResponse(422, []);
+
+        Assert.Empty((await owned.ClaimAsync(owner, default)).Objects);
+    }
+
+    [Fact]
     public async Task An_owner_is_enqueued_when_an_expected_event_never_comes()
     {
         var time = new AdjustableTime();

@@ -42,12 +42,19 @@ internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalize
         return PatchAsync(orphan, metadata, cancellationToken);
     }
 
-    private Task ReleaseAsync(TOwner owner, T released, CancellationToken cancellationToken)
+    private async Task ReleaseAsync(TOwner owner, T released, CancellationToken cancellationToken)
     {
         var metadata =
             new JsonObject { ["ownerReferences"] = new JsonArray(new JsonObject { ["$patch"] = "delete", ["uid"] = owner.Uid }) };
         if (finalizer is not null) metadata["$deleteFromPrimitiveList/finalizers"] = new JsonArray(finalizer);
-        return PatchAsync(released, metadata, cancellationToken);
+        try
+        {
+            await PatchAsync(released, metadata, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsInvalid)
+        {
+            // A policy may require an owner. As in Kubernetes, the object is replaced all the same.
+        }
     }
 
     private async Task<T?> PatchAsync(T target, JsonObject metadata, CancellationToken cancellationToken)
