@@ -134,7 +134,6 @@ public sealed class BridgeTests
     [InlineData("true")]
     [InlineData("on 2 ip route flush table main; on 2 ip -6 route flush table main")]
     [InlineData("on 2 ip link set eth0 down")]
-    [InlineData("on 2 ip link del eth0")]
     [InlineData("ip route flush dev mk-host")]
     [InlineData("ip -n mk-switch link del mk-br0")]
     public Task Running_the_scripts_again_repairs_the_network(string damage) => RunAsync($"""
@@ -144,6 +143,17 @@ public sealed class BridgeTests
         [ "$(on 2 ip route)" = "$routes" ]
         on 2 ip -6 route get 2001:db8::1
         for address in 10.89.0.12 fd00:10:89::12; do $reach $address; on 1 $reach $address; done
+        """);
+
+    [Theory]
+    [InlineData("ip -n mk-switch link set mkv-2 down")]
+    [InlineData("ip -n mk-switch link del mkv-2")]
+    public Task A_disconnected_node_is_not_reconnected(string disconnect) => RunAsync($"""
+        {disconnect}
+        (
+        {BridgeScripts.Node(Spec, 2)}
+        ) 2>&1 | grep disconnected
+        [ -z "$(ip -n mk-switch link show mkv-2 up)" ]
         """);
 
     /// <summary>Node 3 sends a TCP packet from each source to node 2 or the machine. The last one must arrive.</summary>

@@ -25,9 +25,15 @@ internal static class BridgeScripts
         {Port(spec.Network.ControlPlane, MachinePort)}
         """;
 
-    /// <summary>Duplicate address detection of IPv6 would keep each new pod without connections for a second or two.</summary>
+    /// <summary>A disconnected node stays so, because it may have been stolen. Duplicate address detection of IPv6 would keep each new pod
+    /// without connections for a second or two.</summary>
     public static string Node(ClusterSpec spec, int n) => $"""
-        [ -e /run/netns/{ClusterNetwork.NodeNamespace(n)} ] || ip netns add {ClusterNetwork.NodeNamespace(n)}
+        if [ ! -e /run/netns/{ClusterNetwork.NodeNamespace(n)} ]; then
+          ip netns add {ClusterNetwork.NodeNamespace(n)}
+        elif [ -z "$(ip -n {BridgeNamespace} link show {NodePort(n)} up 2>/dev/null)" ]; then
+          echo 'it is disconnected from the bridge; to reconnect it, run `mk down` first' >&2
+          exit 1
+        fi
         nsenter --net=/run/netns/{ClusterNetwork.NodeNamespace(n)} /bin/sh -e <<NODE
         ip link set lo up
         {Device(spec, spec.Network.NodeIp(n), NodeDevice, NodePort(n))}
