@@ -39,7 +39,7 @@ internal sealed class ClusterStarter(LocalCluster cluster, Progress progress, Ti
         await progress.StepAsync("certificates", () => Task.FromResult(new ClusterPki(_paths, time).Ensure(PkiPlan.Local(_spec))),
             Created("certificate")).ConfigureAwait(false);
         if (!_spec.HasContainers) await CreateNodesAsync(cancellationToken).ConfigureAwait(false);
-        await new ConfigurationFiles(cluster, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);
+        await new ConfigurationFiles(cluster, progress, StopGrace).WriteAsync(cancellationToken).ConfigureAwait(false);
         await ConfigureConsoleAsync(saved, cancellationToken).ConfigureAwait(false);
         if (saved is not null) await StopOutdatedAsync(saved, cancellationToken).ConfigureAwait(false);
         await StartAsync(await images.ConfigureAwait(false), saved is null, cancellationToken).ConfigureAwait(false);

@@ -5,7 +5,7 @@ namespace MiniKube.Machinery.Cluster.Lifecycle;
 
 /// <summary>Writes the configuration files of a cluster. HAProxy and containerd read theirs only when they start, so they are stopped if
 /// it has changed. Containers keep running meanwhile.</summary>
-internal sealed class ConfigurationFiles(LocalCluster cluster, TimeSpan stopGrace)
+internal sealed class ConfigurationFiles(LocalCluster cluster, Progress progress, TimeSpan stopGrace)
 {
     private readonly ClusterPaths _paths = cluster.Paths;
     private readonly ClusterSpec _spec = cluster.Spec;
@@ -19,6 +19,7 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, TimeSpan stopGrac
         await File.WriteAllTextAsync(_paths.CloudConfig, CloudControllerManagerProcess.Config(_spec),
             cancellationToken).ConfigureAwait(false);
         var shims = _spec.HasContainers ? [] : RuntimeShim.Find(Environment.GetEnvironmentVariable("PATH") ?? "");
+        if (shims.Count > 0) progress.Line("✓", "runtimes", $"further handlers: {string.Join(", ", shims.Select(s => s.Name))}");
         foreach (var n in _spec.NodeNumbers) await WriteNodeAsync(n, shims, cancellationToken).ConfigureAwait(false);
     }
 
@@ -39,7 +40,11 @@ internal sealed class ConfigurationFiles(LocalCluster cluster, TimeSpan stopGrac
     {
         if (cluster.Processes.FirstOrDefault(isReader) is { IsRunning: true } reader
             && !(File.Exists(file) && await File.ReadAllTextAsync(file, cancellationToken).ConfigureAwait(false) == text))
+        {
+            progress.Line("…", "configuration", $"restarting {reader.Name}, because {file} has changed");
             await reader.StopAsync(stopGrace, cancellationToken).ConfigureAwait(false);
+        }
+
         await File.WriteAllTextAsync(file, text, cancellationToken).ConfigureAwait(false);
     }
 }
