@@ -95,6 +95,20 @@ public sealed class GuardedRuntimesTests : IDisposable
         Assert.Equal(expected, result.Output.Trim());
     }
 
+    [Theory]
+    [InlineData("true", "--overlay2=none --dcache=0 --log=log create --bundle . --user-log ./gvisor.log id 0 /dev/null")]
+    [InlineData("false", "1 /dev/null with gVisor, volumes and the working directory must not be inside a volume")]
+    public async Task Runsc_gets_only_arranged_bundles_and_cannot_fill_its_log(string mk, string expected)
+    {
+        GuardedRuntimes.Write(1, _paths with { Binaries = _paths.Root });
+        var result = await Tool.RunAsync("sh", ["-c", $"""
+            cd {_paths.Root}; ln -s /bin/{mk} mk; ln -s /bin/echo runsc; touch log
+            echo $(PATH=$PWD:$PATH {GuardedRuntimes.FileOf(1, _paths, "runsc")} --log=log create --bundle . --user-log ./gvisor.log id
+              echo $?; readlink gvisor.log; cut -d'"' -f8 log)
+            """]);
+        Assert.StartsWith(expected, result.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task The_terminals_of_a_container_are_limited()
     {

@@ -62,6 +62,23 @@ public sealed class OciMountsTests : IDisposable
         Assert.Throws<ClusterException>(() => OciMounts.Resolve(config.ToJsonString(), _image));
     }
 
+    /// <param name="expected">Null if it is refused.</param>
+    [Theory]
+    [InlineData("/", "/")]
+    [InlineData("/var/run/app", "/run/app")]
+    [InlineData("/dev/shm", "/other")]
+    [InlineData("/other/x", null)]
+    [InlineData("/dev/shm/x", null)]
+    public void With_runsc_the_working_directory_cannot_be_inside_a_volume(string folder, string? expected)
+    {
+        var config = JsonNode.Parse(Config("/other"))!;
+        config["process"] = JsonNode.Parse($$$"""{"cwd":"{{{folder}}}","capabilities":{"bounding":["CAP_SYS_ADMIN"]}}""");
+        string? Resolve() => (string?)JsonNode.Parse(OciMounts.Resolve(config.ToJsonString(), _image, isRunsc: true))!["process"]!["cwd"];
+
+        if (expected is null) Assert.Throws<ClusterException>(Resolve);
+        else Assert.Equal(expected, Resolve());
+    }
+
     private static string Config(string destinations) => new JsonObject
     {
         ["mounts"] = new JsonArray([.. destinations.Split(' ').Select(d => new JsonObject { ["destination"] = d, ["type"] = "bind" })]),

@@ -39,7 +39,8 @@ public static class ContainerdProcess
         runtime ??= GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Crun);
         var node = paths.Node(n);
         var handlers = new[] { runtime, GuardedRuntimes.FileOf(n, paths, GuardedRuntimes.Runc) }
-            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program)).Concat((shims ?? []).Select(Handler));
+            .DistinctBy(Path.GetFileName).Select(program => Handler(node, program))
+            .Concat((shims ?? []).Select(shim => Handler(shim, GuardedRuntimes.RunscOptionsOf(n, paths))));
         return $"""
             version = 2
             root = "{node}/containerd"
@@ -92,10 +93,12 @@ public static class ContainerdProcess
                 Root = "{node}/{Path.GetFileName(program)}"
         """;
 
-    private static string Handler(RuntimeShim shim) => $"""
+    private static string Handler(RuntimeShim shim, string runscOptions) => $"""
             [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.{shim.Name}]
               runtime_type = "io.containerd.{shim.Name}.{shim.Version}"
               runtime_path = "{shim.File}"
+              {(shim.Name == GuardedRuntimes.Runsc
+                  ? $"options = {{ TypeUrl = \"io.containerd.runsc.v1.options\", ConfigPath = \"{runscOptions}\" }}" : "")}
         """;
 
     /// <summary>

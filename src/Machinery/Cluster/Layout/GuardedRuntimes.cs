@@ -1,13 +1,16 @@
 namespace MiniKube.Machinery.Cluster.Layout;
 
 /// <summary>
-/// The scripts that containerd runs in place of crun and runc. These follow links in a container with the privileges of the node, and a pod
-/// can put links anywhere, also in /dev: with its image, or with a volume whose mount path leads there.
+/// The scripts that containerd runs in place of crun, runc and runsc. These follow links in a container with the privileges of the node,
+/// and a pod can put links anywhere, also in /dev: with its image, or with a volume whose mount path leads there.
 /// </summary>
 public static class GuardedRuntimes
 {
     public const string Crun = "crun";
     public const string Runc = "runc";
+
+    /// <summary>gVisor, if its <see cref="RuntimeShim"/> is installed.</summary>
+    public const string Runsc = "runsc";
 
     /// <summary>The hidden command of mk that calls <see cref="ArrangeMounts"/>.</summary>
     public const string Command = "arrange-mounts";
@@ -59,6 +62,26 @@ public static class GuardedRuntimes
 
         """;
 
+    /// <summary>gVisor's overlay would keep a file in the root folder open, so that containerd could not remove a container that failed.
+    /// Its cache would keep the old versions of Secrets. A pod can make it write to its own logs, which nothing rotates.</summary>
+    private static string RunscScript(ClusterPaths paths) => $$"""
+        #!/bin/sh
+        refuse() { echo "{\"level\":\"error\",\"msg\":\"$1\"}" >>"$log"; exit 1; }
+        option= bundle=
+        for last; do
+          case $option in
+            --bundle) bundle=$last ;;
+            --user-log) ln -sf /dev/null "$last"; mv -f "${last%/*}/gvisor_panic.log" "${last%/*}/gvisor_panic.old" 2>/dev/null ;;
+          esac
+          case $last in --log=*) log=${last#*=} ;; esac
+          option=$last
+        done
+        [ -z "$bundle" ] || "{{paths.Binary("mk")}}" {{Command}} {{Runsc}} "$bundle" ||
+          refuse "with gVisor, volumes and the working directory must not be inside a volume, and no volume at / or /dev, or in /proc or /sys"
+        exec {{Runsc}} --overlay2=none --dcache=0 "$@"
+
+        """;
+
     private static string Arrangement(string runtime) => runtime == Runc
         ? """arrange "with runc, volumes must not be mounted inside other volumes, at / or /dev, or in /proc, /sys or /dev/pts" """
         : """[ -z "$terminal" ] || arrange "could not arrange the mounts in /dev; with a terminal, they must not be nested" """;
@@ -66,11 +89,16 @@ public static class GuardedRuntimes
     /// <summary>The path of a script. The file name is also the name of the runtime handler.</summary>
     public static string FileOf(int n, ClusterPaths paths, string runtime) => Path.Combine(paths.Node(n), "bin", runtime);
 
+    /// <summary>The options of gVisor's shim.</summary>
+    public static string RunscOptionsOf(int n, ClusterPaths paths) => FileOf(n, paths, "runsc.toml");
+
     public static void Write(int n, ClusterPaths paths)
     {
         using var check = new StreamReader(typeof(GuardedRuntimes).Assembly.GetManifestResourceStream(MountCheck)!);
         Replace(FileOf(n, paths, MountCheck), check.ReadToEnd());
         foreach (var runtime in new[] { Crun, Runc }) Replace(FileOf(n, paths, runtime), Script(runtime, paths));
+        Replace(FileOf(n, paths, Runsc), RunscScript(paths));
+        Replace(RunscOptionsOf(n, paths), $"binary_name = \"{FileOf(n, paths, Runsc)}\"\nroot = \"{paths.Node(n)}/{Runsc}\"\n");
     }
 
     /// <summary>Rewrites the OCI configuration of a container, so that the runtime can safely make its mounts.</summary>
@@ -79,7 +107,7 @@ public static class GuardedRuntimes
     {
         var (file, image) = (Path.Combine(bundle, "config.json"), Path.Combine(bundle, "rootfs"));
         var config = File.ReadAllText(file);
-        File.WriteAllText(file, runtime == Runc ? OciMounts.Resolve(config, image) : OciMounts.MountDevLast(config));
+        File.WriteAllText(file, runtime == Crun ? OciMounts.MountDevLast(config) : OciMounts.Resolve(config, image, runtime == Runsc));
     }
 
     /// <summary>Replaces the file atomically, because a running node may be using it.</summary>

@@ -40,26 +40,30 @@ public static class OciMounts
     /// <summary>runc checks a path first and uses it later, so it must not look up anything in a folder that the pod can change. The links
     /// of the image, which cannot change, are resolved here. A container that may mount by itself is left as it is.</summary>
     /// <param name="image">The root folder of the container.</param>
+    /// <param name="isRunsc">runsc also creates the working directory in that way, and sees the <c>/dev</c> of the image.</param>
     /// <exception cref="ClusterException">A volume is inside another one, or replaces a folder that runc uses.</exception>
-    public static string Resolve(string config, string image)
+    public static string Resolve(string config, string image, bool isRunsc = false)
     {
         var root = JsonNode.Parse(config)!;
         var capabilities = root["process"]?["capabilities"]?["bounding"]?.AsArray() ?? [];
-        if (capabilities.Any(c => (string?)c == "CAP_SYS_ADMIN") && root["linux"]?["uidMappings"] is null) return config;
+        if (!isRunsc && capabilities.Any(c => (string?)c == "CAP_SYS_ADMIN") && root["linux"]?["uidMappings"] is null)
+            return config;
         var volumes = new HashSet<string>(StringComparer.Ordinal);
         foreach (var mount in root["mounts"]!.AsArray().Where(m => (string?)m!["type"] == "bind"))
         {
-            var path = Resolve((string)mount!["destination"]!, image, volumes);
+            var path = Resolve((string)mount!["destination"]!, image, volumes, isRunsc);
             if (path is "" or "/dev" || KernelFolders.Any(folder => IsInside(path + "/", folder)))
                 throw new ClusterException($"a volume cannot be mounted at {path}/");
             mount["destination"] = path;
             volumes.Add(path);
         }
+        if (isRunsc && root["process"]?["cwd"] is { } folder)
+            root["process"]!["cwd"] = Resolve((string)folder!, image, volumes, isRunsc) is { Length: > 0 } path ? path : "/";
         return root.ToJsonString(Unescaped);
     }
 
     /// <returns>An absolute path without links; empty for the root.</returns>
-    private static string Resolve(string destination, string image, HashSet<string> volumes)
+    private static string Resolve(string destination, string image, HashSet<string> volumes, bool seesDev)
     {
         var (path, links) = ("", 0);
         var rest = new Stack<string>(Enumerable.Reverse(destination.Split('/')));
@@ -69,8 +73,8 @@ public static class OciMounts
             if (volumes.Contains(path)) throw new ClusterException($"{destination} is inside the volume at {path}");
             var next = step == ".." ? path[..Math.Max(0, path.LastIndexOf('/'))] : $"{path}/{step}";
             if (next.Length > LongestPath || links > MaxLinks) throw new ClusterException($"{destination} has too many steps");
-            // What the image has in /dev is covered by an empty file system.
-            if (IsInside(next, "/dev") || new FileInfo(image + next).LinkTarget is not { } target)
+            // What the image has in /dev is covered by an empty file system, except with runsc.
+            if ((!seesDev && IsInside(next, "/dev")) || new FileInfo(image + next).LinkTarget is not { } target)
             {
                 path = next;
                 continue;
