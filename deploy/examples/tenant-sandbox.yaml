@@ -32,8 +32,16 @@ spec:
   matchConstraints:
     namespaceSelector:
       matchExpressions: [{ key: example.mk.dev/user-id, operator: Exists }]
-    resourceRules: [{ apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }]
-  validations: [{ expression: "object.spec.?runtimeClassName.orValue('') == 'gvisor'", message: runtimeClassName must be gvisor }]
+    resourceRules:
+      - { apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods] }
+      - { apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods/ephemeralcontainers] }
+  validations:
+    - { expression: "object.spec.?runtimeClassName.orValue('') == 'gvisor'", message: runtimeClassName must be gvisor }
+    # For each container, gVisor runs processes that do not count toward the pod's limits.
+    - expression: >-
+        size(object.spec.containers) + size(object.spec.?initContainers.orValue([]))
+        + size(object.spec.?ephemeralContainers.orValue([])) <= 8
+      message: a pod must not have more than 8 containers
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
