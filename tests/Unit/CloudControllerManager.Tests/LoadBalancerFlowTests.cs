@@ -122,6 +122,19 @@ public sealed class LoadBalancerFlowTests
         Assert.Equal("", world.AddressOf("web"));
     }
 
+    [Theory]
+    [InlineData("/services/web", Finalizer)]
+    [InlineData("/services/web/status", "web.example")]
+    public async Task NothingIsAddedToAServiceThatHasJustGotAClass(string path, string added)
+    {
+        var api = new InMemoryApi();
+        using var webhook = new ClassSetter(api, path);
+        await using var world = new CloudWorld(new TestCloud(), api, webhook);
+        await world.AddServiceAsync("web");
+
+        Assert.DoesNotContain(added, await webhook.Result.Task.WaitAsync(TimeSpan.FromMinutes(5)), StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task TheNextLeaderKnowsWhichAddressesAreTakenAndGivesAFreedOneToWhoWaits()
     {
@@ -199,6 +212,25 @@ public sealed class LoadBalancerFlowTests
         {
             Interlocked.Increment(ref calls);
             return answer.Task;
+        }
+    }
+
+    /// <summary>Gives the Service a class just before a request for the path arrives.</summary>
+    private sealed class ClassSetter(InMemoryApi api, string path) : DelegatingHandler(api)
+    {
+        /// <summary>The Service after the first such request.</summary>
+        public TaskCompletionSource<string> Result { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            if (!request.RequestUri!.AbsolutePath.EndsWith(path, StringComparison.Ordinal))
+                return await base.SendAsync(request, cancellationToken);
+            await using var client = api.Client("user");
+            var patch = new JsonObject { ["spec"] = new JsonObject { ["loadBalancerClass"] = "example.com/other" } };
+            await client.Resource<Service>().PatchAsync("default", "web", PatchKind.Merge, patch, null, cancellationToken);
+            var response = await base.SendAsync(request, cancellationToken);
+            Result.TrySetResult(api.All("services")[0].ToJsonString());
+            return response;
         }
     }
 }

@@ -68,7 +68,7 @@ public sealed class ServiceController : KeyedController
     {
         if (service.Spec?.IpFamilies is ["IPv6"]) throw new CloudException("load balancers have IPv4 addresses, and the Service has none");
         var wanted = LoadBalancerPlan.For(service, _nodes.List());
-        await _writer.AddFinalizerAsync(service, cancellationToken);
+        service = await _writer.AddFinalizerAsync(service, cancellationToken);
         var known = _ensured.GetValueOrDefault(service.Key);
         if (known?.Wanted.IsSame(wanted) != true) known = await ChangeAsync(service, known, wanted, cancellationToken);
         await _writer.WriteAddressesAsync(service, known.Ingress, _failures.ContainsKey(service.Key), cancellationToken);

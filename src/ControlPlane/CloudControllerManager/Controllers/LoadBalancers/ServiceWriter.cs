@@ -7,7 +7,9 @@ using MiniKube.Machinery.Client.Rest;
 
 namespace MiniKube.ControlPlane.CloudControllerManager.Controllers.LoadBalancers;
 
-/// <summary>Patches what the controller manages of a Service: its finalizer, and the addresses and the condition in its status.</summary>
+/// <summary>Patches what the controller manages of a Service: its finalizer, and the addresses and the condition in its status.
+/// The finalizer and addresses are added only to the version that was read. Otherwise they could land on a Service that no longer wants
+/// them, and an address could be released while a status has it that the cache does not show yet.</summary>
 internal sealed class ServiceWriter(KubeClient client)
 {
     /// <summary>Keeps a deleted Service until its load balancer is deleted.</summary>
@@ -20,11 +22,12 @@ internal sealed class ServiceWriter(KubeClient client)
 
     public static bool HasFinalizer(Service service) => service.Metadata?.Finalizers?.Contains(Finalizer) == true;
 
-    public Task AddFinalizerAsync(Service service, CancellationToken cancellationToken) =>
-        HasFinalizer(service) ? Task.CompletedTask : PatchMetadataAsync(service, "finalizers", cancellationToken);
+    /// <returns>The version to write addresses to.</returns>
+    public Task<Service> AddFinalizerAsync(Service service, CancellationToken cancellationToken) =>
+        HasFinalizer(service) ? Task.FromResult(service) : PatchMetadataAsync(service, "finalizers", sameVersion: true, cancellationToken);
 
     public Task RemoveFinalizerAsync(Service service, CancellationToken cancellationToken) =>
-        PatchMetadataAsync(service, "$deleteFromPrimitiveList/finalizers", cancellationToken);
+        PatchMetadataAsync(service, "$deleteFromPrimitiveList/finalizers", sameVersion: false, cancellationToken);
 
     /// <param name="hasFailed">Whether there may be a condition that <paramref name="service"/> does not show yet.</param>
     public Task WriteAddressesAsync(Service service, IReadOnlyList<LoadBalancerIngress> ingress, bool hasFailed,
@@ -36,7 +39,7 @@ internal sealed class ServiceWriter(KubeClient client)
             status["loadBalancer"] = new JsonObject { ["ingress"] = addresses };
         if (hasFailed || Known(service) is not null)
             status["conditions"] = new JsonArray(new JsonObject { ["$patch"] = "delete", ["type"] = Condition });
-        return WriteStatusAsync(service, status, cancellationToken);
+        return WriteStatusAsync(service, status, sameVersion: ingress.Count > 0, cancellationToken);
     }
 
     /// <summary>Addresses that the Service has stay: the load balancer may still work as it was.</summary>
@@ -53,35 +56,40 @@ internal sealed class ServiceWriter(KubeClient client)
             LastTransitionTime = known?.LastTransitionTime ?? new Time(now),
         };
         var status = new JsonObject { ["conditions"] = new JsonArray(ApiJson.ToDocument(condition)) };
-        return WriteStatusAsync(service, status, cancellationToken);
+        return WriteStatusAsync(service, status, sameVersion: false, cancellationToken);
     }
 
     private static Condition? Known(Service service) => service.Status?.Conditions?.FirstOrDefault(c => c.Type == Condition);
 
-    /// <summary>A strategic merge patch leaves the conditions of other writers alone. The Service that was read may be minutes old when the
-    /// cloud answers.</summary>
-    private Task WriteStatusAsync(Service service, JsonObject status, CancellationToken cancellationToken)
+    /// <summary>A strategic merge patch leaves the conditions of other writers alone.</summary>
+    private Task WriteStatusAsync(Service service, JsonObject status, bool sameVersion, CancellationToken cancellationToken)
     {
         if (status.Count == 0) return Task.CompletedTask;
-        var patch = new JsonObject { ["metadata"] = new JsonObject { ["uid"] = service.Uid }, ["status"] = status };
+        var patch = new JsonObject { ["metadata"] = Preconditions(service, sameVersion), ["status"] = status };
         return PatchAsync(service, patch, "status", cancellationToken);
     }
 
-    private Task PatchMetadataAsync(Service service, string field, CancellationToken cancellationToken)
+    private Task<Service> PatchMetadataAsync(Service service, string field, bool sameVersion, CancellationToken cancellationToken)
     {
-        var metadata = new JsonObject { ["uid"] = service.Uid, [field] = new JsonArray(Finalizer) };
+        var metadata = Preconditions(service, sameVersion);
+        metadata[field] = new JsonArray(Finalizer);
         return PatchAsync(service, new JsonObject { ["metadata"] = metadata }, null, cancellationToken);
     }
 
-    private async Task PatchAsync(Service service, JsonObject patch, string? subresource, CancellationToken cancellationToken)
+    private static JsonObject Preconditions(Service service, bool sameVersion) => sameVersion
+        ? new JsonObject { ["uid"] = service.Uid, ["resourceVersion"] = service.Metadata?.ResourceVersion }
+        : new JsonObject { ["uid"] = service.Uid };
+
+    private async Task<Service> PatchAsync(Service service, JsonObject patch, string? subresource, CancellationToken cancellationToken)
     {
         try
         {
-            await _services.PatchAsync(service.Namespace, service.Name, PatchKind.StrategicMerge, patch, subresource, cancellationToken);
+            return await _services.PatchAsync(service.Namespace, service.Name, PatchKind.StrategicMerge, patch, subresource,
+                cancellationToken);
         }
         catch (StatusException e) when (e.IsNotFound)
         {
-            // It is gone. Its deletion brings it to the controller again.
+            return service; // It is gone. Its deletion brings it to the controller again.
         }
     }
 
