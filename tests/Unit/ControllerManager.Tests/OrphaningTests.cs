@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using MiniKube.Controllers.Tests.World;
@@ -89,6 +90,18 @@ public sealed class OrphaningTests
             return request.RequestUri.AbsolutePath == "/api/v1/secrets" ? Nothing(request) : null;
         }, owners: 3);
         Assert.Equal(1, lists);
+    }
+
+    [Fact]
+    public async Task A_search_does_not_share_the_rate_limit_of_the_monitors()
+    {
+        var clients = new ConcurrentDictionary<string, string>(StringComparer.Ordinal);
+        await OrphanAsync(request =>
+        {
+            clients[request.RequestUri!.AbsolutePath] = request.Headers.UserAgent.ToString();
+            return null;
+        });
+        Assert.NotEqual(clients["/api/v1/secrets"], clients[SecretsOfNamespace]);
     }
 
     /// <summary>An empty list, or a watch without events.</summary>
