@@ -41,6 +41,14 @@ public sealed class ControllerContext(InformerFactory informers, Func<string, Ku
 
     public KubeClient ClientFor(string controller) => _clients.GetOrAdd(controller, connect);
 
+    /// <summary>A client whose rate limit and burst are a multiple of the usual ones.</summary>
+    public KubeClient ClientFor(string controller, int rateFactor)
+    {
+        var usual = ClientFor(controller);
+        var options = usual.Options with { Qps = usual.Options.Qps * rateFactor, Burst = usual.Options.Burst * rateFactor };
+        return _clients.GetOrAdd($"{controller}*{rateFactor}", _ => usual.Share(options));
+    }
+
     /// <param name="controller">The source that the events name, such as <c>deployment-controller</c>.</param>
     public IEventRecorder EventsFor(string controller) =>
         _recorders.GetOrAdd(controller,

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 using MiniKube.Controllers.Tests.World;
 using MiniKube.ControlPlane.ControllerManager.Controllers.GarbageCollection;
 using MiniKube.Machinery.Api.Meta;
 using MiniKube.Machinery.Api.Types.Core;
 using MiniKube.Machinery.Client.Informers;
+using MiniKube.Machinery.Client.Rest;
 using MiniKube.Machinery.Controllers;
 using MiniKube.Machinery.Controllers.Ownership;
 using MiniKube.Machinery.Hosting.Metrics;
@@ -104,6 +106,10 @@ public sealed class OrphaningTests
         Assert.NotEqual(clients["/api/v1/secrets"], clients[SecretsOfNamespace]);
     }
 
+    [Fact]
+    public async Task A_search_may_send_more_requests_than_a_controller() =>
+        await OrphanAsync(_ => null, searchLimit: new() { Qps = 1, Burst = 10, TimeProvider = new FakeTimeProvider() });
+
     /// <summary>An empty list, or a watch without events.</summary>
     private static HttpResponseMessage Nothing(HttpRequestMessage request) => new(HttpStatusCode.OK)
     {
@@ -111,7 +117,8 @@ public sealed class OrphaningTests
     };
 
     /// <param name="answer">Gets the requests for Secrets. Null passes one on.</param>
-    private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer, int owners = 1)
+    private async Task OrphanAsync(Func<HttpRequestMessage, HttpResponseMessage?> answer, int owners = 1,
+        KubeClientOptions? searchLimit = null)
     {
         await using var client = _api.Client("test");
         for (var i = 0; i < owners; i++)
@@ -126,8 +133,7 @@ public sealed class OrphaningTests
 
         var (logs, time) = (NullLoggerFactory.Instance, TimeProvider.System);
         using var server = new Secrets(_api, answer);
-        await using var context = new ControllerContext(new InformerFactory(client, logs, time), name => InMemoryApi.Client(name, server),
-            new MetricRegistry(), time, logs);
+        await using var context = new ControllerContext(new InformerFactory(client, logs, time), Connect, new MetricRegistry(), time, logs);
         using var stop = new CancellationTokenSource();
         var running = context.RunAsync([new ControllerEntry("garbage-collector", c => new GarbageCollector(c))], stop.Token);
         try
@@ -142,6 +148,10 @@ public sealed class OrphaningTests
 
         var secrets = await client.Resource<Secret>().ListAsync("default", null, default);
         Assert.Equal(owners, secrets.Items.Count(s => s.Metadata!.OwnerReferences is null or []));
+
+        KubeClient Connect(string name) => name == "garbage-collector-orphaning" && searchLimit is not null
+            ? KubeClient.FromConfig(client.Config, searchLimit with { Handler = server })
+            : InMemoryApi.Client(name, server);
     }
 
     private sealed class Secrets(InMemoryApi api, Func<HttpRequestMessage, HttpResponseMessage?> answer) : DelegatingHandler(api)

@@ -46,7 +46,8 @@ public sealed class GarbageCollector : KeyedController
         // A rate limit of their own, so that the lists of many failing resources do not delay deletions.
         var lists = context.ClientFor("garbage-collector-monitors");
         _monitors = new ResourceMonitors(lists, Seen, Gone, Lost, DiscoveredAsync, context.Time, Log);
-        var searches = context.ClientFor("garbage-collector-orphaning");
+        // An orphaning deletion takes a request per resource, and must not wait behind the monitors.
+        var searches = context.ClientFor("garbage-collector-orphaning", rateFactor: 10);
         _stored = new StoredDependents(searches, _monitors, _graph, context.Time, Log);
         _objects = context.Metrics.Gauge("garbagecollector_graph_objects", "Objects whose owners are tracked.");
     }
