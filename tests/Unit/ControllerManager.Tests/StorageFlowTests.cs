@@ -77,6 +77,26 @@ public sealed class StorageFlowTests
     }
 
     [Fact]
+    public async Task A_webhook_cannot_bind_a_claim_to_a_volume_of_another_class()
+    {
+        await using var world = new ControllerWorld();
+        world.Api.OnWrite = (kind, o) =>
+        {
+            if (kind.Kind == "PersistentVolumeClaim" && o["spec"]!["volumeName"] is not null) o["spec"]!["volumeName"] = "gold";
+        };
+        var gold = Volume("gold", "1Ti");
+        await world.CreateAsync(gold with { Spec = gold.Spec! with { StorageClassName = "gold" } });
+        await world.CreateAsync(Volume("cheap", "1Gi"));
+        await world.CreateAsync(Claim("c"));
+
+        await world.Api.UntilAsync(
+            () => IsBound() || world.Api.All("events").Any(e => (string?)e["reason"] == "VolumeMismatch"), "a decision");
+        Assert.False(IsBound());
+
+        bool IsBound() => Phase(world, "persistentvolumeclaims", "c") == "Bound";
+    }
+
+    [Fact]
     public async Task Claims_share_volumes_out_and_a_used_claim_is_kept_until_its_pod_is_gone()
     {
         await using var world = new ControllerWorld();
