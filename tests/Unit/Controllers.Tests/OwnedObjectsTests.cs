@@ -19,7 +19,7 @@ using MiniKube.Machinery.Hosting.Metrics;
 namespace MiniKube.Controllers.Tests;
 
 /// <summary>A controller of one's own on the library, through real clients and informers.</summary>
-public sealed class OwnedObjectsTests : IAsyncLifetime
+public sealed partial class OwnedObjectsTests : IAsyncLifetime
 {
     private readonly InMemoryApi _api = new();
     private readonly CancellationTokenSource _stop = new();
@@ -155,20 +155,6 @@ public sealed class OwnedObjectsTests : IAsyncLifetime
         await UntilAPodIsCachedAsync();
 
         Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(stale, default))).IsConflict);
-    }
-
-    [Fact]
-    public async Task An_adoption_that_admission_refuses_with_422_fails()
-    {
-        var labels = GuestbookController.LabelsOf("owner");
-        var owned = PodsOfSecrets(new Expectations(TimeProvider.System), new LabelSelector { MatchLabels = labels });
-        var owner = await CreateSecretAsync();
-        await _client.Resource<Pod>().CreateAsync(
-            new Pod { Metadata = new() { Namespace = "default", Name = "a", Labels = labels } }, default);
-        await UntilAPodIsCachedAsync();
-        _api.OnWrite = (_, _) => throw ApiErrors.FromResponse(422, []);
-
-        Assert.True((await Assert.ThrowsAsync<StatusException>(() => owned.ClaimAsync(owner, default))).IsInvalid);
     }
 
     [Fact]

@@ -9,7 +9,8 @@ namespace MiniKube.Machinery.Controllers.Ownership;
 /// <summary>
 /// Carries out a <see cref="ClaimPlan{T}"/>. Its patches name the object's uid, so they never change another object of the same name.
 /// </summary>
-internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalizer)
+/// <param name="refused">Called when an orphan cannot be adopted because it would be invalid. The owner continues without it.</param>
+internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalizer, Action<TOwner, T, StatusException> refused)
     where TOwner : class, IKubeObject
     where T : class, IKubeObject
 {
@@ -35,11 +36,19 @@ internal sealed class ClaimWriter<TOwner, T>(KubeClient client, string? finalize
         return owned;
     }
 
-    private Task<T?> AdoptAsync(TOwner owner, T orphan, CancellationToken cancellationToken)
+    private async Task<T?> AdoptAsync(TOwner owner, T orphan, CancellationToken cancellationToken)
     {
         var metadata = new JsonObject { ["ownerReferences"] = new JsonArray(ApiJson.ToDocument(ControllerReference.To(owner))) };
         if (finalizer is not null) metadata["finalizers"] = new JsonArray(finalizer);
-        return PatchAsync(orphan, metadata, cancellationToken);
+        try
+        {
+            return await PatchAsync(orphan, metadata, cancellationToken);
+        }
+        catch (StatusException e) when (e.IsInvalid)
+        {
+            refused(owner, orphan, e);
+            return null;
+        }
     }
 
     private async Task ReleaseAsync(TOwner owner, T released, CancellationToken cancellationToken)

@@ -32,7 +32,7 @@ public sealed class OwnedObjects<TOwner, T>
     {
         (_client, _events, _owners, _objects) = (client.Resource<T>(), events, owners.Lister, objects.Lister);
         (_selectorOf, _expectations, _backoff, _queue) = (selectorOf, expectations, backoff, queue);
-        _claims = new ClaimWriter<TOwner, T>(client, finalizer);
+        _claims = new ClaimWriter<TOwner, T>(client, finalizer, AdoptionRefused);
         _kind = _client.Type.Kind.ToLowerInvariant();
         owners.AddHandler(deleted: o => _expectations.Forget(o.Uid));
         owners.AddHandler(deleted: _backoff.Forget);
@@ -103,6 +103,13 @@ public sealed class OwnedObjects<TOwner, T>
         _expectations.ExpectDeletions(owner.Uid, objects.Select(o => o.Uid));
         var results = await Task.WhenAll(objects.Select(o => TryDeleteAsync(owner, o, cancellationToken)));
         return results.FirstOrDefault(r => r is not null);
+    }
+
+    private void AdoptionRefused(TOwner owner, T orphan, StatusException refusal)
+    {
+        _events.Event(owner, "Warning", "FailedAdopt", $"Error adopting {_kind} {orphan.Name}: {refusal.Message}");
+        // No event tells when a webhook or a policy stops refusing.
+        _queue.AddAfter(owner.Key, Expectations.CheckPeriod);
     }
 
     private async Task<Exception?> TryCreateAsync(TOwner owner, T o, Func<T, string?>? nodeOf, CancellationToken cancellationToken)
